@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 
 /// Raft's messages as Atomix has them, but that a seed takes nothing for agreed on which its leader
 /// has not compared, and that a leader learns of seeds that may have lost their logs.
@@ -29,6 +30,7 @@ import java.util.function.LongSupplier;
 final class Appends extends RaftServerCommunicator {
   private final LongSupplier term;
   private final Consumer<MemberId> forgetful;
+  private final ObjLongConsumer<MemberId> answered;
 
   /// Where each seed's log ended when it last answered.
   private final Map<MemberId, Long> ends = new ConcurrentHashMap<>();
@@ -39,14 +41,18 @@ final class Appends extends RaftServerCommunicator {
   /// @param term the one that this seed is in
   /// @param forgetful told of each seed that may have lost its log: one that did not answer an
   ///   append, or whose log ends earlier than before
+  /// @param answered told of each seed that has answered an append, and when that was sent, in
+  ///   milliseconds since 1970
   Appends(
       String group,
       ClusterCommunicationService messages,
       LongSupplier term,
-      Consumer<MemberId> forgetful) {
+      Consumer<MemberId> forgetful,
+      ObjLongConsumer<MemberId> answered) {
     super(group, Serializer.using(RaftNamespaces.RAFT_PROTOCOL), messages);
     this.term = term;
     this.forgetful = forgetful;
+    this.answered = answered;
   }
 
   /// Never ends if its term has. A leader counts the appends that are under way from 0 again in
@@ -54,11 +60,14 @@ final class Appends extends RaftServerCommunicator {
   /// more.
   @Override
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
+    long sentAt = System.currentTimeMillis();
     CompletableFuture<AppendResponse> sent = super.append(to, request);
     return sent.handle(
             (answer, failure) -> {
               if (failure != null || endsEarlier(to, answer.lastLogIndex())) {
                 forgetful.accept(to);
+              } else {
+                answered.accept(to, sentAt);
               }
               return request.term() == term.getAsLong();
             })

@@ -188,6 +188,15 @@ public final class RaftGroup implements AutoCloseable {
     }
   }
 
+  /// A leader sends a heartbeat again unless it left in a later millisecond than it was due in:
+  /// nearly each one twice. Only queries need that, and we make none.
+  private void answered(MemberId seed, long sentAt) {
+    RaftMemberContext member = state(seed);
+    if (member != null) {
+      member.setHeartbeatTime(sentAt + 1);
+    }
+  }
+
   /// The seed that leads, as far as this one knows.
   public Optional<NodeId> leader() {
     return Optional.ofNullable(server.cluster().getLeader())
@@ -203,7 +212,7 @@ public final class RaftGroup implements AutoCloseable {
     return RaftServer.builder(member(settings.node()))
         .withName(NAME)
         .withMembershipService(new FixedMembership(member(settings.node()), seeds))
-        .withProtocol(new Appends(NAME, messages, this::term, this::sendAllAgain))
+        .withProtocol(new Appends(NAME, messages, this::term, this::sendAllAgain, this::answered))
         .withPrimitiveTypes(new OneType(type))
         // each is compared with the other, or with its default
         .withElectionTimeout(RaftSettings.ELECTION_TIMEOUT_MAX)

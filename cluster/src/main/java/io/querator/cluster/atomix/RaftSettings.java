@@ -29,7 +29,7 @@ public record RaftSettings(
   public static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(100);
   static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(10);
 
-  public static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(100);
+  public static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(160);
   public static final int SEGMENT_BYTES = 16 << 20;
 
   private static final int SEGMENT_BYTES_MIN = 1 << 20;

@@ -36,7 +36,9 @@ public record MemberSettings(
 
   private static final Duration LEASE_MIN = Duration.ofMillis(500);
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
-  private static final int HEARTBEATS = 5;
+
+  /// Of the election time-out. Ticks come on top, each of which is a sign of life, too.
+  private static final int HEARTBEAT_PERCENT = 32;
 
   public MemberSettings {
     requireNonNull(node, "node");
@@ -62,7 +64,7 @@ public record MemberSettings(
   RaftSettings raft() {
     // the only seed has nobody whose silence could mean something
     Duration silence = seeds.size() == 1 ? RaftSettings.ELECTION_TIMEOUT_MIN : electionTimeout;
-    return new RaftSettings(
-        node, seeds, directory, silence, silence.dividedBy(HEARTBEATS), RaftSettings.SEGMENT_BYTES);
+    Duration heartbeat = silence.multipliedBy(HEARTBEAT_PERCENT).dividedBy(100);
+    return new RaftSettings(node, seeds, directory, silence, heartbeat, RaftSettings.SEGMENT_BYTES);
   }
 }

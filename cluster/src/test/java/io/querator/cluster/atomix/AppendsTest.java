@@ -33,7 +33,8 @@ class AppendsTest {
           "group",
           new RaftMessages(new NodeId("leader"), (_, _, _, _) -> answer(ends.remove())),
           () -> 1,
-          forgetful::add);
+          forgetful::add,
+          (_, _) -> {});
 
   private static byte[] answer(long end) {
     return RAFT.encode(
@@ -65,7 +66,7 @@ class AppendsTest {
     // messages to itself are answered by the thread that completes them
     RaftMessages own = new RaftMessages(new NodeId(SEED.id()), (_, _, _, _) -> answer(0));
     AtomicLong term = new AtomicLong(1);
-    Appends leader = new Appends("group", own, term::get, forgetful::add);
+    Appends leader = new Appends("group", own, term::get, forgetful::add, (_, _) -> {});
     CompletableFuture<AppendResponse> slow = new CompletableFuture<>();
     leader.registerAppendHandler(_ -> slow);
     CompletableFuture<AppendResponse> late = leader.append(SEED, heartbeat());

@@ -43,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +67,7 @@ class RaftGroupIT {
   private final Map<NodeId, AtomicBoolean> lives = new ConcurrentHashMap<>();
   private final Set<NodeId> cutOff = ConcurrentHashMap.newKeySet();
   private final Set<Long> termsLed = ConcurrentHashMap.newKeySet();
+  private final AtomicLong appends = new AtomicLong();
 
   @BeforeEach
   void startAll() throws IOException {
@@ -104,6 +106,7 @@ class RaftGroupIT {
     lives.put(from, living);
     return (to, subject, message, timeout) -> {
       if (subject.equals("raft/ownership-append")) {
+        appends.incrementAndGet();
         termsLed.add(RAFT.<AppendRequest>decode(message).term());
       }
       RaftGroup group = groups.get(to);
@@ -426,5 +429,20 @@ class RaftGroupIT {
   private static long bytes(Path directory) {
     File[] files = directory.toFile().listFiles();
     return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
+  }
+
+  /// Some more come with elections, and with the leader's session.
+  @Test
+  void sendsEachHeartbeatOnce() {
+    var _ = leader();
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(appendsPerHeartbeat()).isLessThan(1.2));
+  }
+
+  private double appendsPerHeartbeat() {
+    long begin = System.nanoTime();
+    long before = appends.get();
+    await().atMost(PATIENCE).until(() -> appends.get() >= before + 40);
+    double sent = (appends.get() - before) / (SEEDS.size() - 1.0);
+    return sent * RaftSettings.HEARTBEAT_INTERVAL.toNanos() / (System.nanoTime() - begin);
   }
 }
