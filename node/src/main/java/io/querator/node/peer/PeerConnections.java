@@ -6,13 +6,14 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.node.config.HostPort;
+import io.querator.storage.alarm.Alarm;
+import io.querator.storage.alarm.Alarms;
 import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -63,9 +64,6 @@ final class PeerConnections implements AutoCloseable {
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
   private static final Duration IDLE_LOOK = Duration.ofSeconds(5);
 
-  /// A request is ended when it exceeds its time by so much, and found within as much again.
-  private static final Duration LATE = Duration.ofMillis(100);
-
   /// What a client said in a header arrives as it was signed.
   private static final CharCodingConfig HEADERS =
       CharCodingConfig.custom().setCharset(StandardCharsets.UTF_8).build();
@@ -96,7 +94,7 @@ final class PeerConnections implements AutoCloseable {
   ///   their time
   /// @param allMax connections to all nodes together
   /// @param trusted as [#TRUSTED]
-  /// @param watchdog looks after requests and connections; ends with its owner
+  /// @param watchdog closes idle connections; ends with its owner
   /// @param tls for the next connection; null: they are not encrypted
   PeerConnections(
       int connectionsMax,
@@ -111,7 +109,6 @@ final class PeerConnections implements AutoCloseable {
     this.trusted = trusted;
     this.names = names;
     pool = pool();
-    every(watchdog, LATE, this::endLate);
     every(watchdog, IDLE_LOOK, () -> pool.connections.closeIdle(TimeValue.of(IDLE_MAX)));
   }
 
@@ -211,6 +208,10 @@ final class PeerConnections implements AutoCloseable {
     private final Content content;
     private final long end;
 
+    /// Ends it when its time is over. A time-out of the socket would make each read a timed wait,
+    /// and bound neither how long the request is written nor how long the answer takes in all.
+    private final Alarm limit;
+
     /// Null until it has begun.
     private @Nullable ClassicHttpResponse answer;
 
@@ -219,6 +220,8 @@ final class PeerConnections implements AutoCloseable {
       this.request = request;
       this.content = content;
       this.end = end;
+      // on a thread of its own: to close a socket may wait for one that writes to it
+      limit = Alarms.set(() -> Thread.startVirtualThread(this::end), end - System.nanoTime());
     }
 
     private ClassicHttpResponse answer() {
@@ -271,7 +274,7 @@ final class PeerConnections implements AutoCloseable {
           default -> new PeerException(Kind.NOT_EXECUTED, to + " cannot be reached", cause);
         };
       }
-      boolean late = cause instanceof SocketTimeoutException || System.nanoTime() - end > 0;
+      boolean late = System.nanoTime() - end > 0;
       String what = late ? " does not answer in time" : " broke the connection";
       return new PeerException(Kind.UNKNOWN, to + what, cause);
     }
@@ -284,6 +287,7 @@ final class PeerConnections implements AutoCloseable {
     /// Breaks the connection of an answer that was not read to its end.
     @Override
     public void close() {
+      Alarms.cancel(limit);
       // nothing once the answer has been read; to close one reads it first
       end();
       if (answer != null) {
@@ -351,7 +355,7 @@ final class PeerConnections implements AutoCloseable {
     Timeout limit = Timeout.ofMilliseconds(Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)));
     return RequestConfig.custom()
         .setConnectionRequestTimeout(limit)
-        .setResponseTimeout(limit)
+        .setResponseTimeout(Timeout.DISABLED)
         .build();
   }
 
@@ -359,17 +363,6 @@ final class PeerConnections implements AutoCloseable {
   private synchronized void replace(Pool broken) {
     if (pool == broken && !closed) {
       pool = pool();
-    }
-  }
-
-  /// The time-outs of sockets bound neither how long a request is written nor how long its answer
-  /// takes in all.
-  private void endLate() {
-    long late = System.nanoTime() - LATE.toNanos();
-    for (Exchange exchange : underWay) {
-      if (late - exchange.end > 0) {
-        exchange.end();
-      }
     }
   }
 

@@ -312,6 +312,17 @@ class PeerConnectionsTest {
     assertThat(server.accepted).as("sent once").hasSize(1);
   }
 
+  /// Else each forwarded call would wake the timer thread twice.
+  @Test
+  void waitsForAnAnswerWithoutATimer() {
+    server.run(server::read);
+    Thread caller = Thread.startVirtualThread(() -> failure(BODY, LONG));
+
+    await().until(() -> server.heads.size() == 1);
+    await().until(() -> caller.getState() == Thread.State.WAITING);
+    caller.interrupt();
+  }
+
   @Test
   void waitsNoLongerForANodeThatHangs() {
     server.run(server::read);
