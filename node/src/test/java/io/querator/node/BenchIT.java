@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `querator bench` from the packaged jar. Most of the time is waiting.
 @Execution(ExecutionMode.CONCURRENT)
@@ -168,8 +170,9 @@ final class BenchIT {
     return measurement.get("calls")::fieldNames;
   }
 
-  @Test
-  void comparesWithAnotherBuild() throws IOException, InterruptedException {
+  @ParameterizedTest
+  @ValueSource(strings = {"--node-settings=access.mode=keys", "--together"})
+  void comparesWithAnotherBuild(String option) throws IOException, InterruptedException {
     Process guard =
         run(
             "guard",
@@ -179,7 +182,7 @@ final class BenchIT {
             "--seconds=1",
             "--batch=10",
             NODE_JVM,
-            "--node-settings=access.mode=keys",
+            option,
             "--directory=" + temporary);
 
     String output = output(guard);

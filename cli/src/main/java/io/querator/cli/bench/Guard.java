@@ -10,6 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +38,8 @@ final class Guard {
         --warm-up SECONDS       of load on each node before, for each batch size; default 20
         --seconds SECONDS       of each run; default 4
         --batch N,N,…           items in each call; default 1,100
+        --together              loads both nodes at the same time, so that whatever disturbs one disturbs
+                                the other: for differences of a few percent on a restless machine
         --node-jvm OPTIONS      for the JVM of this build's node alone. With node/target/querator.jar of this
                                 checkout as COMMIT, it is the options that are compared
         --node-settings KEY=VALUE …   likewise, such as access.mode=keys
@@ -50,10 +56,14 @@ final class Guard {
   /// Of load before each run, which does not count.
   private static final Duration SETTLE = Duration.ofSeconds(1);
 
+  private static final String TOGETHER = "--together";
+
   private final Options options;
+  private final boolean together;
   private final Consumer<String> progress;
 
-  private Guard(Options options, Consumer<String> progress) {
+  private Guard(Options options, boolean together, Consumer<String> progress) {
+    this.together = together;
     this.options = options;
     this.progress = progress;
   }
@@ -64,7 +74,8 @@ final class Guard {
     boolean isNamed = !arguments.isEmpty() && !arguments.getFirst().startsWith("-");
     List<String> words = new ArrayList<>(DEFAULTS);
     words.addAll(arguments.subList(isNamed ? 1 : 0, arguments.size()));
-    Guard guard = new Guard(checked(Options.parse(words)), progress);
+    boolean together = words.remove(TOGETHER);
+    Guard guard = new Guard(checked(Options.parse(words)), together, progress);
     try {
       List<Drift> drifts = guard.compare(isNamed ? arguments.getFirst() : null);
       return drifts.stream().anyMatch(Drift::grew) ? ExitStatus.FAILED : ExitStatus.OK;
@@ -139,12 +150,9 @@ final class Guard {
   private List<Versus> pairs(Measurements before, Measurements after, int batch)
       throws InterruptedException {
     List<Versus> pairs = new ArrayList<>();
-    Duration time = options.timing().measured();
     for (int pair = 1; pair <= options.timing().runs(); pair++) {
       boolean isTurned = pair % 2 == 0;
-      Figures first = run(isTurned ? after : before, batch, SETTLE, time);
-      Figures second = run(isTurned ? before : after, batch, SETTLE, time);
-      Versus versus = isTurned ? new Versus(second, first) : new Versus(first, second);
+      Versus versus = isTurned ? pair(after, before, batch).turned() : pair(before, after, batch);
       pairs.add(versus);
       progress.accept(
           String.format(
@@ -157,6 +165,20 @@ final class Guard {
               versus.with().itemsPerSecond()));
     }
     return pairs;
+  }
+
+  private Versus pair(Measurements first, Measurements second, int batch)
+      throws InterruptedException {
+    Duration time = options.timing().measured();
+    if (!together) {
+      return new Versus(run(first, batch, SETTLE, time), run(second, batch, SETTLE, time));
+    }
+    try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+      Future<Figures> other = beside.submit(() -> run(second, batch, SETTLE, time));
+      return new Versus(run(first, batch, SETTLE, time), other.get());
+    } catch (ExecutionException e) {
+      throw new BenchException("a run failed: " + e.getMessage(), e);
+    }
   }
 
   private Figures run(Measurements node, int batch, Duration settle, Duration time)

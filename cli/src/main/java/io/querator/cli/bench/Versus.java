@@ -24,6 +24,10 @@ record Versus(Figures without, Figures with) {
     return pairs;
   }
 
+  Versus turned() {
+    return new Versus(with, without);
+  }
+
   /// A table with a row for each batch size.
   static String text(List<Versus> pairs) {
     Table table = Table.ofNumbers("batch", "pairs", "items/s", "database CPU", "node CPU");
