@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ final class Comparison implements AutoCloseable {
       describe(server);
       try {
         open(server);
+        warm();
         return new Result(facts, rounds());
       } finally {
         sides.reversed().forEach(Side::close);
@@ -118,17 +120,27 @@ final class Comparison implements AutoCloseable {
     facts.add(side.name() + ": " + side.settings());
   }
 
+  /// Once, so that no side is measured while its code is being compiled.
+  private void warm() throws IOException, SQLException, InterruptedException {
+    if (options.warmUp().isZero()) {
+      return;
+    }
+    for (Side side : sides) {
+      progress.accept("warming " + side.name());
+      var _ = side.run(work(options.batches().getFirst(), options.warmUp().multipliedBy(2)));
+    }
+  }
+
+  private Work work(int batch, Duration measured) {
+    int connections = options.connections();
+    return new Work(
+        batch, options.payloadBytes(), connections, connections, options.warmUp(), measured);
+  }
+
   private List<Round> rounds() throws IOException, SQLException, InterruptedException {
     List<Round> rounds = new ArrayList<>();
     for (int batch : options.batches()) {
-      Work work =
-          new Work(
-              batch,
-              options.payloadBytes(),
-              options.connections(),
-              options.connections(),
-              options.warmUp(),
-              options.measured());
+      Work work = work(batch, options.measured());
       for (int number = 1; number <= options.rounds(); number++) {
         for (Side side : number % 2 == 1 ? sides : sides.reversed()) {
           rounds.add(round(number, side, work));

@@ -57,7 +57,8 @@ record Options(
         --rounds N         1 to 100; 5 without it
         --payload BYTES    of each item, 1 to 100000; 100 without it
         --connections N    that produce, and as many that consume, 1 to 40; 8 without it
-        --warm-up SECONDS  before each measurement, 0 to 600; 3 without it
+        --warm-up SECONDS  before each measurement, and three times as long before the first round;
+                           0 to 600; 3 without it
         --seconds SECONDS  of each measurement, 1 to 600; 6 without it
         --install          installs pgbench, RabbitMQ and beanstalkd by apt-get first (Debian, root)
         --json FILE        write all rounds there, too
