@@ -62,12 +62,7 @@ public final class RecentWork {
   }
 
   private static boolean isNothing(int[] values) {
-    for (int value : values) {
-      if (value != 0) {
-        return false;
-      }
-    }
-    return true;
+    return Arrays.equals(values, NONE.values);
   }
 
   /// After five more seconds.
@@ -117,13 +112,32 @@ public final class RecentWork {
     return Arrays.stream(values, start, start + POINTS);
   }
 
+  /// One of the [#points] of a kind, from 0.
+  public int at(Kind kind, int point) {
+    return values[kind.ordinal() * POINTS + point];
+  }
+
   /// Hands over the [#points] of one kind; none where all are 0.
   public void tell(Kind kind, IntConsumer points) {
-    if (sum(kind, POINTS) > 0) {
-      for (int i = 0; i < POINTS; i++) {
-        points.accept(values[kind.ordinal() * POINTS + i]);
-      }
+    tell(kind, zeros(kind) == POINTS ? POINTS : 0, points);
+  }
+
+  /// Hands over the [#points] of one kind from the first that is not 0, as [#of] takes them.
+  public void tellBriefly(Kind kind, IntConsumer points) {
+    tell(kind, zeros(kind), points);
+  }
+
+  private void tell(Kind kind, int first, IntConsumer points) {
+    for (int i = first; i < POINTS; i++) {
+      points.accept(at(kind, i));
     }
+  }
+
+  /// How many points are 0 at the beginning.
+  private int zeros(Kind kind) {
+    int start = kind.ordinal() * POINTS;
+    int first = Arrays.mismatch(values, start, start + POINTS, NONE.values, 0, POINTS);
+    return first < 0 ? POINTS : first;
   }
 
   /// How many there were in the last so many points.

@@ -5,6 +5,7 @@ import io.querator.service.RecentWork;
 import io.querator.service.RecentWork.Kind;
 import io.querator.storage.QueueDefinition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -69,7 +70,13 @@ enum Notice {
   }
 
   static List<Notice> of(Subject queue) {
-    return ALL.stream().filter(notice -> notice.holds.test(queue)).toList();
+    List<Notice> notices = new ArrayList<>();
+    for (Notice notice : ALL) {
+      if (notice.holds.test(queue)) {
+        notices.add(notice);
+      }
+    }
+    return notices;
   }
 
   private static boolean lacksConsumers(Subject queue) {
@@ -100,13 +107,15 @@ enum Notice {
     if (!queue.isLeasedFrom() || queue.figures().recent().isNone()) {
       return false;
     }
-    int[] waiting = queue.figures().recent().points(Kind.WAITING).toArray();
-    for (int end = waiting.length - 1; end > 0; end -= RecentWork.MINUTE_POINTS) {
-      if (waiting[end] <= waiting[Math.max(0, end - RecentWork.MINUTE_POINTS)]) {
+    RecentWork recent = queue.figures().recent();
+    int last = RecentWork.POINTS - 1;
+    for (int end = last; end > 0; end -= RecentWork.MINUTE_POINTS) {
+      int begin = Math.max(0, end - RecentWork.MINUTE_POINTS);
+      if (recent.at(Kind.WAITING, end) <= recent.at(Kind.WAITING, begin)) {
         return false;
       }
     }
-    return waiting[waiting.length - 1] - waiting[0] >= GROWTH_MIN;
+    return recent.at(Kind.WAITING, last) - recent.at(Kind.WAITING, 0) >= GROWTH_MIN;
   }
 
   private static boolean fails(Subject queue) {

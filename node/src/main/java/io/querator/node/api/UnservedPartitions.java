@@ -46,10 +46,11 @@ final class UnservedPartitions {
   /// How many there are, as far as that is known: without those that are just being moved, or whose
   /// owner does not answer.
   int count(ServedQueue queue, QueueFigures figures) {
-    return (int)
-        of(queue, figures).stream()
-            .filter(one -> one.away() || one.since().compareTo(MOVE) > 0)
-            .count();
+    int count = 0;
+    for (Unserved one : of(queue, figures)) {
+      count += one.away() || one.since().compareTo(MOVE) > 0 ? 1 : 0;
+    }
+    return count;
   }
 
   /// @param away whether its owner says that the storage does not answer

@@ -6,7 +6,6 @@ import io.querator.service.PartitionFigures;
 import io.querator.service.QueueFigures;
 import io.querator.service.RecentWork;
 import io.querator.service.RecentWork.Kind;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 
@@ -24,11 +23,11 @@ final class FiguresCodec {
             .addAllConsumers(figures.consumers());
     figures.partitions().forEach(one -> message.addPartitions(message(one, now)));
     RecentWork recent = figures.recent();
-    recent.tell(Kind.PRODUCED, message::addProduced);
-    recent.tell(Kind.LEASED, message::addLeased);
-    recent.tell(Kind.COMPLETED, message::addCompleted);
-    recent.tell(Kind.FAILED, message::addFailed);
-    recent.tell(Kind.WAITING, message::addWaiting);
+    recent.tellBriefly(Kind.PRODUCED, message::addProduced);
+    recent.tellBriefly(Kind.LEASED, message::addLeased);
+    recent.tellBriefly(Kind.COMPLETED, message::addCompleted);
+    recent.tellBriefly(Kind.FAILED, message::addFailed);
+    recent.tellBriefly(Kind.WAITING, message::addWaiting);
     return message.build();
   }
 
@@ -59,23 +58,26 @@ final class FiguresCodec {
         message.getPartitionsList().stream().map(one -> figures(one, now)).toList(),
         message.getLeaseCalls(),
         new HashSet<>(message.getConsumersList()),
-        RecentWork.of(kind -> numbers(points(message, kind))));
+        RecentWork.of(kind -> points(message, kind)));
+  }
+
+  private static int[] points(Wire.QueueFigures message, Kind kind) {
+    return numbers(
+        switch (kind) {
+          case PRODUCED -> message.getProducedList();
+          case LEASED -> message.getLeasedList();
+          case COMPLETED -> message.getCompletedList();
+          case FAILED -> message.getFailedList();
+          case WAITING -> message.getWaitingList();
+        });
   }
 
   private static int[] numbers(List<Integer> points) {
     int[] numbers = new int[points.size()];
-    Arrays.setAll(numbers, points::get);
+    for (int i = 0; i < numbers.length; i++) {
+      numbers[i] = points.get(i);
+    }
     return numbers;
-  }
-
-  private static List<Integer> points(Wire.QueueFigures message, Kind kind) {
-    return switch (kind) {
-      case PRODUCED -> message.getProducedList();
-      case LEASED -> message.getLeasedList();
-      case COMPLETED -> message.getCompletedList();
-      case FAILED -> message.getFailedList();
-      case WAITING -> message.getWaitingList();
-    };
   }
 
   static Wire.Holder message(LeaseHolder holder, long now) {

@@ -55,7 +55,23 @@ final class WireReader {
     return new String(buffer, take(length), length, StandardCharsets.UTF_8);
   }
 
+  /// Takes the next tag if it is this one, and begins before `limit`.
+  boolean takeIf(int tag, int limit) {
+    int start = position;
+    if (start < limit && varint32() == tag) {
+      return true;
+    }
+    position = start;
+    return false;
+  }
+
   int varint32() {
+    if (position < end && buffer[position] >= 0) {
+      return buffer[position++];
+    }
+    if (position + 1 < end && buffer[position + 1] >= 0) {
+      return (buffer[position++] & 0x7F) | buffer[position++] << 7;
+    }
     return (int) varint64();
   }
 

@@ -2,6 +2,7 @@ package io.querator.node.http.codec;
 
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.NumberOutput;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,15 @@ import org.jspecify.annotations.Nullable;
 /// Protobuf leaves out what proto3 JSON leaves out, and writes fields in the order of their
 /// numbers.
 final class WireToJson {
+  private static final int NUMBER_CHARS = ("," + Integer.MIN_VALUE).length();
+  private static final int NUMBERS_CHARS = 512;
+  private static final char[] NO_CHARS = {};
+
   private final WireReader in;
   private final JsonGenerator json;
   private final boolean optionalFields;
   private final byte[] time = new byte[TimestampText.LENGTH_MAX];
+  private char[] digits = NO_CHARS;
 
   /// @param optionalFields whether to write the fields that not every client knows
   WireToJson(WireReader in, JsonGenerator json, boolean optionalFields) {
@@ -41,7 +47,11 @@ final class WireToJson {
         json.writeFieldName(field.jsonName());
         open = open(field);
       }
-      value(field);
+      if (field.repeated() && field.kind() == FieldKind.INT32) {
+        numbers(tag, end);
+      } else {
+        value(field);
+      }
     }
     close(open);
     json.writeEndObject();
@@ -87,6 +97,17 @@ final class WireToJson {
       case MESSAGE -> message(field.messageTable(), in.endOfLength());
       case MAP -> entry(in.endOfLength());
     }
+  }
+
+  /// The next numbers of a list as one text: an overview has 240 for each queue.
+  private void numbers(int tag, int end) throws IOException {
+    digits = digits.length == 0 ? new char[NUMBERS_CHARS] : digits;
+    int length = NumberOutput.outputInt(in.varint32(), digits, 0);
+    while (length < digits.length - NUMBER_CHARS && in.takeIf(tag, end)) {
+      digits[length++] = ',';
+      length = NumberOutput.outputInt(in.varint32(), digits, length);
+    }
+    json.writeRawValue(digits, 0, length);
   }
 
   private void timestamp(int end) throws IOException {

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.querator.client.message.QueueOverview;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,6 +45,18 @@ class MessageCodecOracleTest {
 
       String expected = withFewerEscapes(reference.print(message));
       assertThat(withFewerEscapes(json)).as("seed %d, message %d", seed, i).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void writesListsOfNumbersOfAnyLength() throws InvalidProtocolBufferException {
+    JsonFormat.Printer reference = JsonFormat.printer().omittingInsignificantWhitespace();
+    QueueOverview.Builder line = QueueOverview.newBuilder();
+    for (int i = 0; i < 300; i++) {
+      Message message = line.addProduced(Integer.MIN_VALUE).addFailed(0).addWaited(i * i).build();
+
+      assertThat(text(codec(message).encodeJson(message, true)))
+          .isEqualTo(reference.print(message));
     }
   }
 
