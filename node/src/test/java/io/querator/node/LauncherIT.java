@@ -39,7 +39,7 @@ final class LauncherIT {
     home = Files.createDirectory(temporary.resolve("home"));
     programs = Files.createDirectory(temporary.resolve("programs"));
     elsewhere = Files.createDirectory(temporary.resolve("elsewhere"));
-    for (String file : List.of("querator", "bin/find-jdk")) {
+    for (String file : List.of("querator", "bin/find-jdk", "bin/run-java")) {
       Path copy = checkout.resolve(file);
       Files.createDirectories(copy.getParent());
       Files.copy(REPOSITORY.resolve(file), copy);
