@@ -34,7 +34,11 @@ import org.jspecify.annotations.Nullable;
 final class HttpTransport {
   private static final String PROTOBUF = "application/protobuf";
   private static final String CLOSED = "call ended; the client is closed";
-  private static final Set<Integer> OF_GATEWAYS = Set.of(502, 503, 504);
+  private static final Set<Integer> OF_GATEWAYS = Set.of(408, 429, 502, 503, 504);
+
+  /// By these a proxy refuses a request instead of passing it on: too large, too many.
+  private static final Set<Integer> NOT_PASSED_ON = Set.of(413, 429);
+
   private static final int FOREIGN_TEXT_CHARS = 200;
 
   /// Not virtual threads: those stand still while the program's own ones compute.
@@ -239,8 +243,9 @@ final class HttpTransport {
     String start = text.substring(0, Math.min(text.length(), FOREIGN_TEXT_CHARS));
     String message = "unexpected answer from " + response.uri() + ": " + start;
     Kind kind = OF_GATEWAYS.contains(response.statusCode()) ? Kind.BUSY : Kind.FINAL;
-    return new Failure<>(
-        kind, new Answer(response.statusCode(), message, Map.of()), Outcome.UNKNOWN, null);
+    Outcome outcome =
+        NOT_PASSED_ON.contains(response.statusCode()) ? Outcome.NOT_EXECUTED : Outcome.UNKNOWN;
+    return new Failure<>(kind, new Answer(response.statusCode(), message, Map.of()), outcome, null);
   }
 
   private static boolean isProtobuf(Response response) {

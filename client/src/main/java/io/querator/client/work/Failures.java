@@ -6,6 +6,11 @@ import io.querator.client.ReplyCode;
 
 /// Tells failed calls apart by what can be done about them.
 final class Failures {
+  // What only proxies answer.
+  private static final int TIMED_OUT = 408;
+  private static final int TOO_LARGE = 413;
+  private static final int TOO_MANY = 429;
+
   private Failures() {}
 
   /// Whether the same request would be refused again.
@@ -19,6 +24,8 @@ final class Failures {
   /// Whether more time may help: nodes were away or busy, or a proxy did not reach them.
   static boolean isPassing(QueratorException failure) {
     return failure.code() == QueratorException.NO_ANSWER
+        || failure.code() == TIMED_OUT
+        || failure.code() == TOO_MANY
         || failure.code() > ReplyCode.NOT_IMPLEMENTED.code()
         || failure.refusal().filter(reason -> reason != RefusalCode.DELETED).isPresent();
   }
@@ -30,6 +37,7 @@ final class Failures {
 
   static boolean isOfContent(QueratorException failure) {
     return failure.code() == ReplyCode.BAD_REQUEST.code()
+        || failure.code() == TOO_LARGE
         || failure.code() == ReplyCode.CLIENT_CONTENT_ERROR.code();
   }
 

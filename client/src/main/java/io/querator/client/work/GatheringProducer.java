@@ -16,10 +16,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /// Sends what is in its [Outbox] from one thread, one call at a time, which keeps the order.
 final class GatheringProducer implements Producer {
+  private static final Duration WAKING_MAX = Duration.ofMillis(2);
+
   private final ProduceCalls calls;
   private final Telemetry telemetry;
   private final String queue;
@@ -44,8 +48,12 @@ final class GatheringProducer implements Producer {
       throw new IllegalStateException(
           "the producer's thread cannot wait for itself; use produceAsync() here");
     }
+    if (items.isEmpty()) {
+      return List.of();
+    }
+    CountDownLatch awake = new CountDownLatch(1);
     try {
-      return submit(items).get();
+      return submit(items, awake).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new QueratorException(
@@ -54,15 +62,17 @@ final class GatheringProducer implements Producer {
       throw e.getCause() instanceof QueratorException failure
           ? new QueratorException(failure, failure.outcome())
           : new IllegalStateException("the producer has failed", e.getCause());
+    } finally {
+      awake.countDown();
     }
   }
 
   @Override
   public CompletableFuture<Produced> produceAsync(NewItem item) {
-    return submit(List.of(item)).thenApply(List::getFirst);
+    return submit(List.of(item), new CountDownLatch(0)).thenApply(List::getFirst);
   }
 
-  private CompletableFuture<List<Produced>> submit(List<NewItem> items) {
+  private CompletableFuture<List<Produced>> submit(List<NewItem> items, CountDownLatch awake) {
     String key = NewItem.keyOf(items);
     Telemetry.Operation send = telemetry.send(items.size());
     List<QueueProduceItem> messages = new ArrayList<>(items.size());
@@ -72,7 +82,7 @@ final class GatheringProducer implements Producer {
       messages.add(
           key.isEmpty() ? TraceHeaders.add(item.message(), send.context()) : item.message());
     }
-    Parcel parcel = new Parcel(messages, key, send, new CompletableFuture<>());
+    Parcel parcel = new Parcel(messages, key, send, new CompletableFuture<>(), awake);
     try {
       outbox.add(parcel, onSender() ? Duration.ZERO : timeout);
     } catch (QueratorException e) {
@@ -89,11 +99,21 @@ final class GatheringProducer implements Producer {
     for (List<Parcel> parcels = outbox.take(); !parcels.isEmpty(); parcels = outbox.take()) {
       try {
         send(withoutOverdue(parcels));
+        letCallersWake(parcels);
       } catch (Throwable e) {
         parcels.forEach(parcel -> parcel.answer().completeExceptionally(e));
       }
     }
     ended.complete(true);
+  }
+
+  /// Threads that produce in a loop can then join the next call. Else they would split into two
+  /// groups that take turns, with twice the calls.
+  private static void letCallersWake(List<Parcel> answered) throws InterruptedException {
+    long untilNanos = System.nanoTime() + WAKING_MAX.toNanos();
+    for (Parcel parcel : answered.reversed()) {
+      boolean _ = parcel.awake().await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
   }
 
   /// While no node answers, a caller must not wait for the timeouts of all calls before its own.
@@ -148,11 +168,11 @@ final class GatheringProducer implements Producer {
   private void answer(List<Parcel> parcels, Reply reply) {
     Iterator<String> ids = reply.getIdsList().iterator();
     for (Parcel parcel : parcels) {
+      // The producer's own repeat is none to its caller.
+      boolean repeated = reply.getRepeated() && !parcel.key().isEmpty();
       List<Produced> produced = new ArrayList<>(parcel.items().size());
       for (int i = 0; i < parcel.items().size(); i++) {
-        produced.add(
-            new Produced(
-                reply.getPartition(), ids.hasNext() ? ids.next() : "", reply.getRepeated()));
+        produced.add(new Produced(reply.getPartition(), ids.hasNext() ? ids.next() : "", repeated));
       }
       telemetry.sent(parcel.send(), produced);
       parcel.answer().complete(produced);

@@ -63,8 +63,9 @@ final class Hand {
   /// @param wanted whether handlers get the items; else they are released
   void take(QueueLeaseResponse answer, boolean wanted) {
     Duration maxRuntime = settings.patience().maxRuntime();
+    Delivery delivery = new Delivery(mailbox, wanted ? answer.getItemsCount() : 0);
     for (QueueLeaseItem leased : answer.getItemsList()) {
-      Held held = new Held(Item.of(settings.queue(), answer.getPartition(), leased));
+      Held held = new Held(Item.of(settings.queue(), answer.getPartition(), leased), delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());
       items.add(held);
       if (wanted) {
@@ -89,7 +90,7 @@ final class Hand {
     if (thrown != null && !(thrown instanceof Verdict) && cancellation.isEmpty()) {
       Log.handlerFailed(held.item, thrown);
     }
-    process.end(thrown instanceof GiveBack ? null : thrown);
+    process.end(thrown instanceof GiveBack || thrown instanceof RetryLater ? null : thrown);
     Ending ending =
         cancellation.map(this::after).orElse(thrown == null ? Ending.COMPLETED : Ending.of(thrown));
     return () -> handled(held, ending, process.context());
@@ -107,6 +108,7 @@ final class Hand {
   }
 
   private void handled(Held held, Ending ending, Context trace) {
+    held.delivery.handlerEnded();
     held.handler = null;
     held.overdueAt = Mailbox.NEVER;
     if (held.settled) {
@@ -168,6 +170,9 @@ final class Hand {
     BiConsumer<Item<byte[]>, Ending> listener = settings.onSettled();
     if (listener != null) {
       tell(() -> listener.accept(held.item, ending));
+    } else if (ending.kind() == Ending.Kind.REJECTED) {
+      // Without a dead queue, nothing else is left of it.
+      Log.rejected(held.item, ending.error());
     }
   }
 

@@ -44,7 +44,6 @@ record Handlers(
     } catch (Verdict | UnusableTypeException e) {
       throw e;
     } catch (Exception e) {
-      Log.warn("item rejected, since its payload cannot be decoded", item);
       throw new Reject("cannot decode the payload: " + e);
     }
   }

@@ -16,6 +16,7 @@ final class Held {
   private static final long EXTEND_AFTER_MIN_NANOS = Duration.ofMillis(50).toNanos();
 
   final Item<byte[]> item;
+  final Delivery delivery;
 
   /// Null where no handler runs.
   Mailbox.@Nullable Errand handler;
@@ -35,8 +36,9 @@ final class Held {
   long leaseEndsAt;
   long extendAt;
 
-  Held(Item<byte[]> item) {
+  Held(Item<byte[]> item, Delivery delivery) {
     this.item = item;
+    this.delivery = delivery;
   }
 
   /// @param leaseLeft as a node has just answered it

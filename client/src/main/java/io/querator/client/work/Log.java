@@ -15,9 +15,17 @@ final class Log {
   }
 
   static void warn(String message, String queue, QueratorException cause) {
-    // It may be the page of a proxy.
-    String error = String.valueOf(cause.getMessage()).replaceAll("[\\p{Cc}\"]+", " ");
-    LOGGER.log(Level.WARNING, message + ": queue=" + queue + " error=\"" + error + "\"");
+    LOGGER.log(
+        Level.WARNING, message + ": queue=" + queue + error(String.valueOf(cause.getMessage())));
+  }
+
+  static void rejected(Item<?> item, String reason) {
+    LOGGER.log(Level.WARNING, "item rejected: " + item + error(reason));
+  }
+
+  /// @param text may be the page of a proxy, or quote a payload
+  private static String error(String text) {
+    return " error=\"" + text.replaceAll("[\\p{Cc}\"]+", " ") + "\"";
   }
 
   static void handlerFailed(Item<?> item, Throwable cause) {

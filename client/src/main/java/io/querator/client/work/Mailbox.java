@@ -3,6 +3,7 @@ package io.querator.client.work;
 import io.querator.client.QueratorException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,6 +25,7 @@ final class Mailbox implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().name("querator-work-", 1).factory());
+  private final Relay relay = new Relay(this::onThread);
   private final long originNanos = System.nanoTime();
   private long nowNanos;
   private long wakeAtNanos = NEVER;
@@ -65,29 +67,40 @@ final class Mailbox implements AutoCloseable {
 
   /// Has another thread do `work`, and the loop then execute the message that it returns.
   Errand run(Supplier<Runnable> work) {
+    return runBy(relay, work);
+  }
+
+  private Errand runBy(Executor executor, Supplier<Runnable> work) {
     Errand errand = new Errand();
+    executor.execute(() -> post(errand.execute(work)));
+    return errand;
+  }
+
+  private void onThread(Runnable task) {
     threads.execute(() -> {
       try {
-        post(errand.execute(work));
+        task.run();
       } catch (Throwable e) {
         post(() -> {
           throw new IllegalStateException("a thread of the worker has failed", e);
         });
       }
     });
-    return errand;
   }
 
   /// Has another thread make a call, and the loop then take its answer or failure.
   <A> Errand call(Supplier<A> call, Consumer<A> answered, Consumer<QueratorException> failed) {
-    return run(() -> {
-      try {
-        A answer = call.get();
-        return () -> answered.accept(answer);
-      } catch (QueratorException e) {
-        return () -> failed.accept(e);
-      }
-    });
+    // Not by the relay: an extension must not wait until a thousand handlers have their threads.
+    return runBy(
+        this::onThread,
+        () -> {
+          try {
+            A answer = call.get();
+            return () -> answered.accept(answer);
+          } catch (QueratorException e) {
+            return () -> failed.accept(e);
+          }
+        });
   }
 
   @Override

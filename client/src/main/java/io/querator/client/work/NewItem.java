@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueProduceItem;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,13 +69,25 @@ public final class NewItem {
   /// How long nobody gets it, up to 365 days.
   public NewItem delay(Duration value) {
     Ranges.check("delay", value, Duration.ZERO, Limits.DELAY_MAX);
-    return new NewItem(message.toBuilder().setDelay(GoDuration.format(value)), key);
+    return new NewItem(
+        message.toBuilder().clearEnqueueAt().setDelay(GoDuration.format(value)), key);
+  }
+
+  /// Until when nobody gets it, by the node's clock; instead of a [#delay].
+  public NewItem at(Instant value) {
+    Timestamp.Builder at =
+        Timestamp.newBuilder().setSeconds(value.getEpochSecond()).setNanos(value.getNano());
+    return new NewItem(message.toBuilder().clearDelay().setEnqueueAt(at), key);
   }
 
   /// Producing the item again under this key within 15 minutes adds nothing. It is needed only
   /// where the program itself repeats. A key belongs to a call, so that such an item is sent alone.
   public NewItem idempotencyKey(String value) {
-    return new NewItem(message.toBuilder(), requireNonNull(value, "idempotencyKey"));
+    if (value.isEmpty()) {
+      throw new IllegalArgumentException(
+          "idempotencyKey must not be empty; leave it out to get a random one");
+    }
+    return new NewItem(message.toBuilder(), value);
   }
 
   QueueProduceItem message() {
@@ -84,8 +98,8 @@ public final class NewItem {
   ///
   /// @throws IllegalArgumentException if they cannot share a call
   static String keyOf(List<NewItem> items) {
-    Ranges.check("the number of items", items.size(), 1, Limits.PRODUCE_ITEMS_MAX);
-    String key = items.getFirst().key;
+    Ranges.check("the number of items", items.size(), 0, Limits.PRODUCE_ITEMS_MAX);
+    String key = items.isEmpty() ? "" : items.getFirst().key;
     for (NewItem item : items) {
       if (!item.key.equals(key)) {
         throw new IllegalArgumentException(

@@ -33,7 +33,7 @@ public interface Producer extends AutoCloseable {
     return produceAll(List.of(item)).getFirst();
   }
 
-  /// As [#produce] for 1 to 1,000 items, of which all or none are stored.
+  /// As [#produce] for up to 1,000 items, of which all or none are stored.
   List<Produced> produceAll(List<NewItem> items);
 
   /// As [#produce] without waiting for the answer. What is chained to the future runs on the

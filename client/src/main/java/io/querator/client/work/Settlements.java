@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Tells the node how attempts have ended: at once if no such call is under way, else together with
-/// all that end meanwhile. Owned by the [WorkLoop].
+/// all that end meanwhile. The quick ones of a [Delivery] wait for each other. Owned by the
+/// [WorkLoop].
 final class Settlements {
   /// So many of the longest errors fit into a request.
   private static final int RETRY_ITEMS_MAX = 100;
@@ -51,7 +52,7 @@ final class Settlements {
     closedUntil.values().removeIf(mailbox::due);
     Map<Lane, List<Held>> ready = new LinkedHashMap<>();
     for (Held held : hand.unsettled()) {
-      Lane lane = held.ending == null ? null : Lane.of(held);
+      Lane lane = held.ending == null || held.delivery.isGathering() ? null : Lane.of(held);
       if (lane != null && isOpen(lane)) {
         ready.computeIfAbsent(lane, _ -> new ArrayList<>()).add(held);
       }

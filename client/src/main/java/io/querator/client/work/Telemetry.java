@@ -163,7 +163,7 @@ final class Telemetry {
         System.nanoTime(),
         span -> {
           span.setAttribute(PARTITION, String.valueOf(item.partition()))
-              .setAttribute(ID, item.id());
+              .setAttribute(ID, item.origin());
           link(span, producer);
         });
   }

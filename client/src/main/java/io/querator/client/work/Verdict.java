@@ -1,6 +1,6 @@
 package io.querator.client.work;
 
-/// What a handler throws to say what becomes of its item. Not a failure: it is not logged.
+/// What a handler throws to say what becomes of its item. Not a failure: it has no stack trace.
 public abstract sealed class Verdict extends RuntimeException permits RetryLater, GiveBack, Reject {
   private static final long serialVersionUID = 1;
 

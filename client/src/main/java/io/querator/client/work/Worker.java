@@ -279,7 +279,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /// Is told what has become of each item, when the node has answered; by several threads at
-    /// once.
+    /// once. Without such a listener, rejected items are logged.
     public Builder onSettled(BiConsumer<Item<byte[]>, Ending> value) {
       onSettled = value;
       return this;

@@ -11,8 +11,10 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.Reply;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -112,7 +114,11 @@ final class ProducerTest {
     Telemetry telemetry = new Telemetry(OpenTelemetry.noop(), node.client().settings(), "q", false);
     Parcel parcel =
         new Parcel(
-            List.of(NewItem.text("a").message()), "", telemetry.send(1), new CompletableFuture<>());
+            List.of(NewItem.text("a").message()),
+            "",
+            telemetry.send(1),
+            new CompletableFuture<>(),
+            new CountDownLatch(0));
     IntStream.range(0, Outbox.ITEMS_MAX).forEach(_ -> outbox.add(parcel, Duration.ZERO));
 
     assertThatThrownBy(() -> outbox.add(parcel, Duration.ofMillis(1)))
@@ -171,5 +177,42 @@ final class ProducerTest {
     serve();
 
     assertThatThrownBy(chained::get).hasMessageContaining("use produceAsync()");
+  }
+
+  @Test
+  void tellsOfARepeatOnlyUnderTheCallersKey() throws Exception {
+    var answers = meanwhile(Stream.of(NewItem.text("a"), NewItem.text("b").idempotencyKey("k")));
+
+    Reply repeated = Reply.newBuilder().setRepeated(true).build();
+    node.take(Call.QUEUE_PRODUCE).answer(repeated);
+    node.take(Call.QUEUE_PRODUCE).answer(repeated);
+
+    assertThat(answers).map(answer -> answer.join().repeated()).containsExactly(false, true);
+  }
+
+  @Test
+  void getsPastAProxysLimitsOfRateAndSize() throws Exception {
+    meanwhile(Stream.of("a", "b").map(NewItem::text));
+
+    node.take(Call.QUEUE_PRODUCE).refuseAsProxy(429);
+    node.take(Call.QUEUE_PRODUCE).refuseAsProxy(413);
+
+    assertThat(List.of(serve(), serve())).hasToString("[[a], [b]]");
+  }
+
+  @Test
+  void takesAnEmptyListButNoEmptyKey() {
+    assertThat(producer.produceAll(List.of())).isEmpty();
+    assertThatThrownBy(() -> NewItem.text("a").idempotencyKey(""))
+        .hasMessageContaining("must not be empty");
+  }
+
+  @Test
+  void sendsATimeOrADelayButNotBoth() {
+    NewItem item = NewItem.text("a").delay(Duration.ofHours(1)).at(Instant.ofEpochSecond(7));
+
+    assertThat(item.message().getEnqueueAt().getSeconds()).isEqualTo(7);
+    assertThat(item.message().getDelay()).isEmpty();
+    assertThat(item.delay(Duration.ofHours(1)).message().hasEnqueueAt()).isFalse();
   }
 }

@@ -41,6 +41,11 @@ final class SteppedNode implements AutoCloseable {
       return send(code, Reply.newBuilder().setCode(code).setMessage(message).build());
     }
 
+    Q refuseAsProxy(int status) throws IOException {
+      exchange.sendResponseHeaders(status, -1);
+      return drop();
+    }
+
     Q drop() {
       exchange.close();
       return request;
@@ -104,6 +109,7 @@ final class SteppedNode implements AutoCloseable {
       answer
           .addItemsBuilder()
           .setId(id)
+          .setOrigin("first-" + id)
           .setBytes(ByteString.copyFromUtf8(id))
           .setLeaseLeft(leaseLeft);
     }

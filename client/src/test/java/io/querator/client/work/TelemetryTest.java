@@ -3,6 +3,7 @@ package io.querator.client.work;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.metrics.SdkMeterProvider;
 import io.opentelemetry.sdk.metrics.data.MetricData;
@@ -74,6 +75,8 @@ final class TelemetryTest {
     String send = all.getFirst().getSpanId();
     SpanData process = all.get(3);
     assertThat(process.getParentSpanId()).isEqualTo(linkOnly ? "0".repeat(16) : send);
+    assertThat(process.getAttributes().get(AttributeKey.stringKey("messaging.message.id")))
+        .isEqualTo("first-a");
     assertThat(process.getLinks())
         .map(link -> link.getSpanContext().getSpanId())
         .containsExactly(send);
