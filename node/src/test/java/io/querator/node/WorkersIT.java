@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -125,6 +127,7 @@ final class WorkersIT {
 
   @ParameterizedTest
   @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void aWorkerDoesItsWorkAndEndsWhenItIsTold(Language language) throws Exception {
     prepare("plain", language);
     produce("ä 1", "2", "3");
@@ -141,6 +144,7 @@ final class WorkersIT {
 
   @ParameterizedTest
   @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void nothingIsLostOrDoneTwiceButWhatAKilledWorkerHeld(Language language) throws Exception {
     prepare("killed", language);
     List<String> names = IntStream.range(0, 12).mapToObj(i -> "item-" + i).toList();
@@ -176,6 +180,7 @@ final class WorkersIT {
 
   @ParameterizedTest
   @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void anItemIsHeldAsLongAsItsJobTakesUnlessItIsLost(Language language) throws Exception {
     prepare("long", language);
     produce("long");
@@ -199,6 +204,7 @@ final class WorkersIT {
 
   @ParameterizedTest
   @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void whatDoesNotEndInTimeIsReleasedAndWhatFailsIsRetried(Language language) throws Exception {
     prepare("stopped", language);
     open("bad");
@@ -254,7 +260,7 @@ final class WorkersIT {
   }
 
   private Process start(Language language, String text) throws IOException {
-    Path program = Files.writeString(folder.resolve("worker"), text);
+    Path program = Files.writeString(folder.resolve("worker-" + workers.size()), text);
     ProcessBuilder builder =
         new ProcessBuilder(language.program, program.toString()).directory(folder.toFile());
     builder.environment().putAll(Map.of("QUERATOR_URL", node.uri().toString(), "QUEUE", queue));
