@@ -30,6 +30,10 @@ final class ItemHeaders {
     if (given.isEmpty()) {
       return common;
     }
+    if (common != null && given.size() == 1 && trace.equals(given.get(TraceParent.NAME))) {
+      // as the SDKs send the items of one caller
+      return common;
+    }
     check(given);
     if (trace.isEmpty() || given.containsKey(TraceParent.NAME)) {
       return ItemExtra.of(given).encode();
