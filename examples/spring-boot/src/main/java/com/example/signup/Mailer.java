@@ -19,6 +19,7 @@ class Mailer implements Handler<Welcome> {
     if (email == null || !email.matches("[\\w.+-]+@[\\w.-]+")) {
       throw new Reject("not a mail address");
     }
+    // Your call of the mail server goes here. The pause leaves time to try Ctrl-C during a mail.
     Thread.sleep(Duration.ofSeconds(3));
     LOG.info("welcomed {} at attempt {}", email, item.attempts());
   }
