@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Collections;
 
 /// The one statement that writes a turn, whole or not at all, if its epoch still stands.
 ///
@@ -36,12 +37,23 @@ final class TurnStatement {
       "position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference,"
           + " encoding, payload, extra";
 
+  private static final String ITEM_ROWS = rows(13);
+  private static final String LEASE_ROWS = rows(7);
+  private static final String KEY_ROWS = rows(5);
+  private static final String LOW_WATER_ROWS = rows(2);
+
   private final Tables tables;
   private final Batch batch;
 
   TurnStatement(Tables tables, Batch batch) {
     this.tables = tables;
     this.batch = batch;
+  }
+
+  /// The end of an insert from one array for each column. In a select list the arrays are read side
+  /// by side; behind `FROM` each would be copied into a table of its own first.
+  private static String rows(int columns) {
+    return String.join(", ", Collections.nCopies(columns, "unnest(?)")) + " FROM f RETURNING 1)";
   }
 
   Outcome execute(Connection connection) throws SQLException {
@@ -111,8 +123,8 @@ final class TurnStatement {
         .append(items)
         .append(" (")
         .append(COLUMNS)
-        .append(
-            ") SELECT u.* FROM f, unnest(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) AS u RETURNING 1)");
+        .append(") SELECT ")
+        .append(ITEM_ROWS);
   }
 
   private static void appendMoves(StringBuilder sql, String items) {
@@ -141,28 +153,23 @@ final class TurnStatement {
   private void appendLeases(StringBuilder sql) {
     sql.append(", l AS (INSERT INTO ")
         .append(tables.lease())
-        .append(
-            """
-             (partition, id, client, deadline, first_position, last_position, items, held)
-            SELECT ?, u.* FROM f, unnest(?, ?, ?, ?, ?, ?, ?) AS u RETURNING 1)\
-            """);
+        .append(" (partition, id, client, deadline, first_position, last_position, items, held)")
+        .append(" SELECT ?, ")
+        .append(LEASE_ROWS);
   }
 
   private void appendKeys(StringBuilder sql) {
     sql.append(", k AS (INSERT INTO ")
         .append(tables.key())
-        .append(
-            """
-             (partition, minute, hash, request, first, count)
-            SELECT ?, u.* FROM f, unnest(?, ?, ?, ?, ?) AS u RETURNING 1)\
-            """)
+        .append(" (partition, minute, hash, request, first, count) SELECT ?, ")
+        .append(KEY_ROWS)
         .append(", g AS (DELETE FROM ")
         .append(tables.key())
         .append(" USING f WHERE partition = ? AND minute = ? AND hash = ANY (?) RETURNING 1)")
         .append(", w AS (INSERT INTO ")
         .append(tables.lowWater())
-        .append(
-            " (partition, ready, not_ready) SELECT ?, u.* FROM f, unnest(?, ?) AS u RETURNING 1)");
+        .append(" (partition, ready, not_ready) SELECT ?, ")
+        .append(LOW_WATER_ROWS);
   }
 
   void bind(Parameters parameters) throws SQLException {
