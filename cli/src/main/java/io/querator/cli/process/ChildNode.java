@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A node in a process of its own. Safe for use by many threads.
 public final class ChildNode {
@@ -40,6 +41,15 @@ public final class ChildNode {
   /// Options for files of classes, of which a JVM takes one only: with two it does not start.
   private static final Pattern FILE_OF_CLASSES =
       Pattern.compile("-Xshare|AOT|SharedArchive|ClassList|ArchiveClasses");
+
+  /// As `bin/run-java` has them, which says why.
+  private static final List<String> WITH_CACHE =
+      List.of(
+          "-Xlog:cds*=off",
+          "-Xlog:aot*=off",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:Tier0ProfileDelayFactor=1",
+          "-XX:Tier2ProfileDelayFactor=1");
 
   /// Where a JVM finds further options.
   private static final List<String> OPTION_VARIABLES =
@@ -136,7 +146,7 @@ public final class ChildNode {
             .map(name -> System.getenv().getOrDefault(name, ""))
             .anyMatch(FILE_OF_CLASSES.asPredicate());
     return Files.exists(cache) && !hasOther
-        ? List.of("-XX:AOTCache=" + cache, "-Xlog:cds*=off", "-Xlog:aot*=off")
+        ? Stream.concat(Stream.of("-XX:AOTCache=" + cache), WITH_CACHE.stream()).toList()
         : List.of();
   }
 
