@@ -217,7 +217,7 @@ final class LauncherIT {
     Files.createFile(cache);
 
     assertThat(launch("bench").output())
-        .contains("<-XX:AOTCache=" + cache + ">")
+        .contains("<-XX:AOTCache=" + cache + ">", "<-XX:Tier2ProfileDelayFactor=1>")
         .endsWith("querator.jar><bench>\n");
     for (String variable : List.of("QUERATOR_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
       Map<String, String> environment = environment();

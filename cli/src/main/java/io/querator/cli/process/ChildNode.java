@@ -102,11 +102,11 @@ public final class ChildNode {
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--sun-misc-unsafe-memory-access=allow");
-    command.addAll(jvm);
     if (program.getFirst().equals("-jar")
         && jvm.stream().noneMatch(FILE_OF_CLASSES.asPredicate())) {
       command.addAll(cache(Path.of(program.getLast())));
     }
+    command.addAll(jvm);
     command.addAll(program);
     command.addAll(List.of("server", "--log-format=json"));
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
