@@ -25,6 +25,10 @@ final class Hand {
   private final Telemetry telemetry;
   private final WorkerSettings settings;
   private final Set<Held> items = new LinkedHashSet<>();
+  private final Prefetch prefetch;
+
+  /// Handlers that have not ended.
+  private int running;
 
   /// Calls of the user's listeners that have not returned.
   private int telling;
@@ -36,11 +40,17 @@ final class Hand {
     this.mailbox = mailbox;
     this.telemetry = telemetry;
     this.settings = settings;
+    this.prefetch = new Prefetch(mailbox, settings.polling().prefetch());
   }
 
   /// Negative while a slow listener holds the worker up.
   int freeSlots() {
-    return settings.concurrency() - items.size() - Math.max(0, telling - settings.concurrency());
+    int slots = settings.concurrency() + prefetch.slots(mailbox.now());
+    return slots - items.size() - Math.max(0, telling - slots);
+  }
+
+  Prefetch prefetch() {
+    return prefetch;
   }
 
   /// A copy, in the order in which they came.
@@ -62,17 +72,29 @@ final class Hand {
 
   /// @param wanted whether handlers get the items; else they are released
   void take(QueueLeaseResponse answer, boolean wanted) {
-    Duration maxRuntime = settings.patience().maxRuntime();
     Delivery delivery = new Delivery(mailbox, wanted ? answer.getItemsCount() : 0);
     for (QueueLeaseItem leased : answer.getItemsList()) {
       Held held = new Held(Item.of(settings.queue(), answer.getPartition(), leased), delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());
       items.add(held);
       if (wanted) {
-        held.overdueAt = mailbox.after(maxRuntime == null ? WARN_AFTER : maxRuntime);
-        held.handler = mailbox.run(() -> handle(held));
+        prefetch.add(held);
       } else {
         held.ending = Ending.RELEASED;
+      }
+    }
+    startHandlers();
+  }
+
+  private void startHandlers() {
+    Duration maxRuntime = settings.patience().maxRuntime();
+    while (running < settings.concurrency() && !prefetch.isEmpty()) {
+      Held held = prefetch.takeOldest();
+      // its lease may have been lost while it waited
+      if (!held.settled) {
+        running++;
+        held.overdueAt = mailbox.after(maxRuntime == null ? WARN_AFTER : maxRuntime);
+        held.handler = mailbox.run(() -> handle(held));
       }
     }
   }
@@ -109,6 +131,10 @@ final class Hand {
 
   private void handled(Held held, Ending ending, Context trace) {
     held.delivery.handlerEnded();
+    running--;
+    if (ending.kind() == Ending.Kind.COMPLETED) {
+      prefetch.countCompleted(mailbox.now());
+    }
     held.handler = null;
     held.overdueAt = Mailbox.NEVER;
     if (held.settled) {
@@ -119,8 +145,10 @@ final class Hand {
     }
   }
 
-  /// Deals with handlers whose time is over.
+  /// Starts handlers, and deals with those whose time is over.
   void turn() {
+    prefetch.turn();
+    startHandlers();
     for (Held held : items) {
       while (mailbox.due(held.overdueAt)) {
         held.overdueAt = Mailbox.NEVER;
@@ -165,6 +193,9 @@ final class Hand {
     held.settled = true;
     if (held.handler == null) {
       items.remove(held);
+    }
+    if (held.prefetched && ending.kind() == Ending.Kind.RELEASED) {
+      return;
     }
     summary.set(summary().plus(ending.kind()));
     BiConsumer<Item<byte[]>, Ending> listener = settings.onSettled();

@@ -30,6 +30,9 @@ final class Held {
   /// Has the span of the handler, when that has ended.
   Context trace = Context.root();
 
+  /// It was leased ahead, and no handler has got it.
+  boolean prefetched;
+
   /// Nothing more is sent about it.
   boolean settled;
 

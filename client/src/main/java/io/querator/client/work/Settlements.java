@@ -3,6 +3,7 @@ package io.querator.client.work;
 import io.querator.client.Limits;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,6 +18,9 @@ import java.util.Set;
 final class Settlements {
   /// So many of the longest errors fit into a request.
   private static final int RETRY_ITEMS_MAX = 100;
+
+  /// Between calls, while handlers have prefetched items to go on with.
+  private static final Duration GATHER = Duration.ofMillis(25);
 
   private final Mailbox mailbox;
   private final QueueCalls calls;
@@ -101,7 +105,11 @@ final class Settlements {
 
   /// @param gone ids that were not leased any more
   private void answered(Lane lane, Batch batch, Set<String> gone) {
-    closedUntil.remove(lane);
+    if (lane.kind() == Ending.Kind.COMPLETED && !hand.prefetch().isEmpty()) {
+      closedUntil.put(lane, mailbox.after(GATHER));
+    } else {
+      closedUntil.remove(lane);
+    }
     for (Held held : batch.items()) {
       // What is gone while its lease lasts was ended by an attempt whose answer was lost.
       if (gone.contains(held.item.id()) && held.leaseEndsAt <= mailbox.now()) {

@@ -78,6 +78,7 @@ final class WorkLoop {
 
   private void stopAfter(Duration grace) {
     polls.close();
+    hand.prefetch().releaseAll();
     cancelAt = Math.min(cancelAt, mailbox.after(grace));
     abandonAt = cancelAt + settings.patience().cancelTimeout().plus(LAST_CALLS).toNanos();
   }

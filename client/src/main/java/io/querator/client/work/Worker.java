@@ -167,6 +167,7 @@ public final class Worker implements AutoCloseable {
     private final List<Middleware> middleware = new ArrayList<>();
     private @Nullable Handler<byte[]> others;
     private int concurrency = 10;
+    private int prefetch;
     private Duration grace = Duration.ofSeconds(25);
     private Duration cancelTimeout = Duration.ofSeconds(2);
     private Duration pollTimeout = Duration.ofSeconds(30);
@@ -222,6 +223,15 @@ public final class Worker implements AutoCloseable {
     /// How many items are in hand at once, each on a platform thread: 1 to 10,000; 10, if not set.
     public Builder concurrency(int value) {
       concurrency = Ranges.check("concurrency", value, 1, CONCURRENCY_MAX);
+      return this;
+    }
+
+    /// How many further items it may hold while it completes over 100 a second, so that handlers do
+    /// not wait for calls: 0 to 1,000; 0, if not set. Those that no handler has got within a second
+    /// are released, without a word to [#onSettled]. If the process is killed, each of them has
+    /// used an attempt.
+    public Builder prefetch(int value) {
+      prefetch = Ranges.check("prefetch", value, 0, Limits.LEASE_ITEMS_MAX);
       return this;
     }
 
@@ -316,7 +326,7 @@ public final class Worker implements AutoCloseable {
               new Handlers(byKind, others, middleware),
               concurrency,
               new WorkerSettings.Polling(
-                  clientId, pollTimeout, maxItems, stopWhenEmpty, failWithoutQueue),
+                  clientId, pollTimeout, maxItems, prefetch, stopWhenEmpty, failWithoutQueue),
               new WorkerSettings.Patience(grace, maxRuntime, cancelTimeout),
               onSettled,
               onStopping));

@@ -19,6 +19,7 @@ record WorkerSettings(
       String clientId,
       Duration timeout,
       long maxItems,
+      int prefetch,
       boolean stopWhenEmpty,
       boolean failWithoutQueue) {}
 

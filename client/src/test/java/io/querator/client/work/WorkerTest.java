@@ -21,6 +21,8 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a real node cannot be made to do at a chosen moment. The scenarios of `sdk-tests` have the
 /// rest.
@@ -68,6 +70,26 @@ final class WorkerTest {
     node.take(Call.QUEUE_LEASE).answer(items);
     begun.acquire(items.getItemsCount());
     return worker;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void releasesPrefetchedItemsBehindASlowOneAndAtAStop(boolean stop) throws Exception {
+    Worker worker = start(worker().concurrency(1).prefetch(2));
+    node.take(Call.QUEUE_LEASE).answer(items("1h", "wait", "a", "b"));
+    begun.acquire();
+    if (stop) {
+      worker.stop();
+      gate.release();
+    }
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a", "b");
+
+    worker.stop();
+    gate.release();
+    node.take(Call.QUEUE_COMPLETE).succeed();
+    assertThat(worker.await()).isEqualTo(new Summary(1, 0, 0, 0, 0));
+    assertThat(begun.availablePermits()).isZero();
   }
 
   @Test

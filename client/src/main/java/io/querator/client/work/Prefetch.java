@@ -1,0 +1,77 @@
+package io.querator.client.work;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Items that wait for a handler, and how many may: as many as handlers have just completed in a
+/// [#PERIOD]. Owned by the [WorkLoop].
+final class Prefetch {
+  private static final Duration PERIOD = Duration.ofMillis(200);
+
+  /// With fewer in a period, calls are not what holds the worker up.
+  private static final int COMPLETED_MIN = 20;
+
+  /// After that, other workers are to have them.
+  private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+  private record Waiting(Held held, long until) {}
+
+  private final Mailbox mailbox;
+  private final int itemsMax;
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private long period;
+  private int completedNow;
+  private int completedBefore;
+
+  Prefetch(Mailbox mailbox, int itemsMax) {
+    this.mailbox = mailbox;
+    this.itemsMax = itemsMax;
+  }
+
+  int slots(long now) {
+    advance(now);
+    return completedBefore < COMPLETED_MIN ? 0 : Math.min(completedBefore, itemsMax);
+  }
+
+  void countCompleted(long now) {
+    advance(now);
+    completedNow++;
+  }
+
+  private void advance(long now) {
+    long present = now / PERIOD.toNanos();
+    if (present != period) {
+      completedBefore = present == period + 1 ? completedNow : 0;
+      completedNow = 0;
+      period = present;
+    }
+  }
+
+  void add(Held held) {
+    held.prefetched = true;
+    waiting.add(new Waiting(held, mailbox.after(WAIT_MAX)));
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  Held takeOldest() {
+    Held held = waiting.remove().held();
+    held.prefetched = false;
+    return held;
+  }
+
+  /// Releases all, not only the late ones, which the others would overtake.
+  void turn() {
+    if (!isEmpty() && mailbox.due(waiting.element().until())) {
+      releaseAll();
+    }
+  }
+
+  void releaseAll() {
+    waiting.forEach(one -> one.held().ending = Ending.RELEASED);
+    waiting.clear();
+  }
+}
