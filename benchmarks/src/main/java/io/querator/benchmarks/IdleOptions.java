@@ -26,7 +26,7 @@ record IdleOptions(
     Path jar) {
   static final String USAGE =
       """
-      usage: querator bench idle [options]
+      usage: querator bench idle [-o table|json|ndjson] [options]
 
       Makes queues, starts a node that has them all to keep, and says how long the start took, how
       long until an item of the first queue was leased, and what the node and the database cost

@@ -1,6 +1,11 @@
 package io.querator.benchmarks;
 
 import io.querator.benchmarks.sides.LoadException;
+import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Output;
+import io.querator.cli.shell.OutputArgument;
+import io.querator.cli.shell.Shell;
 import io.querator.cli.text.UsageException;
 import io.querator.client.QueratorException;
 import io.querator.storage.StorageException;
@@ -10,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /// `querator bench compare`, `querator bench idle` and `querator bench micro`. Progress goes to the
 /// standard error.
@@ -21,7 +27,8 @@ public final class Main {
 
   /// What one command does with its arguments.
   private interface Command {
-    void run(List<String> arguments) throws IOException, SQLException, InterruptedException;
+    void run(List<String> arguments, Output output)
+        throws IOException, SQLException, InterruptedException;
   }
 
   /// Exits with 1 if it failed, with 2 if the arguments are wrong.
@@ -35,7 +42,7 @@ public final class Main {
       case "idle" -> System.exit(run(Main::idle, rest, IdleOptions.USAGE));
       case "micro" -> org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
       default -> {
-        tell("the first argument must be one of compare, idle and micro");
+        System.err.println("querator: the first argument must be one of compare, idle and micro");
         System.exit(USAGE);
       }
     }
@@ -47,38 +54,35 @@ public final class Main {
       System.out.println(usage);
       return 0;
     }
+    OutputArgument format = OutputArgument.in(arguments);
+    Output output = format.output(Shell.ofProcess(_ -> {}));
     try {
-      command.run(arguments);
+      command.run(format.othersOfReport(), output);
       return 0;
     } catch (UsageException e) {
-      tell(String.valueOf(e.getMessage()));
-      return USAGE;
+      return output.error(CommandFailure.of(e));
     } catch (IOException | SQLException | LoadException | QueratorException | StorageException e) {
-      tell(String.valueOf(e.getMessage()));
-      return FAILED;
+      return output.error(new CommandFailure(FAILED, String.valueOf(e.getMessage())));
     }
   }
 
-  private static void compare(List<String> arguments)
+  private static void compare(List<String> arguments, Output output)
       throws IOException, SQLException, InterruptedException {
     Options options = Options.parse(arguments);
     if (options.install()) {
-      Installation.run(Main::tell);
+      Installation.run(output::note);
     }
-    Result result = Comparison.of(options, Main::tell);
-    System.out.println(result.text());
+    Result result = Comparison.of(options, output::note);
+    output.report(result.text(), Json.document(result.json()).orElseThrow());
     Path json = options.json();
     if (json != null) {
       Files.writeString(json, result.json());
     }
   }
 
-  private static void idle(List<String> arguments)
+  private static void idle(List<String> arguments, Output output)
       throws IOException, SQLException, InterruptedException {
-    Idle.of(IdleOptions.parse(arguments), Main::tell).forEach(System.out::println);
-  }
-
-  private static void tell(String line) {
-    System.err.println("querator: " + line);
+    List<String> facts = Idle.of(IdleOptions.parse(arguments), output::note);
+    output.report(String.join("\n", facts), Json.mapper().valueToTree(Map.of("facts", facts)));
   }
 }

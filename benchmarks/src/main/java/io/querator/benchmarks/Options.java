@@ -40,7 +40,7 @@ record Options(
 
   static final String USAGE =
       """
-      usage: querator bench compare [options]
+      usage: querator bench compare [-o table|json|ndjson] [options]
 
       Measures Querator and other ways to have a queue on this machine, one after the other in each
       round, in turn from the first and from the last, all of them durable and with as many

@@ -1,18 +1,28 @@
 package io.querator.chaos;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.chaos.check.Rule;
 import io.querator.chaos.check.Violation;
 import io.querator.chaos.report.Report;
 import io.querator.chaos.report.Service;
+import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.Output;
+import io.querator.cli.shell.OutputArgument;
+import io.querator.cli.shell.Shell;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// `querator chaos`.
@@ -24,63 +34,85 @@ public final class Main {
   /// The run itself has failed, which says nothing about rules.
   private static final int FAILED = 3;
 
+  private static final ObjectMapper JSON =
+      new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+
   private Main() {}
 
   public static void main(String[] arguments) throws InterruptedException {
     System.setProperty("logback.configurationFile", "logback-chaos.xml");
-    System.exit(run(Arrays.asList(arguments)));
+    System.exit(run(Arrays.asList(arguments), Shell.ofProcess(_ -> {})));
   }
 
-  private static int run(List<String> arguments) throws InterruptedException {
+  static int run(List<String> arguments, Shell shell) throws InterruptedException {
+    OutputArgument format = OutputArgument.in(arguments);
+    Output output = format.output(shell);
+    try {
+      return run(format.othersOfReport(), output);
+    } catch (UsageException | io.querator.cli.text.UsageException e) {
+      return output.error(
+          new CommandFailure(USAGE, e.getMessage() + "; see ./querator chaos --help"));
+    } catch (CommandFailure e) {
+      return output.error(e.status() == BROKEN ? e.withStatus(FAILED) : e);
+    } catch (IOException | RuntimeException e) {
+      if (!output.isJson()) {
+        e.printStackTrace();
+      }
+      return output.error(new CommandFailure(FAILED, "the run has failed: " + e));
+    }
+  }
+
+  private static int run(List<String> arguments, Output output)
+      throws IOException, InterruptedException {
     if (arguments.contains("--help") || arguments.contains("-h")) {
-      System.out.print(Options.USAGE);
+      output.write(Options.USAGE);
       return 0;
     }
-    try {
-      if (!arguments.isEmpty() && arguments.getFirst().equals("check")) {
-        if (arguments.size() != 2) {
-          throw new UsageException("check needs one file");
-        }
-        return tell(Report.of(Path.of(arguments.getLast()).toAbsolutePath()));
+    if (!arguments.isEmpty() && arguments.getFirst().equals("check")) {
+      if (arguments.size() != 2) {
+        throw new UsageException("check needs one file");
       }
-      if (!arguments.isEmpty() && arguments.getFirst().equals("gaps")) {
-        if (arguments.size() < 2) {
-          throw new UsageException("gaps needs files");
-        }
-        Service.of(arguments.stream().skip(1).map(Path::of).toList())
-            .forEach(gaps -> System.out.println(gaps.text()));
-        return 0;
-      }
-      Options options =
-          Options.of(arguments, project(), ThreadLocalRandom.current().nextLong(1_000_000));
-      long start = System.nanoTime();
-      return tell(
-          ChaosRun.of(
-              options,
-              line ->
-                  System.out.printf(
-                      Locale.ROOT, "%6.1f s  %s%n", (System.nanoTime() - start) / 1e9, line)));
-    } catch (UsageException e) {
-      System.err.println("querator chaos: " + e.getMessage() + "; see ./querator chaos --help");
-      return USAGE;
-    } catch (IOException | RuntimeException e) {
-      System.err.println("querator chaos: the run has failed");
-      e.printStackTrace();
-      return FAILED;
+      return tell(Report.of(Path.of(arguments.getLast()).toAbsolutePath()), output);
     }
+    if (!arguments.isEmpty() && arguments.getFirst().equals("gaps")) {
+      if (arguments.size() < 2) {
+        throw new UsageException("gaps needs files");
+      }
+      Collection<Service.Gaps> gaps = Service.of(arguments.stream().skip(1).map(Path::of).toList());
+      output.report(
+          gaps.stream().map(Service.Gaps::text).collect(Collectors.joining("\n")),
+          JSON.valueToTree(Map.of("gaps", gaps)));
+      return 0;
+    }
+    Options options =
+        Options.of(arguments, project(), ThreadLocalRandom.current().nextLong(1_000_000));
+    long start = System.nanoTime();
+    Consumer<String> progress =
+        line ->
+            output.note(
+                String.format(Locale.ROOT, "%6.1f s  %s", (System.nanoTime() - start) / 1e9, line));
+    return tell(ChaosRun.of(options, progress), output);
   }
 
-  private static int tell(Report report) {
-    System.out.println(report.figures());
+  private static int tell(Report report, Output output) {
+    List<Violation> violations = report.verdict().violations();
     Map<Rule, Long> broken =
-        report.verdict().violations().stream()
+        violations.stream()
             .collect(Collectors.groupingBy(Violation::rule, TreeMap::new, Collectors.counting()));
-    broken.forEach((rule, count) -> System.out.println(rule + ": " + count));
-    report.verdict().violations().stream()
-        .limit(SHOWN_MAX)
-        .forEach(violation -> System.out.println(violation.rule() + ": " + violation.text()));
-    System.out.println("report: " + report.page());
-    return report.verdict().violations().isEmpty() ? 0 : BROKEN;
+    List<String> examples =
+        violations.stream()
+            .limit(SHOWN_MAX)
+            .map(violation -> violation.rule() + ": " + violation.text())
+            .toList();
+    StringJoiner text = new StringJoiner("\n").add(report.figures().toString());
+    broken.forEach((rule, count) -> text.add(rule + ": " + count));
+    examples.forEach(text::add);
+    text.add("report: " + report.page());
+    ObjectNode json = JSON.valueToTree(report.figures());
+    json.set("broken", JSON.valueToTree(broken));
+    json.set("examples", JSON.valueToTree(examples));
+    output.report(text.toString(), json.put("report", report.page().toString()));
+    return violations.isEmpty() ? 0 : BROKEN;
   }
 
   /// The folder of the project in which this program was built.

@@ -73,6 +73,7 @@ public record Options(
         --nodes N          3 to 7; 3 without it
         --faults a,b       only these; 'none' for none
         --report DIR       where history and page go; target/chaos/... without it
+        -o FORMAT          table, json or ndjson; for check and gaps, too
         --jar FILE         the packaged node
         --upgrade-from FILE
                            that of an older version, which the nodes run until their first end

@@ -1,14 +1,19 @@
 package io.querator.chaos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.chaos.report.Report;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Shell;
 import io.querator.storage.embedded.TestPrograms;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -25,19 +30,22 @@ class ChaosIT {
     List<String> arguments =
         new ArrayList<>(
             Arrays.asList(System.getProperty("querator.chaos", "--quick").split(" +", -1)));
-    Options options =
-        Options.of(
+    arguments.add("--output=json");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    int status =
+        Main.run(
             arguments,
-            Path.of("..").toAbsolutePath().normalize(),
-            ThreadLocalRandom.current().nextLong(1_000_000));
+            new Shell(
+                Map.of(), System.in, out, System.err, false, CompletableFuture::new, _ -> {}));
 
-    Report report = ChaosRun.of(options, System.out::println);
-
-    System.out.println(report.figures());
-    assertThat(report.verdict().violations()).as("see " + report.page()).isEmpty();
-    assertThat(report.figures().items()).isPositive();
-    assertThat(report.verdict().bursts()).isPositive();
-    assertThat(report.page().resolveSibling("nodes").resolve("n1.log"))
+    assertThat(status).as(out.toString(UTF_8)).isZero();
+    JsonNode report = Json.document(out.toString(UTF_8)).orElseThrow();
+    System.out.println(report);
+    assertThat(report.required("violations").asInt()).isZero();
+    assertThat(report.path("items").asLong()).isPositive();
+    assertThat(report.path("bursts").asLong()).isPositive();
+    assertThat(Path.of(report.path("report").asText()).resolveSibling("nodes").resolve("n1.log"))
         .content()
         .contains("\"ready\"");
   }

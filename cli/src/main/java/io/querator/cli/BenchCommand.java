@@ -2,8 +2,8 @@ package io.querator.cli;
 
 import io.querator.cli.bench.Bench;
 import io.querator.cli.connection.TlsOptions;
-import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Output;
+import io.querator.cli.shell.OutputArgument;
 import io.querator.cli.shell.Shell;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `querator bench`: takes the options about TLS, and leaves all others, and the help, to [Bench].
+/// `querator bench`: takes `-o` and the options about TLS, and leaves all others, and the help, to
+/// [Bench].
 @Command(name = "bench", description = "measure this machine, or nodes that run")
 final class BenchCommand implements Callable<Integer> {
   @Mixin private final TlsOptions tls = new TlsOptions();
@@ -27,8 +28,10 @@ final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    shell.divertLog().accept(new Output(shell, Format.TABLE)::note);
+    OutputArgument format = OutputArgument.in(arguments);
+    Output output = format.output(shell);
+    shell.divertLog().accept(output::note);
     tls.makeDefault();
-    return Bench.run(arguments);
+    return Bench.run(format.othersOfReport(), output);
   }
 }

@@ -12,6 +12,7 @@ import io.querator.cli.queue.QueuesCommand;
 import io.querator.cli.queue.RedriveCommand;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Output;
+import io.querator.cli.shell.OutputArgument;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.ShellCommand;
 import io.querator.cli.text.DurationArgument;
@@ -93,7 +94,8 @@ public final class Tools {
   /// @param arguments its name first
   /// @return one of [ExitStatus]
   public int run(List<String> arguments) {
-    Output output = new Output(shell, WrongArguments.format(arguments));
+    // also where it comes after the place at which the parser gives up
+    Output output = OutputArgument.in(arguments).output(shell);
     Supplier<Callable<Integer>> named = commands.get(arguments.getFirst());
     if (named == null) {
       return output.error(

@@ -1,7 +1,6 @@
 package io.querator.cli;
 
 import io.querator.cli.shell.CommandFailure;
-import io.querator.cli.shell.Format;
 import io.querator.cli.text.UsageException;
 import java.util.List;
 import java.util.Optional;
@@ -16,21 +15,6 @@ final class WrongArguments {
   private static final char REPLACEMENT = 0xFFFD;
 
   private WrongArguments() {}
-
-  /// The format that is asked for, also after the place where the parser gives up.
-  static Format format(List<String> arguments) {
-    Format format = Format.TABLE;
-    for (int i = 0; i < arguments.size() && !arguments.get(i).equals("--"); i++) {
-      String argument = arguments.get(i);
-      if (argument.startsWith("-o") || argument.startsWith("--output")) {
-        String value = argument.replaceFirst("^(--output|-o)=?", "");
-        format =
-            Format.named(value.isEmpty() && i + 1 < arguments.size() ? arguments.get(i + 1) : value)
-                .orElse(format);
-      }
-    }
-    return format;
-  }
 
   /// Refuses an argument that has not arrived as it was typed, before it is stored so.
   static Optional<CommandFailure> unreadable(List<String> arguments) {

@@ -119,13 +119,14 @@ final class BenchIT {
               "--seconds=3",
               "--warm-up=0",
               "--keyed",
+              "--output=ndjson",
               "--encoding=protobuf",
               "--partitions=3");
 
       String output = output(bench);
 
       assertThat(bench.exitValue()).as(output).isZero();
-      assertThat(output).contains("unknown, since the database is not asked");
+      assertThat(output).contains("unknown, since the database is not asked", figures().toString());
       JsonNode measurement = figures().get(0);
       assertPositive(measurement, "items_per_second", "commits_per_second");
       assertThat(measurement.get("wal_bytes_per_item").isNull()).isTrue();

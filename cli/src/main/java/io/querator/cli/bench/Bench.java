@@ -2,7 +2,9 @@ package io.querator.cli.bench;
 
 import io.querator.cli.ExitStatus;
 import io.querator.cli.bench.Options.Target;
-import io.querator.cli.text.UsageException;
+import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Output;
 import io.querator.client.QueratorException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +21,7 @@ public final class Bench {
 
   /// @param arguments those of [Option], or [Guard#NAME] and those of [Guard]
   /// @return the exit status of the process
-  public static int run(List<String> arguments) throws InterruptedException {
+  public static int run(List<String> arguments, Output output) throws InterruptedException {
     boolean isGuard = !arguments.isEmpty() && arguments.getFirst().equals(Guard.NAME);
     if (Options.helpIn(arguments)) {
       System.out.println(isGuard ? Guard.USAGE : Option.text());
@@ -27,27 +29,23 @@ public final class Bench {
     }
     try {
       if (isGuard) {
-        return Guard.run(arguments.subList(1, arguments.size()), Bench::tell);
+        return Guard.run(arguments.subList(1, arguments.size()), output);
       }
-      run(Options.parse(arguments));
+      run(Options.parse(arguments), output);
       return ExitStatus.OK;
-    } catch (UsageException e) {
-      tell(String.valueOf(e.getMessage()));
-      return ExitStatus.USAGE;
     } catch (BenchException | QueratorException e) {
-      tell(String.valueOf(e.getMessage()));
-      return ExitStatus.FAILED;
+      return output.error(new CommandFailure(ExitStatus.FAILED, String.valueOf(e.getMessage())));
     }
   }
 
-  private static void run(Options options) throws InterruptedException {
+  private static void run(Options options, Output output) throws InterruptedException {
     Report report;
-    try (Subject subject = open(options.target());
-        Measurements measurements = new Measurements(subject, Bench::tell)) {
+    try (Subject subject = open(options.target(), output);
+        Measurements measurements = new Measurements(subject, output::note)) {
       List<String> facts = facts(subject, options);
       report = new Report(facts, measurements.run(options));
     }
-    System.out.println(report.text());
+    output.report(report.text(), Json.document(report.json()).orElseThrow());
     Path json = options.json();
     if (json != null) {
       write(json, report.json());
@@ -58,9 +56,9 @@ public final class Bench {
     }
   }
 
-  private static Subject open(Target target) throws InterruptedException {
+  private static Subject open(Target target, Output output) throws InterruptedException {
     return target.urls().isEmpty()
-        ? OwnNode.start(target, Bench::tell)
+        ? OwnNode.start(target, output::note)
         : new RunningNodes(target.urls(), target.database());
   }
 
@@ -95,9 +93,5 @@ public final class Bench {
     } catch (IOException e) {
       throw new BenchException("cannot write " + file + ": " + e.getMessage(), e);
     }
-  }
-
-  private static void tell(String line) {
-    System.err.println("querator: " + line);
   }
 }

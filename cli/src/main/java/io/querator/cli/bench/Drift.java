@@ -1,5 +1,7 @@
 package io.querator.cli.bench;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.querator.cli.shell.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +73,12 @@ record Drift(String name, List<Double> ratios) {
         median(),
         ratios.get(outside),
         ratios.get(ratios.size() - 1 - outside));
+  }
+
+  ObjectNode json() {
+    ObjectNode json = Json.object().put("name", name).put("grew", grew()).put("median", median());
+    ratios.forEach(json.putArray("ratios")::add);
+    return json;
   }
 
   /// A line that names what grew.

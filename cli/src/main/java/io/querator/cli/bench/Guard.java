@@ -1,8 +1,11 @@
 package io.querator.cli.bench;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.bench.Options.Target;
 import io.querator.cli.bench.Options.Timing;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Output;
 import io.querator.cli.text.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// `querator bench guard`: whether an item costs this build more than another one. Both have a node
@@ -44,7 +46,7 @@ final class Guard {
                                 checkout as COMMIT, it is the options that are compared
         --node-settings KEY=VALUE …   likewise, such as access.mode=keys
         --encoding, --producers, --consumers, --next, --payload, --partitions, --keyed, --rate, --depth,
-        --leased, --retried and --directory as for querator bench\
+        --leased, --retried, --directory and -o as for querator bench\
       """;
 
   private static final List<String> DEFAULTS =
@@ -60,22 +62,22 @@ final class Guard {
 
   private final Options options;
   private final boolean together;
-  private final Consumer<String> progress;
+  private final Output output;
 
-  private Guard(Options options, boolean together, Consumer<String> progress) {
+  private Guard(Options options, boolean together, Output output) {
     this.together = together;
     this.options = options;
-    this.progress = progress;
+    this.output = output;
   }
 
   /// @param arguments those of [#USAGE]
   /// @return the exit status of the process
-  static int run(List<String> arguments, Consumer<String> progress) throws InterruptedException {
+  static int run(List<String> arguments, Output output) throws InterruptedException {
     boolean isNamed = !arguments.isEmpty() && !arguments.getFirst().startsWith("-");
     List<String> words = new ArrayList<>(DEFAULTS);
     words.addAll(arguments.subList(isNamed ? 1 : 0, arguments.size()));
     boolean together = words.remove(TOGETHER);
-    Guard guard = new Guard(checked(Options.parse(words)), together, progress);
+    Guard guard = new Guard(checked(Options.parse(words)), together, output);
     try {
       List<Drift> drifts = guard.compare(isNamed ? arguments.getFirst() : null);
       return drifts.stream().anyMatch(Drift::grew) ? ExitStatus.FAILED : ExitStatus.OK;
@@ -105,7 +107,7 @@ final class Guard {
     String name = other == null ? OtherBuild.lastTag(checkout) : other;
     String commit = OtherBuild.commit(checkout, name);
     try (OtherBuild build =
-        OtherBuild.of(checkout, commit, options.target().directory(), progress)) {
+        OtherBuild.of(checkout, commit, options.target().directory(), output::note)) {
       return compare(name, build.jar());
     }
   }
@@ -121,8 +123,8 @@ final class Guard {
     Target target = options.target();
     List<String> jvm = new ArrayList<>(target.nodeJvm());
     jvm.add(WITHOUT_CACHE);
-    try (Subject before = OwnNode.start(target.plain(jar, List.of(WITHOUT_CACHE)), progress);
-        Subject after = OwnNode.start(target.with(jvm), progress);
+    try (Subject before = OwnNode.start(target.plain(jar, List.of(WITHOUT_CACHE)), output::note);
+        Subject after = OwnNode.start(target.with(jvm), output::note);
         Measurements beforeRuns = new Measurements(before, _ -> {});
         Measurements afterRuns = new Measurements(after, _ -> {})) {
       for (int batch : options.batches()) {
@@ -133,15 +135,18 @@ final class Guard {
         drifts.addAll(Drift.of(batch, pairs(beforeRuns, afterRuns, batch)));
       }
     }
-    drifts.forEach(drift -> progress.accept(drift.text()));
-    System.out.println(Drift.verdict(name, drifts));
+    drifts.forEach(drift -> output.note(drift.text()));
+    ObjectNode json =
+        Json.object().put("other", name).put("slower", drifts.stream().anyMatch(Drift::grew));
+    json.putArray("costs").addAll(drifts.stream().map(Drift::json).toList());
+    output.report(Drift.verdict(name, drifts), json);
     return drifts;
   }
 
   private void warm(Measurements node, int batch) throws InterruptedException {
     Duration time = options.timing().warmUp();
     if (time.isPositive()) {
-      progress.accept("warming a node, batch %d: %d s".formatted(batch, time.toSeconds()));
+      output.note("warming a node, batch %d: %d s".formatted(batch, time.toSeconds()));
       var _ = run(node, batch, Duration.ZERO, time);
     }
   }
@@ -154,7 +159,7 @@ final class Guard {
       boolean isTurned = pair % 2 == 0;
       Versus versus = isTurned ? pair(after, before, batch).turned() : pair(before, after, batch);
       pairs.add(versus);
-      progress.accept(
+      output.note(
           String.format(
               Locale.ROOT,
               "batch %d, pair %d of %d: %,.0f and %,.0f items/s",

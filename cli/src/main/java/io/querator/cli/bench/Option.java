@@ -87,7 +87,7 @@ enum Option {
   /// What `--help` prints.
   static String text() {
     return """
-    usage: querator bench [--quick] [options]
+    usage: querator bench [--quick] [-o table|json|ndjson] [options]
        or: querator bench guard [COMMIT] [options], see querator bench guard --help
 
     Produces, leases and completes items over HTTP, and says how many a second, how long calls

@@ -38,6 +38,15 @@ public record Output(Shell shell, Format format) {
     write(Json.text(value, format != Format.NDJSON) + "\n");
   }
 
+  /// A result that people get as lines of text, and programs as one document.
+  public void report(String text, JsonNode document) {
+    if (isJson()) {
+      json(document);
+    } else {
+      text.lines().forEach(this::line);
+    }
+  }
+
   /// Says what was changed: people get a note, programs a result.
   public void done(String note, JsonNode result) {
     if (isJson()) {

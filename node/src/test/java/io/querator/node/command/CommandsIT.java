@@ -330,6 +330,7 @@ final class CommandsIT {
         "produce q x -H a_b=c -o json | 2 | the name of a header",
         "work q -o json grep -v x | 2 | write -- before the program",
         "work q -o json -- ./absent | 2 | cannot run './absent'",
+        "bench -o json --batch 0 | 2 | --batch must be a number from 1",
         "work q -j 0 -o json -- true | 2 | --jobs must be a number from 1",
         "forward q -H Authorization:secret -o json | 2 | --header must be NAME=VALUE;",
         "forward q --to nowhere -o json | 2 | --to must be like",
