@@ -3,6 +3,7 @@ package io.querator.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.querator.cli.spawn.Spawner;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,6 +121,26 @@ final class FirstMinuteIT {
             """);
 
     assertThat(printed).isEqualTo("waiting\t0\n");
+  }
+
+  @Test
+  void aReaderThatHasEnoughCostsNoAttempt() throws IOException, InterruptedException {
+    try (Spawner spawner = Spawner.open()) {
+      assumeTrue(
+          spawner.getClass().getSimpleName().startsWith("Linux"), "needs Linux 5.3 and glibc 2.34");
+    }
+
+    String printed =
+        type(
+            """
+            ./querator queues create piped
+            ./querator produce piped a b
+            ./querator work piped -- yes | head -n 1
+            echo "${PIPESTATUS[0]}"
+            ./querator items piped | cut -f 2,3
+            """);
+
+    assertThat(printed).isEqualTo("y\n141\nwaiting\t0\nwaiting\t0\n");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.querator.cli.work;
 import static java.util.Objects.requireNonNullElse;
 
 import io.querator.cli.queue.QueueList;
+import io.querator.cli.shell.Shell;
 import io.querator.client.GoDuration;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -10,6 +11,7 @@ import io.querator.client.ReplyCode;
 import io.querator.client.work.Item;
 import io.querator.client.work.RetryLater;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +31,14 @@ final class Retries {
   }
 
   private final QueratorClient client;
+  private final Future<Void> stopped;
 
   /// Is asked for at the first failure.
   private volatile @Nullable Rule rule;
 
-  Retries(QueratorClient client) {
+  Retries(QueratorClient client, Future<Void> stopped) {
     this.client = client;
+    this.stopped = stopped;
   }
 
   RetryLater after(Item<?> item, String error) throws InterruptedException {
@@ -46,7 +50,9 @@ final class Retries {
             Duration.ofMillis(ThreadLocalRandom.current().nextLong(millis / 2, millis)), error);
       }
       case UNKNOWN -> {
-        Thread.sleep(FIRST);
+        // A delay of ours would replace the queue's back-off; without any, the item may be back at
+        // once.
+        Shell.endsWithin(stopped, FIRST);
         yield new RetryLater(error);
       }
     };

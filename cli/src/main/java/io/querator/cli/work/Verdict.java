@@ -22,5 +22,5 @@ sealed interface Verdict {
   record Untried() implements Verdict {}
 
   /// As [Untried], and no other item would do better: the worker ends.
-  record Broken(String problem) implements Verdict {}
+  record Broken(int exitStatus, String problem) implements Verdict {}
 }

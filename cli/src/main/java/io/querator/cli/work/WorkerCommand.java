@@ -6,6 +6,7 @@ import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Shell;
+import io.querator.cli.spawn.Spawner;
 import io.querator.cli.text.DurationArgument;
 import io.querator.cli.text.NumberArgument;
 import io.querator.client.Call;
@@ -14,6 +15,7 @@ import io.querator.client.Limits;
 import io.querator.client.QueratorException;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueStatsRequest;
+import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.work.Codec;
 import io.querator.client.work.GiveBack;
 import io.querator.client.work.Item;
@@ -30,6 +32,8 @@ import picocli.CommandLine.Parameters;
 
 /// Runs a [Job] for each item of a queue.
 abstract class WorkerCommand extends NodeCommand {
+  private static final int PREFETCH = 200;
+  private static final int PREFETCH_ATTEMPTS_MIN = 3;
   private static final Duration LOOK = Duration.ofMillis(200);
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
 
@@ -72,6 +76,17 @@ abstract class WorkerCommand extends NodeCommand {
   private Duration grace = Duration.ofSeconds(25);
 
   @Option(
+      names = "--prefetch",
+      paramLabel = "N",
+      description =
+          "items to lease ahead while over 100 jobs end a second; default "
+              + PREFETCH
+              + ", or 0 unless the queue is known to allow "
+              + PREFETCH_ATTEMPTS_MIN
+              + " attempts")
+  private @Nullable Integer prefetch;
+
+  @Option(
       names = "--name",
       paramLabel = "TEXT",
       description = "of this worker, in explain and the dashboard")
@@ -103,7 +118,7 @@ abstract class WorkerCommand extends NodeCommand {
     WorkLog log = new WorkLog(output(), verbose);
     try (Job job = job(stopped)) {
       shell.divertLog().accept(output()::note);
-      Retries retries = new Retries(client());
+      Retries retries = new Retries(client(), stopped);
       Worker worker =
           builder()
               .handle(
@@ -131,7 +146,7 @@ abstract class WorkerCommand extends NodeCommand {
     Worker.Builder builder =
         Worker.builder(client(), queue)
             .failWithoutQueue()
-            .cancelTimeout(Program.KILL_AFTER.multipliedBy(2))
+            .cancelTimeout(Spawner.KILL_AFTER.plusSeconds(2))
             .concurrency(NumberArgument.within("--jobs", jobs, 1, Limits.LEASE_ITEMS_MAX))
             .grace(DurationArgument.within("--grace", grace, Duration.ZERO, Limits.DELAY_MAX));
     if (maxItems != null) {
@@ -150,7 +165,31 @@ abstract class WorkerCommand extends NodeCommand {
       untilEmpty = false;
       builder.stopWhenEmpty();
     }
-    return builder;
+    return builder.prefetch(
+        prefetch == null
+            ? safePrefetch()
+            : NumberArgument.within("--prefetch", prefetch, 0, Limits.LEASE_ITEMS_MAX));
+  }
+
+  /// A kill costs each prefetched item an attempt, and `--max-items` would count those that go
+  /// back.
+  private int safePrefetch() {
+    if (maxItems != null) {
+      return 0;
+    }
+    try {
+      int attempts =
+          client()
+              .call(
+                  Call.QUEUES_INFO,
+                  QueuesInfoRequest.newBuilder().setQueueName(queue).build(),
+                  LOOK_TIMEOUT)
+              .getMaxAttempts();
+      return attempts == 0 || attempts >= PREFETCH_ATTEMPTS_MIN ? PREFETCH : 0;
+    } catch (QueratorException e) {
+      // the key may only consume, or the worker is about to meet the same failure and to tell of it
+      return 0;
+    }
   }
 
   private Summary run(Worker worker, CompletableFuture<Void> stopped) throws InterruptedException {
@@ -176,8 +215,8 @@ abstract class WorkerCommand extends NodeCommand {
           throw new RetryLater(requireNonNullElse(delay, retryAfter), error);
       case Verdict.Dead(var error) -> throw new Reject(error);
       case Verdict.Untried _ -> throw new GiveBack();
-      case Verdict.Broken(var problem) -> {
-        broken.complete(new CommandFailure(ExitStatus.FAILED, problem));
+      case Verdict.Broken(var status, var problem) -> {
+        broken.complete(new CommandFailure(status, problem));
         throw new GiveBack();
       }
     }

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,15 @@ final class WorkIT {
 
     assertThat(ended.each("output")).containsExactly("`id` $(id) acme 1\n");
     assertThat(user.items(queue, "id")).isEmpty();
+  }
+
+  @Test
+  void runsEachOfManyQuickJobsOnce() {
+    List<String> numbers = IntStream.range(0, 500).mapToObj(Integer::toString).toList();
+    user.pipe(String.join("\n", numbers).getBytes(UTF_8), "produce", queue).with(0);
+
+    assertThat(user.ok(work + "-j 8 -e -- cat").each("output"))
+        .containsExactlyInAnyOrderElementsOf(numbers);
   }
 
   @Test
