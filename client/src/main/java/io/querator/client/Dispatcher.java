@@ -20,7 +20,9 @@ import java.util.function.BiFunction;
 /// Repeats a call until it succeeds, must not be repeated, or its time is over. Thread-safe.
 final class Dispatcher implements AutoCloseable {
   /// With less time left, another attempt is of no use: nodes refuse timeouts of 10 ms.
-  private static final Duration ATTEMPT_MIN = Limits.REQUEST_TIMEOUT_MIN_EXCLUSIVE.multipliedBy(2);
+  private static final Duration ATTEMPT_MIN =
+      // not multipliedBy: setting up its BigDecimal takes a tenth of a short program's time
+      Duration.ofNanos(2 * Limits.REQUEST_TIMEOUT_MIN_EXCLUSIVE.toNanos());
 
   /// An attempt that had less time says nothing about its node.
   private static final Duration SILENT_AFTER = Duration.ofMillis(500);

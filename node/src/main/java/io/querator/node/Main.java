@@ -22,7 +22,8 @@ public final class Main {
     } catch (RuntimeException | Error | InterruptedException e) {
       uncaught(Thread.currentThread(), e);
     }
-    if (arguments.length > 0 && !arguments[0].matches("-.*|server|cluster|demo|bench")) {
+    if (arguments.length > 0
+        && !arguments[0].matches("(?!--help|--version)-.*|server|cluster|demo|bench")) {
       // These commands have nothing to clean up, and exit would set up the log only to tell it of
       // the end.
       Runtime.getRuntime().halt(status);
@@ -31,7 +32,7 @@ public final class Main {
     System.exit(status);
   }
 
-  private static int run(List<String> arguments) throws InterruptedException {
+  static int run(List<String> arguments) throws InterruptedException {
     if (arguments.isEmpty() || arguments.getFirst().startsWith("-")) {
       return ServerCommand.run(arguments);
     }
@@ -40,7 +41,10 @@ public final class Main {
         : runTool(arguments);
   }
 
-  static int runTool(List<String> arguments) {
+  private static int runTool(List<String> arguments) {
+    // The HTTP client will search all jars for services. This opens them while the arguments are
+    // parsed.
+    Thread.ofPlatform().daemon().start(() -> ClassLoader.getSystemResource("in no jar"));
     try {
       return tools().run(arguments);
     } catch (RuntimeException defect) {

@@ -21,6 +21,7 @@ public final class Rehearsal {
           "items a",
           "tail a -e",
           "export a",
+          "work a -n 1 -- true",
           "explain a",
           "check a --age 1h",
           "queues pause a",
@@ -39,13 +40,14 @@ public final class Rehearsal {
   private Rehearsal() {}
 
   /// @param arguments the URL of a node that has no queues, and is thrown away afterwards
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws InterruptedException {
+    Main.run(List.of("--help"));
     for (String format : List.of("table", "json")) {
       for (String command : COMMANDS) {
         List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
         words.addAll(1, List.of("-o", format, "--url", arguments[0]));
         System.setIn(new ByteArrayInputStream("{\"utf8\": \"x\"}\n".getBytes(UTF_8)));
-        int status = Main.runTool(words);
+        int status = Main.run(words);
         // these two object to a partition that is still being opened
         if (status != ExitStatus.OK
             && !(status == ExitStatus.FAILED && command.matches("doctor|check .*"))) {

@@ -25,8 +25,6 @@ import org.slf4j.LoggerFactory;
 
 /// `querator server`: runs a node until it is asked to stop.
 final class ServerCommand {
-  private static final Logger log = LoggerFactory.getLogger(ServerCommand.class);
-
   private ServerCommand() {}
 
   static int run(List<String> arguments) throws InterruptedException {
@@ -42,6 +40,11 @@ final class ServerCommand {
       e.lines().forEach(line -> System.err.println("querator: " + line));
       return ExitStatus.USAGE;
     }
+  }
+
+  /// Not a field: the help needs no log, and comes sooner without.
+  private static Logger log() {
+    return LoggerFactory.getLogger(ServerCommand.class);
   }
 
   private static int print(String text) {
@@ -118,7 +121,7 @@ final class ServerCommand {
       return new LocalNode(Main.shell()).claim(url, data);
     } catch (IOException | CommandFailure e) {
       // usual for a service, which has no home folder
-      log.atDebug().setCause(e).log("the context local was not written");
+      log().atDebug().setCause(e).log("the context local was not written");
       return false;
     }
   }
@@ -127,7 +130,7 @@ final class ServerCommand {
   private static void tell(Throwable failure, LogFormat format) {
     boolean known = failure instanceof StartException;
     if (!known || format == LogFormat.JSON) {
-      log.atError().setCause(known ? null : failure).log(String.valueOf(failure.getMessage()));
+      log().atError().setCause(known ? null : failure).log(String.valueOf(failure.getMessage()));
     }
     System.err.println("querator: " + (known ? failure.getMessage() : "cannot start: " + failure));
   }
@@ -135,10 +138,10 @@ final class ServerCommand {
   private static boolean close(Node node) {
     try {
       node.close();
-      log.atInfo().log("stopped");
+      log().atInfo().log("stopped");
       return true;
     } catch (RuntimeException e) {
-      log.atError().setCause(e).log("did not stop as it should");
+      log().atError().setCause(e).log("did not stop as it should");
       return false;
     }
   }

@@ -1,28 +1,37 @@
 package io.querator.cli.shell;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NumericNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// JSON as commands print it. Fields have the names of the API, but those that are zero or empty
 /// are there, too, so that scripts need no defaults.
 public final class Json {
-  /// Is made when first used: most commands print tables, and start sooner without it.
+  /// Is made when first used: most commands read no JSON, and start sooner without it.
   private static final class Mapper {
     static final ObjectMapper INSTANCE =
         new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
   }
+
+  private static final JsonFactory STREAMS = new JsonFactory();
 
   private Json() {}
 
@@ -74,9 +83,43 @@ public final class Json {
     };
   }
 
+  private static String written(JsonNode value, boolean indented) {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator writer = STREAMS.createGenerator(text)) {
+      write(value, indented ? writer.useDefaultPrettyPrinter() : writer);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString();
+  }
+
+  /// As `toString()` of a node, which would set up a mapper.
+  private static void write(JsonNode value, JsonGenerator writer) throws IOException {
+    if (value.isObject()) {
+      writer.writeStartObject();
+      for (Map.Entry<String, JsonNode> field : value.properties()) {
+        writer.writeFieldName(field.getKey());
+        write(field.getValue(), writer);
+      }
+      writer.writeEndObject();
+    } else if (value.isArray()) {
+      writer.writeStartArray();
+      for (JsonNode element : value) {
+        write(element, writer);
+      }
+      writer.writeEndArray();
+    } else if (value.isNull() || value.isMissingNode()) {
+      writer.writeNull();
+    } else if (value.isBoolean() || (value instanceof NumericNode number && !number.isNaN())) {
+      writer.writeRawValue(value.asText());
+    } else {
+      writer.writeString(value.asText());
+    }
+  }
+
   /// Escapes the control characters that JSON allows, too: terminals obey them.
   static String text(JsonNode value, boolean indented) {
-    String text = indented ? value.toPrettyString() : value.toString();
+    String text = written(value, indented);
     StringBuilder safe = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
