@@ -8,12 +8,13 @@ RUN find /build ! -type d ! -name pom.xml ! -name '*.proto' ! -path '*/.mvn/*' -
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /build
 COPY --from=outline /build .
-# The ahead-of-time caches are left out, for their size.
 RUN mvn -B -ntp -pl node -am -DskipTests -Dmaven.antrun.skip -P '!format' package
 COPY . .
+# The node shares the ahead-of-time cache of commands: its own would add 70 MB.
 RUN mvn -B -ntp -pl node -am -DskipTests -Dmaven.antrun.skip -P '!format' package \
   && packaging/assemble /opt/querator \
-  && /opt/querator/runtime/bin/java -Xshare:dump \
+  && packaging/caches /opt/querator --commands \
+  && ln -s querator-cli.aot /opt/querator/querator.aot \
   && install packaging/health /opt/querator/bin/querator-health
 
 FROM debian:bookworm-slim

@@ -51,6 +51,9 @@ final class ImageIT {
       node.awaitHealthy();
       try (Shell shell = node.shell()) {
         MainJob.produce(shell);
+        // fails if the cache does not fit
+        shell.run(
+            "java -XX:AOTMode=on -XX:AOTCache=/opt/querator/querator-cli.aot -jar /opt/querator/querator.jar --version");
       }
 
       node.stop();
