@@ -36,6 +36,24 @@ final class ApiServerIT {
   }
 
   @Test
+  void kubeconformFindsNothingByItsSchemas() {
+    shell.assumeInstalled("kubeconform", "jq");
+    String check =
+        " | kubeconform -strict -summary -schema-location \"$PWD/schemas/{{.ResourceKind}}-{{.ResourceAPIVersion}}.json\"";
+    shell.repeat("api /openapi/v2 >openapi.json");
+    shell.run("sh \"$ROOT/packaging/src/test/resources/schemas.sh\" <openapi.json");
+
+    assertThat(shell.run(Release.TEMPLATE + Release.EVERYTHING + check))
+        .containsPattern("Valid: [1-9]\\d+, Invalid: 0, Errors: 0, Skipped: 0");
+    assertThat(
+            shell.refused(
+                Release.TEMPLATE
+                    + "-s templates/statefulset.yaml --set dnsConfig.misspelt=1"
+                    + check))
+        .contains("misspelt", "Invalid: 1");
+  }
+
+  @Test
   void podsMeetTheRestrictedSecurityStandard() {
     shell.run(
         """
