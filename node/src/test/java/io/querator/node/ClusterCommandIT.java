@@ -171,7 +171,8 @@ final class ClusterCommandIT {
     command.add("-Djdk.virtualThreadScheduler.parallelism=1");
     command.add("-Djdk.virtualThreadScheduler.maxPoolSize=1");
     command.add(TestPrograms.option());
-    command.addAll(ChildNode.cache(JAR));
+    // that of commands, as the launcher has it
+    command.addAll(ChildNode.cache(JAR.resolveSibling("querator-cli.jar")));
     command.addAll(List.of("-jar", JAR.toString(), name));
     command.addAll(List.of(arguments));
     ProcessBuilder builder =

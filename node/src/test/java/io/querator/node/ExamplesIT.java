@@ -17,8 +17,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Runs the examples as they are against a node.
+/// Runs the examples as they are against a node; side by side, since most wait for a lease to run
+/// out.
+@Execution(ExecutionMode.CONCURRENT)
 final class ExamplesIT {
   private static final Path SCRIPT = Path.of("../examples/every-line.sh").toAbsolutePath();
   private static final Path TEXT = Path.of("/usr/share/common-licenses/GPL-3");
@@ -191,7 +195,7 @@ final class ExamplesIT {
   private static Run run(Path script, Object... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("bash", script.toString()));
-    command.addAll(List.of("--url", node.uri().toString(), "--lease-timeout", "10s"));
+    command.addAll(List.of("--url", node.uri().toString(), "--lease-timeout", "20s"));
     for (Object argument : arguments) {
       command.add(argument.toString());
     }

@@ -3,10 +3,12 @@ package io.querator.packaging;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The manual's first worker, on the launcher and the trimmed runtime that all packages have.
+@Order(1)
 final class TranscriptIT {
   @Test
   void getsEveryItemDone(@TempDir Path directory) throws IOException {
