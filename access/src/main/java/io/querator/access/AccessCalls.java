@@ -63,6 +63,9 @@ public final class AccessCalls {
     binder.onChange(Call.ROLEBINDINGS_CREATE, changes(BindingCalls::create));
     binder.onChange(Call.ROLEBINDINGS_DELETE, changes(BindingCalls::delete));
     binder.onRead(Call.ROLEBINDINGS_LIST, reads(AccessLists::bindings));
+    binder.onRead(
+        Call.ACCESS_OVERVIEW,
+        reads((request, asking) -> AccessOverview.of(request, data.uses()::all, asking)));
   }
 
   private <Q, A> BiFunction<Q, Who, A> changes(BiFunction<Q, Asking, Decision<A>> decision) {

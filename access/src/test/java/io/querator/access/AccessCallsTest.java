@@ -440,7 +440,9 @@ class AccessCallsTest {
         .containsExactlyInAnyOrderElementsOf(
             Call.all().stream()
                 .map(Call::path)
-                .filter(path -> path.matches("/v1/(namespace|user|apikey|role|rolebinding)s\\..*"))
+                .filter(path ->
+                    path.matches(
+                        "/v1/(namespace|user|apikey|role|rolebinding)s\\..*|/v1/access.overview"))
                 .toList());
   }
 

@@ -10,7 +10,11 @@ import io.querator.client.message.APIKeysListRequest;
 import io.querator.client.message.APIKeysListResponse;
 import io.querator.client.message.AccessMeRequest;
 import io.querator.client.message.AccessMeResponse;
+import io.querator.client.message.AccessOverviewRequest;
+import io.querator.client.message.AccessOverviewResponse;
 import io.querator.client.message.ClusterNodeRequest;
+import io.querator.client.message.DeadOverviewRequest;
+import io.querator.client.message.DeadOverviewResponse;
 import io.querator.client.message.NamespaceInfo;
 import io.querator.client.message.NamespacesDeleteRequest;
 import io.querator.client.message.NamespacesListRequest;
@@ -66,6 +70,8 @@ import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsImportResponse;
 import io.querator.client.message.StorageItemsListRequest;
 import io.querator.client.message.StorageItemsListResponse;
+import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.client.message.StoragesDrainRequest;
 import io.querator.client.message.UserCreateRequest;
 import io.querator.client.message.UserCreateResponse;
@@ -182,6 +188,13 @@ public record Call<Q extends Message, A extends Message>(
       command(
           "/v1/redrives.stop", Permission.QUEUE_CLEAR, RedrivesStopRequest.getDefaultInstance());
 
+  public static final Call<DeadOverviewRequest, DeadOverviewResponse> DEAD_OVERVIEW =
+      harmless(
+          "/v1/dead.overview",
+          Permission.QUEUE_STATS,
+          DeadOverviewRequest.getDefaultInstance(),
+          DeadOverviewResponse.getDefaultInstance());
+
   public static final Call<QueueClearRequest, Reply> QUEUE_CLEAR =
       command("/v1/queue.clear", Permission.QUEUE_CLEAR, QueueClearRequest.getDefaultInstance());
 
@@ -281,6 +294,14 @@ public record Call<Q extends Message, A extends Message>(
           Permission.QUEUE_STATS,
           StorageItemsFindRequest.getDefaultInstance(),
           QueueItem.getDefaultInstance());
+
+  public static final Call<StorageItemsSearchRequest, StorageItemsSearchResponse>
+      STORAGE_ITEMS_SEARCH =
+          harmless(
+              "/v1/storage/items.search",
+              Permission.QUEUE_STATS,
+              StorageItemsSearchRequest.getDefaultInstance(),
+              StorageItemsSearchResponse.getDefaultInstance());
 
   public static final Call<ClusterNodeRequest, Reply> CLUSTER_DRAIN =
       command(
@@ -431,6 +452,13 @@ public record Call<Q extends Message, A extends Message>(
           RoleBindingDeleteRequest.getDefaultInstance(),
           Reply.getDefaultInstance());
 
+  public static final Call<AccessOverviewRequest, AccessOverviewResponse> ACCESS_OVERVIEW =
+      harmless(
+          "/v1/access.overview",
+          Permission.APIKEY_LIST,
+          AccessOverviewRequest.getDefaultInstance(),
+          AccessOverviewResponse.getDefaultInstance());
+
   public static final Call<AccessMeRequest, AccessMeResponse> ACCESS_ME =
       harmless(
           "/v1/access.me",
@@ -452,6 +480,7 @@ public record Call<Q extends Message, A extends Message>(
           QUEUE_REDRIVE,
           REDRIVES_LIST,
           REDRIVES_STOP,
+          DEAD_OVERVIEW,
           QUEUE_CLEAR,
           QUEUE_RELOAD,
           QUEUE_STATS,
@@ -467,6 +496,7 @@ public record Call<Q extends Message, A extends Message>(
           STORAGE_ITEMS_IMPORT,
           STORAGE_ITEMS_DELETE,
           STORAGE_ITEMS_FIND,
+          STORAGE_ITEMS_SEARCH,
           CLUSTER_DRAIN,
           CLUSTER_UNDRAIN,
           PARTITIONS_MOVE,
@@ -489,6 +519,7 @@ public record Call<Q extends Message, A extends Message>(
           ROLEBINDINGS_CREATE,
           ROLEBINDINGS_LIST,
           ROLEBINDINGS_DELETE,
+          ACCESS_OVERVIEW,
           ACCESS_ME);
 
   private static final Map<String, Call<?, ?>> BY_PATH =

@@ -9,7 +9,11 @@ import io.querator.client.message.APIKeysListRequest;
 import io.querator.client.message.APIKeysListResponse;
 import io.querator.client.message.AccessMeRequest;
 import io.querator.client.message.AccessMeResponse;
+import io.querator.client.message.AccessOverviewRequest;
+import io.querator.client.message.AccessOverviewResponse;
 import io.querator.client.message.ClusterNodeRequest;
+import io.querator.client.message.DeadOverviewRequest;
+import io.querator.client.message.DeadOverviewResponse;
 import io.querator.client.message.NamespaceInfo;
 import io.querator.client.message.NamespacesDeleteRequest;
 import io.querator.client.message.NamespacesListRequest;
@@ -66,6 +70,8 @@ import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsImportResponse;
 import io.querator.client.message.StorageItemsListRequest;
 import io.querator.client.message.StorageItemsListResponse;
+import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.client.message.StoragesDrainRequest;
 import io.querator.client.message.UserCreateRequest;
 import io.querator.client.message.UserCreateResponse;
@@ -246,6 +252,11 @@ public final class QueratorClient implements AutoCloseable {
     Reply _ = call(Call.REDRIVES_STOP, request);
   }
 
+  /// Tells what is in dead queues, by kind and error, and how far redrives are.
+  public DeadOverviewResponse deadOverview(DeadOverviewRequest request) {
+    return call(Call.DEAD_OVERVIEW, request);
+  }
+
   /// Removes waiting or scheduled items.
   public void clear(QueueClearRequest request) {
     Reply _ = call(Call.QUEUE_CLEAR, request);
@@ -325,6 +336,11 @@ public final class QueratorClient implements AutoCloseable {
   /// The item that has an id, or had it when it was produced. If it has moved, it is searched for.
   public QueueItem findItem(StorageItemsFindRequest request) {
     return call(Call.STORAGE_ITEMS_FIND, request);
+  }
+
+  /// Searches all partitions of a queue for items, and leases none.
+  public StorageItemsSearchResponse searchItems(StorageItemsSearchRequest request) {
+    return call(Call.STORAGE_ITEMS_SEARCH, request);
   }
 
   /// Has the other nodes take all partitions of a node, which goes on serving calls meanwhile and
@@ -437,6 +453,11 @@ public final class QueratorClient implements AutoCloseable {
   /// Takes the permissions of a role from a user again.
   public void unbindRole(RoleBindingDeleteRequest request) {
     Reply _ = call(Call.ROLEBINDINGS_DELETE, request);
+  }
+
+  /// Lists keys, users, namespaces, roles and bindings at once.
+  public AccessOverviewResponse accessOverview(AccessOverviewRequest request) {
+    return call(Call.ACCESS_OVERVIEW, request);
   }
 
   /// Who the caller is, and what the key in use may do.

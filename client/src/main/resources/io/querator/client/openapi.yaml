@@ -676,6 +676,52 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
+  /v1/dead.overview:
+    post:
+      tags: [queue]
+      operationId: deadOverview
+      summary: Tells what is in dead queues, by kind and error, and how far redrives are.
+      description: |
+        Counts come from the memory of all nodes. For groups, a queue is read until some 100,000 items or two seconds are
+        reached; partitions that are not served are left out. `queue.redrive` with `dry_run` tells what would go back.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DeadOverviewRequest'}
+            examples:
+              some:
+                value: {"dead_queue":"email-dead","grouped":true}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.DeadOverviewRequest
+      responses:
+        '200':
+          description: The dead queues.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DeadOverviewResponse'}
+              examples:
+                one:
+                  value: {"dead_queues":[{"queue_name":"email-dead","namespace":"_system","items":12}],"groups":[{"dead_queue":"email-dead","kind":"welcome-email","error":"timeout","count":12,"newest_id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","newest_at":"2026-03-01T08:00:00Z"}],"queues":2}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.DeadOverviewResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - $ref: '#/components/x-messages/partition'
   /v1/queue.clear:
     post:
       tags: [queue]
@@ -843,6 +889,7 @@ paths:
         - $ref: '#/components/x-messages/queueName'
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - $ref: '#/components/x-messages/partition'
+        - 400 history is invalid; must be '5m' or '6h', and cannot be given with an id
   /v1/queues.create:
     post:
       tags: [queues]
@@ -1444,6 +1491,59 @@ paths:
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
         - 400 invalid storage id; '<id>' does not exist
         - 454 request timeout; there are too many items to search for one that has moved, give a longer request_timeout
+        - $ref: '#/components/x-messages/partition'
+  /v1/storage/items.search:
+    post:
+      tags: [storage]
+      operationId: storageItemsSearch
+      summary: Searches all partitions of a queue for items, and leases none.
+      description: |
+        Partition by partition, each in the order of its ids. A call ends with `limit` items, or when it has read some 100,000
+        or has taken two seconds. So an answer may have no items although there are some: go on until it has no `next`.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/StorageItemsSearchRequest'}
+            examples:
+              some:
+                value: {"queue_name":"email-queue","kind":"welcome","texts":["@example.com"]}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.StorageItemsSearchRequest
+      responses:
+        '200':
+          description: What was found, and how far the search has come.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StorageItemsSearchResponse'}
+              examples:
+                one:
+                  value: {"items":[{"item":{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","kind":"welcome-email"},"payload_bytes":29}],"searched":100000,"next":"2","figures":{"queue_name":"email-queue","waiting":2100000},"namespace":"_system"}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.StorageItemsSearchResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled'
+        - 400 texts is invalid; at most 10 texts of 256 bytes each
+        - '400 older_than is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 older_than is invalid; cannot be negative
+        - 400 older_than is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 limit is invalid; must be 0 to 1000
+        - 400 from is invalid; must be the 'next' of an earlier answer
         - $ref: '#/components/x-messages/partition'
   /v1/cluster.drain:
     post:
@@ -2408,6 +2508,51 @@ paths:
         - 453 role binding does not exist; '<ns>:<u>:<role id>' was not found
         - 454 internal error, try your request again
         - 453 service is shutting down
+  /v1/access.overview:
+    post:
+      tags: [access]
+      operationId: accessOverview
+      summary: Lists keys, users, namespaces, roles and bindings at once.
+      description: |
+        It needs the permission `apikey.list`. The other lists are empty unless the caller has their permissions, too.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AccessOverviewRequest'}
+            examples:
+              some:
+                value: {"namespace":"shop"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.AccessOverviewRequest
+      responses:
+        '200':
+          description: The first page of each list.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessOverviewResponse'}
+              examples:
+                one:
+                  value: {"users":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","username":"ana"}],"namespaces":[{"name":"shop"}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.AccessOverviewResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - 403 access denied
+        - 454 internal error, try your request again
   /v1/access.me:
     post:
       tags: [access]
@@ -3710,6 +3855,118 @@ components:
           x-protobuf-name: deadQueue
           x-protobuf-number: 1
           x-protobuf-type: string
+    DeadOverviewRequest:
+      type: object
+      x-protobuf-message: querator.DeadOverviewRequest
+      additionalProperties: false
+      properties:
+        dead_queue:
+          description: |
+            Empty: all dead queues.
+          type: string
+          x-protobuf-name: deadQueue
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        grouped:
+          description: Reads items of the ten fullest, to group them by kind and error.
+          type: boolean
+          x-protobuf-name: grouped
+          x-protobuf-number: 2
+          x-protobuf-type: bool
+    DeadOverviewResponse:
+      type: object
+      x-protobuf-message: querator.DeadOverviewResponse
+      additionalProperties: false
+      properties:
+        dead_queues:
+          description: Those that have items, the fullest first.
+          type: array
+          items: {$ref: '#/components/schemas/DeadQueue'}
+          x-protobuf-name: deadQueues
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.DeadQueue
+        groups:
+          description: |
+            The largest first, then the newest; at most 200. Items that were not read, or are in smaller groups, are
+            missing.
+          type: array
+          items: {$ref: '#/components/schemas/DeadGroup'}
+          x-protobuf-name: groups
+          x-protobuf-number: 2
+          x-protobuf-type: repeated querator.DeadGroup
+        redrives:
+          description: The latest twenty, as redrives.list has them.
+          type: array
+          items: {$ref: '#/components/schemas/Redrive'}
+          x-protobuf-name: redrives
+          x-protobuf-number: 3
+          x-protobuf-type: repeated querator.Redrive
+        queues:
+          description: How many queues the caller may see, dead or not.
+          type: integer
+          format: int32
+          x-protobuf-name: queues
+          x-protobuf-number: 4
+          x-protobuf-type: int32
+    DeadQueue:
+      type: object
+      x-protobuf-message: querator.DeadQueue
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        namespace:
+          type: string
+          x-protobuf-name: namespace
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        items:
+          type: integer
+          format: int32
+          x-protobuf-name: items
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+    DeadGroup:
+      type: object
+      x-protobuf-message: querator.DeadGroup
+      additionalProperties: false
+      properties:
+        dead_queue:
+          type: string
+          x-protobuf-name: deadQueue
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        kind:
+          type: string
+          x-protobuf-name: kind
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        error:
+          type: string
+          x-protobuf-name: error
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        count:
+          type: integer
+          format: int32
+          x-protobuf-name: count
+          x-protobuf-number: 4
+          x-protobuf-type: int32
+        newest_id:
+          description: Of the item that came last.
+          type: string
+          x-protobuf-name: newestId
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        newest_at:
+          type: string
+          format: date-time
+          x-protobuf-name: newestAt
+          x-protobuf-number: 6
+          x-protobuf-type: google.protobuf.Timestamp
     QueueClearRequest:
       type: object
       x-protobuf-message: querator.QueueClearRequest
@@ -3894,6 +4151,13 @@ components:
           x-protobuf-name: id
           x-protobuf-number: 2
           x-protobuf-type: string
+        history:
+          description: |
+            `5m` or `6h`: also what the queue did in that time, who waits, and how long commits take. Not with `id`.
+          type: string
+          x-protobuf-name: history
+          x-protobuf-number: 100
+          x-protobuf-type: string
     QueueExplainResponse:
       type: object
       x-protobuf-message: querator.QueueExplainResponse
@@ -3947,6 +4211,20 @@ components:
           x-protobuf-name: item
           x-protobuf-number: 104
           x-protobuf-type: querator.QueueItem
+        history:
+          description: Only if it was asked for.
+          $ref: '#/components/schemas/QueueHistory'
+          x-protobuf-name: history
+          x-protobuf-number: 120
+          x-protobuf-type: querator.QueueHistory
+        waiting_clients:
+          description: |
+            With `history`: clients whose lease calls wait, by name; at most 100.
+          type: array
+          items: {type: string}
+          x-protobuf-name: waitingClients
+          x-protobuf-number: 121
+          x-protobuf-type: repeated string
     QueuePartition:
       type: object
       x-protobuf-message: querator.QueuePartition
@@ -4005,6 +4283,21 @@ components:
           x-protobuf-name: notServed
           x-protobuf-number: 9
           x-protobuf-type: bool
+        epoch:
+          description: Rises with each take-over.
+          type: integer
+          format: int32
+          x-protobuf-name: epoch
+          x-protobuf-number: 120
+          x-protobuf-type: int32
+        commit_seconds:
+          description: |
+            With `history`: how long its last commit took. 0: its owner has made none yet.
+          type: number
+          format: double
+          x-protobuf-name: commitSeconds
+          x-protobuf-number: 121
+          x-protobuf-type: double
     QueueHolder:
       type: object
       x-protobuf-message: querator.QueueHolder
@@ -4029,6 +4322,54 @@ components:
           x-protobuf-name: seconds
           x-protobuf-number: 3
           x-protobuf-type: double
+    QueueHistory:
+      type: object
+      x-protobuf-message: querator.QueueHistory
+      additionalProperties: false
+      properties:
+        step_seconds:
+          description: |
+            The time between two points: 5 or 60.
+          type: integer
+          format: int32
+          x-protobuf-name: stepSeconds
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        produced:
+          description: |
+            Items in each step, the latest last. All lists begin with the first step of which a running node remembers
+            anything.
+          type: array
+          items: {type: integer, format: int32}
+          x-protobuf-name: produced
+          x-protobuf-number: 2
+          x-protobuf-type: repeated int32
+        completed:
+          type: array
+          items: {type: integer, format: int32}
+          x-protobuf-name: completed
+          x-protobuf-number: 3
+          x-protobuf-type: repeated int32
+        failed:
+          type: array
+          items: {type: integer, format: int32}
+          x-protobuf-name: failed
+          x-protobuf-number: 4
+          x-protobuf-type: repeated int32
+        waiting:
+          description: At the end of each step.
+          type: array
+          items: {type: integer, format: int32}
+          x-protobuf-name: waiting
+          x-protobuf-number: 5
+          x-protobuf-type: repeated int32
+        oldest_seconds:
+          description: The highest age of the first waiting item in each step.
+          type: array
+          items: {type: integer, format: int32}
+          x-protobuf-name: oldestSeconds
+          x-protobuf-number: 6
+          x-protobuf-type: repeated int32
     QueueReason:
       type: object
       x-protobuf-message: querator.QueueReason
@@ -4386,6 +4727,13 @@ components:
           x-protobuf-name: filter
           x-protobuf-number: 4
           x-protobuf-type: string
+        namespace:
+          description: |
+            Part of the filter: only queues of this namespace. Empty: of all.
+          type: string
+          x-protobuf-name: namespace
+          x-protobuf-number: 120
+          x-protobuf-type: string
     QueuesOverviewResponse:
       type: object
       x-protobuf-message: querator.QueuesOverviewResponse
@@ -4436,6 +4784,20 @@ components:
           x-protobuf-name: missingNodes
           x-protobuf-number: 6
           x-protobuf-type: repeated string
+        namespaces:
+          description: Those of all queues, by name.
+          type: array
+          items: {type: string}
+          x-protobuf-name: namespaces
+          x-protobuf-number: 120
+          x-protobuf-type: repeated string
+        storage_notices:
+          description: Only for callers with the permission `system.health`.
+          type: array
+          items: {$ref: '#/components/schemas/StorageNotice'}
+          x-protobuf-name: storageNotices
+          x-protobuf-number: 121
+          x-protobuf-type: repeated querator.StorageNotice
     QueueOverview:
       type: object
       x-protobuf-message: querator.QueueOverview
@@ -4675,6 +5037,35 @@ components:
           x-protobuf-name: queues
           x-protobuf-number: 2
           x-protobuf-type: int32
+    StorageNotice:
+      type: object
+      x-protobuf-message: querator.StorageNotice
+      additionalProperties: false
+      properties:
+        notice:
+          description: |
+            `away`: the storage has not answered for `seconds`. `slow`: its commits take `seconds`. `clock`: the clock of
+            the node is `seconds` ahead of that of the storage, or behind it if negative.
+          type: string
+          x-protobuf-name: notice
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        node:
+          type: string
+          x-protobuf-name: node
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        storage:
+          type: string
+          x-protobuf-name: storage
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        seconds:
+          type: number
+          format: double
+          x-protobuf-name: seconds
+          x-protobuf-number: 4
+          x-protobuf-type: double
     QueuesDeleteRequest:
       type: object
       x-protobuf-message: querator.QueuesDeleteRequest
@@ -4855,6 +5246,132 @@ components:
           x-protobuf-name: item
           x-protobuf-number: 3
           x-protobuf-type: querator.StorageItem
+    StorageItemsSearchRequest:
+      type: object
+      x-protobuf-message: querator.StorageItemsSearchRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        state:
+          description: |
+            `waiting` (default), `leased` or `scheduled`.
+          type: string
+          x-protobuf-name: state
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        kind:
+          description: A part of the kind. Likewise `reference` and `error`.
+          type: string
+          x-protobuf-name: kind
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        reference:
+          type: string
+          x-protobuf-name: reference
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        error:
+          type: string
+          x-protobuf-name: error
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        texts:
+          description: Each must be a part of the payload, or the present or first id. At most 10, of 256 bytes each.
+          type: array
+          items: {type: string}
+          x-protobuf-name: texts
+          x-protobuf-number: 6
+          x-protobuf-type: repeated string
+        older_than:
+          description: Only items that came into the queue so long ago, a Go duration string.
+          type: string
+          x-protobuf-name: olderThan
+          x-protobuf-number: 7
+          x-protobuf-type: string
+        limit:
+          description: |
+            Up to 1000. 0: 100.
+          type: integer
+          format: int32
+          x-protobuf-name: limit
+          x-protobuf-number: 8
+          x-protobuf-type: int32
+        from:
+          description: |
+            The `next` of the answer before. Empty: from the beginning.
+          type: string
+          x-protobuf-name: from
+          x-protobuf-number: 9
+          x-protobuf-type: string
+    StorageItemsSearchResponse:
+      type: object
+      x-protobuf-message: querator.StorageItemsSearchResponse
+      additionalProperties: false
+      properties:
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/FoundItem'}
+          x-protobuf-name: items
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.FoundItem
+        searched:
+          description: How many items of that state this call has looked at.
+          type: integer
+          format: int32
+          x-protobuf-name: searched
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        next:
+          description: |
+            Where the search goes on. Empty: that was all.
+          type: string
+          x-protobuf-name: next
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        figures:
+          description: Of the queue, without points.
+          $ref: '#/components/schemas/QueueOverview'
+          x-protobuf-name: figures
+          x-protobuf-number: 4
+          x-protobuf-type: querator.QueueOverview
+        namespace:
+          type: string
+          x-protobuf-name: namespace
+          x-protobuf-number: 5
+          x-protobuf-type: string
+    FoundItem:
+      type: object
+      x-protobuf-message: querator.FoundItem
+      additionalProperties: false
+      properties:
+        partition:
+          type: integer
+          format: int32
+          x-protobuf-name: partition
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        item:
+          description: Without payload and headers.
+          $ref: '#/components/schemas/StorageItem'
+          x-protobuf-name: item
+          x-protobuf-number: 2
+          x-protobuf-type: querator.StorageItem
+        payload_bytes:
+          type: integer
+          format: int32
+          x-protobuf-name: payloadBytes
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        client_id:
+          description: Who has leased it.
+          type: string
+          x-protobuf-name: clientId
+          x-protobuf-number: 4
+          x-protobuf-type: string
     StorageItem:
       type: object
       description: An item as it is kept. Lists leave out updated_at and dead_deadline; only scheduled.list gives enqueue_at.
@@ -5659,6 +6176,61 @@ components:
           items: {$ref: '#/components/schemas/RoleBinding'}
           x-protobuf-name: items
           x-protobuf-number: 1
+          x-protobuf-type: repeated querator.RoleBinding
+    AccessOverviewRequest:
+      type: object
+      x-protobuf-message: querator.AccessOverviewRequest
+      additionalProperties: false
+      properties:
+        namespace:
+          description: Of roles and bindings. Empty is `_system`.
+          type: string
+          x-protobuf-name: namespace
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        limit:
+          description: Of each list. 0 is 1000.
+          type: integer
+          format: int32
+          x-protobuf-name: limit
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+    AccessOverviewResponse:
+      type: object
+      x-protobuf-message: querator.AccessOverviewResponse
+      additionalProperties: false
+      properties:
+        keys:
+          type: array
+          items: {$ref: '#/components/schemas/APIKeyMetadata'}
+          x-protobuf-name: keys
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.APIKeyMetadata
+        users:
+          type: array
+          items: {$ref: '#/components/schemas/User'}
+          x-protobuf-name: users
+          x-protobuf-number: 2
+          x-protobuf-type: repeated querator.User
+        namespaces:
+          type: array
+          items: {$ref: '#/components/schemas/NamespaceInfo'}
+          x-protobuf-name: namespaces
+          x-protobuf-number: 3
+          x-protobuf-type: repeated querator.NamespaceInfo
+        roles:
+          description: |
+            Those that can be bound in the namespace: its own, and the standard roles.
+          type: array
+          items: {$ref: '#/components/schemas/Role'}
+          x-protobuf-name: roles
+          x-protobuf-number: 4
+          x-protobuf-type: repeated querator.Role
+        bindings:
+          type: array
+          items: {$ref: '#/components/schemas/RoleBinding'}
+          x-protobuf-name: bindings
+          x-protobuf-number: 5
           x-protobuf-type: repeated querator.RoleBinding
     AccessMeRequest:
       type: object

@@ -31,6 +31,7 @@ class CallTest {
             "/v1/queue.redrive",
             "/v1/redrives.list",
             "/v1/redrives.stop",
+            "/v1/dead.overview",
             "/v1/queue.clear",
             "/v1/queue.reload",
             "/v1/queue.stats",
@@ -46,6 +47,7 @@ class CallTest {
             "/v1/storage/items.import",
             "/v1/storage/items.delete",
             "/v1/storage/items.find",
+            "/v1/storage/items.search",
             "/v1/cluster.drain",
             "/v1/cluster.undrain",
             "/v1/partitions.move",
@@ -68,6 +70,7 @@ class CallTest {
             "/v1/rolebindings.create",
             "/v1/rolebindings.list",
             "/v1/rolebindings.delete",
+            "/v1/access.overview",
             "/v1/access.me");
   }
 

@@ -10,7 +10,11 @@ import io.querator.client.message.APIKeysListResponse;
 import io.querator.client.message.AccessGrant;
 import io.querator.client.message.AccessMeRequest;
 import io.querator.client.message.AccessMeResponse;
+import io.querator.client.message.AccessOverviewRequest;
+import io.querator.client.message.AccessOverviewResponse;
 import io.querator.client.message.ClusterNodeRequest;
+import io.querator.client.message.DeadOverviewRequest;
+import io.querator.client.message.DeadOverviewResponse;
 import io.querator.client.message.NamespaceInfo;
 import io.querator.client.message.NamespacesDeleteRequest;
 import io.querator.client.message.NamespacesListRequest;
@@ -72,6 +76,8 @@ import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsImportResponse;
 import io.querator.client.message.StorageItemsListRequest;
 import io.querator.client.message.StorageItemsListResponse;
+import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.client.message.StoragesDrainRequest;
 import io.querator.client.message.User;
 import io.querator.client.message.UserCreateRequest;
@@ -174,6 +180,11 @@ record ClientMethod<Q extends Message>(
             Call.REDRIVES_STOP,
             RedrivesStopRequest.newBuilder().setDeadQueue("q").build(),
             QueratorClient::stopRedrive),
+        new ClientMethod<>(
+            Call.DEAD_OVERVIEW,
+            DeadOverviewRequest.newBuilder().setGrouped(true).build(),
+            DeadOverviewResponse.newBuilder().setQueues(2).build(),
+            QueratorClient::deadOverview),
         command(
             Call.QUEUE_CLEAR,
             QueueClearRequest.newBuilder().setQueueName("q").setQueue(true).build(),
@@ -274,6 +285,11 @@ record ClientMethod<Q extends Message>(
                 .setApiKeyTag("shop")
                 .build(),
             QueratorClient::createNamespace),
+        new ClientMethod<>(
+            Call.STORAGE_ITEMS_SEARCH,
+            StorageItemsSearchRequest.newBuilder().setQueueName("q").build(),
+            StorageItemsSearchResponse.newBuilder().setSearched(2).build(),
+            QueratorClient::searchItems),
         command(
             Call.NAMESPACES_UPDATE,
             NamespaceInfo.newBuilder().setName("shop").setDescription("the old web shop").build(),
@@ -424,6 +440,13 @@ record ClientMethod<Q extends Message>(
                 .setUserId("38j2WTwJsQKcKBGiDlBIgMHJnMb")
                 .build(),
             QueratorClient::unbindRole),
+        new ClientMethod<>(
+            Call.ACCESS_OVERVIEW,
+            AccessOverviewRequest.newBuilder().setNamespace("shop").build(),
+            AccessOverviewResponse.newBuilder()
+                .addUsers(User.newBuilder().setUsername("ana"))
+                .build(),
+            QueratorClient::accessOverview),
         new ClientMethod<>(
             Call.ACCESS_ME,
             AccessMeRequest.getDefaultInstance(),

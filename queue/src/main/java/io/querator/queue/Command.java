@@ -362,7 +362,8 @@ public sealed interface Command<R> {
 
   /// @param leaseDeadline of the live lease
   /// @param attempts this lease counted
-  record LeaseState(long position, long leaseDeadline, int attempts) {}
+  /// @param client who has it; empty if it was imported
+  record LeaseState(long position, long leaseDeadline, int attempts, String client) {}
 
   /// Tells who holds items, those first that have done so for the longest time; a hundred at most.
   record Holders() implements Command<List<LeaseHolder>> {}

@@ -228,7 +228,7 @@ final class LeasedItems {
       Lease lease = memory.leases.find(position);
       if (lease != null) {
         int attempts = lease.head(position).attempts();
-        states.add(new Command.LeaseState(position, lease.deadline, attempts));
+        states.add(new Command.LeaseState(position, lease.deadline, attempts, lease.client));
       }
       int released = memory.releases.of(position);
       if (released > 0) {

@@ -122,6 +122,11 @@ public final class Partition {
     return loop.countDue(until);
   }
 
+  /// Its commits since it was opened.
+  public CommitTimes commits() {
+    return loop.commits();
+  }
+
   /// How many items wait in the mailbox.
   public long mailboxDepth() {
     return mailbox.depth();

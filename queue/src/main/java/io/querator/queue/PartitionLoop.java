@@ -52,6 +52,7 @@ final class PartitionLoop {
   private @Nullable Dealer dealer;
 
   private volatile @Nullable CommitListener listener;
+  private volatile CommitTimes commits = CommitTimes.NONE;
 
   PartitionLoop(
       int index,
@@ -80,6 +81,11 @@ final class PartitionLoop {
   /// After the last turn; for any thread.
   PartitionStats stats() {
     return publisher.stats();
+  }
+
+  /// For any thread.
+  CommitTimes commits() {
+    return commits;
   }
 
   /// When the next scheduled item is due, or [Long#MAX_VALUE]; for any thread.
@@ -252,6 +258,7 @@ final class PartitionLoop {
     CommitResult result = commit(batch);
     long commitNanos = System.nanoTime() - committing;
     if (result instanceof CommitResult.Committed committed) {
+      commits = commits().plus(CommitTimes.of(commitNanos));
       tellWatches(turn, began, committing, commitNanos);
       finish(turn, committed);
       context.observer().turn(turn.changes().rows(), System.nanoTime() - began, commitNanos);

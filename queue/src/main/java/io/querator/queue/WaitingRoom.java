@@ -67,6 +67,16 @@ public final class WaitingRoom {
     return consumers;
   }
 
+  /// The clients of the first `max` calls that wait.
+  public List<String> clients(int max) {
+    lock.lock();
+    try {
+      return waiting.keySet().stream().limit(max).map(Waiter::clientId).toList();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// What became of an attempt to wait.
   public enum Parked {
     WAITING,

@@ -23,6 +23,7 @@ import io.querator.storage.StoredItem;
 import io.querator.storage.alarm.LimitedWait;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,19 @@ public final class ItemReader {
         }
       }
     }
+  }
+
+  /// A position after which no item is leased now.
+  ///
+  /// @throws StorageException if its storage is away
+  public long lastLeased(PartitionSlot slot, long deadline) {
+    Partition partition = slot.partition(deadline);
+    return partition == null
+        ? Long.MAX_VALUE
+        : partition.store().leases(partition.opened()).stream()
+            .flatMapToLong(lease -> Arrays.stream(lease.positions()))
+            .max()
+            .orElse(Long.MIN_VALUE);
   }
 
   /// The item that has this id now, if there is one.

@@ -59,6 +59,7 @@ public final class NodeService implements AutoCloseable {
   private final Openings openings;
   private final MissingPartitions missing;
   private final SignsOfLife signs;
+  private final SlowStorages slow = new SlowStorages();
   private final ClusterAssignment assignment;
   private final Peers peers;
   private final WaitingClients clients;
@@ -113,7 +114,7 @@ public final class NodeService implements AutoCloseable {
             observer,
             () -> ThreadLocalRandom.current().nextLong());
     missing = new MissingPartitions(this.storages, thread);
-    signs = new SignsOfLife(thread, this.storages);
+    signs = new SignsOfLife(thread, this.storages, clock);
     openings = new Openings(thread, this.storages, missing, context, settings.loadsMax());
     StoredPartitions stored = new StoredPartitions(thread, this.storages);
     assignment =
@@ -205,7 +206,13 @@ public final class NodeService implements AutoCloseable {
 
   private void countWork() {
     thread.runAfter(RecentWork.STEP, this::countWork);
-    queues.all().forEach(ServedQueue::countWork);
+    queues.all().forEach(queue -> queue.countWork(slow));
+    slow.endStep();
+  }
+
+  /// What is wrong between this node and its storages.
+  public List<StorageTrouble> troubles() {
+    return Stream.concat(signs.troubles().stream(), slow.troubles().stream()).toList();
   }
 
   /// Completes when all queues are known, after [#start()].

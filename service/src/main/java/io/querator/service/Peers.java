@@ -105,6 +105,12 @@ public interface Peers {
   /// Who holds items of a queue's partitions on another node, as far as it says.
   List<LeaseHolder> holders(NodeId other, String queue);
 
+  /// What a queue does on another node, as far as it says.
+  QueueActivity activity(NodeId other, String queue, WorkHistory.Reach reach);
+
+  /// What another node has said of its storages with its last figures. Asks nobody.
+  List<StorageTrouble> troubles(NodeId other);
+
   /// Whether a partition certainly has no items.
   boolean isEmpty(Target target, long deadline);
 }

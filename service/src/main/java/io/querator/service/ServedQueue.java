@@ -17,6 +17,7 @@ import io.querator.queue.WaitingRoom;
 import io.querator.service.LeaseCalls.OtherNodes;
 import io.querator.service.Peers.Hinted;
 import io.querator.service.ProduceCalls.Forwarder;
+import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionRecord;
 import io.querator.storage.QueueDefinition;
@@ -203,6 +204,10 @@ public final class ServedQueue {
     return new QueueFigures(name(), known, leases.room().size(), consumers, work.recent());
   }
 
+  WorkHistories histories() {
+    return work.histories();
+  }
+
   /// Who holds items of partitions here, as far as they answer.
   public List<LeaseHolder> holders(long deadline) {
     List<PartitionSlot> here = view.slots().stream().filter(PartitionSlot::isServedHere).toList();
@@ -327,8 +332,8 @@ public final class ServedQueue {
   // Changes, by the service's thread
 
   /// Counts what it does here, every [RecentWork#STEP].
-  void countWork() {
-    work.count(view.slots());
+  void countWork(SlowStorages slow) {
+    work.count(view.slots(), slow, Micros.of(clock.instant()));
   }
 
   /// Whether `other` defines this queue, and not another one of the same name. Partition 0 exists

@@ -2,7 +2,11 @@ package io.querator.service;
 
 import io.querator.storage.StorageException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,18 +21,26 @@ final class SignsOfLife {
   /// A storage that does not answer for so long is away.
   static final Duration PATIENCE = Duration.ofSeconds(3);
 
+  /// Clocks that are further apart have no time service.
+  private static final Duration CLOCKS_APART = Duration.ofSeconds(2);
+
   private static final Logger log = LoggerFactory.getLogger(SignsOfLife.class);
 
   private final ServiceThread thread;
   private final Storages storages;
+  private final InstantSource clock;
   private final Map<String, Long> answeredAt = new ConcurrentHashMap<>();
+
+  /// How far our clock is ahead of each storage's, where it is far from it.
+  private final Map<String, Duration> ahead = new ConcurrentHashMap<>();
 
   /// Storages whose absence was logged.
   private final Set<String> told = ConcurrentHashMap.newKeySet();
 
-  SignsOfLife(ServiceThread thread, Storages storages) {
+  SignsOfLife(ServiceThread thread, Storages storages, InstantSource clock) {
     this.thread = thread;
     this.storages = storages;
+    this.clock = clock;
   }
 
   /// From now on. Until then no storage is away; one that has not been reached yet is at once.
@@ -55,13 +67,39 @@ final class SignsOfLife {
   private void probe(Storage storage) {
     thread.runInBackground(() -> {
       try {
-        storage.store().databaseTime();
+        compareClocks(storage);
         answered(storage);
       } catch (StorageException e) {
         silent(storage, e);
       }
       thread.runAfter(INTERVAL, () -> probe(storage));
     });
+  }
+
+  /// The database reads its clock at some moment of the call, so a slow answer is no wrong clock.
+  private void compareClocks(Storage storage) {
+    Instant before = clock.instant();
+    Instant theirs = storage.store().databaseTime();
+    Instant after = clock.instant();
+    if (theirs.isBefore(before.minus(CLOCKS_APART)) || theirs.isAfter(after.plus(CLOCKS_APART))) {
+      ahead.put(storage.name(), Duration.between(theirs, theirs.isBefore(before) ? before : after));
+    } else {
+      ahead.remove(storage.name());
+    }
+  }
+
+  /// Storages that are away, and those whose clocks are far from ours.
+  List<StorageTrouble> troubles() {
+    List<StorageTrouble> troubles = new ArrayList<>();
+    answeredAt.forEach((storage, at) -> {
+      Duration silence = Duration.ofNanos(System.nanoTime() - at);
+      if (silence.compareTo(PATIENCE) >= 0) {
+        troubles.add(new StorageTrouble(StorageTrouble.AWAY, storage, silence));
+      }
+    });
+    ahead.forEach(
+        (storage, by) -> troubles.add(new StorageTrouble(StorageTrouble.CLOCK, storage, by)));
+    return troubles;
   }
 
   private void answered(Storage storage) {

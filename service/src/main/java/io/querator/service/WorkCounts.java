@@ -1,5 +1,6 @@
 package io.querator.service;
 
+import io.querator.queue.CommitTimes;
 import io.querator.queue.Partition;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.PartitionStats.Status;
@@ -8,29 +9,37 @@ import io.querator.storage.PartitionKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// What the partitions of one queue have done on this node lately. Owned by the [ServiceThread],
-/// but for [#recent], which is for any thread.
+/// but for [#recent] and [#histories], which are for any thread.
 ///
-/// Holds 1.2 kB for a queue that had anything to do in the last five minutes, and 100 bytes for
-/// each partition that did anything since it was opened.
+/// Holds 1.2 kB for a queue that had anything to do in the last five minutes, its [WorkHistories],
+/// and 140 bytes for each partition that did anything since it was opened.
 final class WorkCounts {
-  private static final Counted NOTHING = new Counted(null, 0, 0, 0, 0);
+  private static final Counted NOTHING = new Counted(null, 0, 0, 0, 0, CommitTimes.NONE);
 
   private Map<PartitionKey, Counted> counted = Map.of();
   private volatile RecentWork recent = RecentWork.NONE;
+  private volatile WorkHistories histories = WorkHistories.NONE;
 
   /// What a partition has counted since it was opened.
   private record Counted(
-      @Nullable Partition partition, long produced, long leased, long completed, long failed) {
+      @Nullable Partition partition,
+      long produced,
+      long leased,
+      long completed,
+      long failed,
+      CommitTimes commits) {
     static Counted of(Partition partition, PartitionStats stats) {
       return new Counted(
           partition,
           stats.produced(),
           stats.leases(),
           stats.completed(),
-          stats.retried() + stats.leasesExpired());
+          stats.retried() + stats.leasesExpired(),
+          partition.commits());
     }
   }
 
@@ -38,22 +47,43 @@ final class WorkCounts {
     return recent;
   }
 
+  WorkHistories histories() {
+    return histories;
+  }
+
   /// Looks at the partitions, every [RecentWork#STEP].
-  void count(List<PartitionSlot> slots) {
+  ///
+  /// @param slow is told of their commits
+  /// @param now microseconds since 1970
+  void count(List<PartitionSlot> slots, SlowStorages slow, long now) {
     long[] sums = new long[Kind.values().length];
-    Map<PartitionKey, Counted> now = new HashMap<>();
+    long headSince = now;
+    Map<PartitionKey, Counted> next = new HashMap<>();
     for (PartitionSlot slot : slots) {
       Partition partition = slot.partitionNow();
       if (partition != null) {
-        Counted before = counted.getOrDefault(slot.key(), NOTHING);
-        Counted after = add(sums, partition, before.partition() == partition ? before : NOTHING);
+        Counted last = counted.getOrDefault(slot.key(), NOTHING);
+        Counted before = last.partition() == partition ? last : NOTHING;
+        Counted after = add(sums, partition, before);
+        headSince = Math.min(headSince, partition.stats().headSince());
         if (after != NOTHING) {
-          now.put(slot.key(), after);
+          next.put(slot.key(), after);
+          slow.add(slot.record().storage(), after.commits().since(before.commits()));
         }
       }
     }
-    counted = now.isEmpty() ? Map.of() : now;
+    counted = next.isEmpty() ? Map.of() : next;
     recent = recent.next(sums);
+    histories = histories.next(latest(now - headSince), now);
+  }
+
+  private WorkHistory.Point latest(long oldestMicros) {
+    return new WorkHistory.Point(
+        (int) recent.sum(Kind.PRODUCED, 1),
+        (int) recent.sum(Kind.COMPLETED, 1),
+        (int) recent.sum(Kind.FAILED, 1),
+        (int) recent.sum(Kind.WAITING, 1),
+        (int) TimeUnit.MICROSECONDS.toSeconds(oldestMicros));
   }
 
   /// @param before of the same opening

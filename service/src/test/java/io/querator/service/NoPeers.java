@@ -99,6 +99,16 @@ public final class NoPeers implements Peers {
   }
 
   @Override
+  public QueueActivity activity(NodeId other, String queue, WorkHistory.Reach reach) {
+    return QueueActivity.NONE;
+  }
+
+  @Override
+  public List<StorageTrouble> troubles(NodeId other) {
+    return List.of();
+  }
+
+  @Override
   public boolean isEmpty(Target target, long deadline) {
     return false;
   }

@@ -2,6 +2,7 @@ package io.querator.service;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command.Complete;
@@ -150,12 +151,12 @@ class QueueFiguresTest {
     try (TestService service = new TestService().started()) {
       ServedQueue queue = service.queue(1);
       service.produce(queue, "a", "b", "c");
-      queue.countWork();
+      queue.countWork(new SlowStorages());
       LeaseAnswer.Leased leased = service.lease(queue, 2);
       List<LeasedItem> items = leased.items();
       PartitionSlot slot = queue.partitions().getFirst();
       slot.call(new Complete(List.of(items.getFirst().id())), service.soon());
-      queue.countWork();
+      queue.countWork(new SlowStorages());
 
       RecentWork recent = queue.figures(Set.of()).recent();
 
@@ -163,6 +164,9 @@ class QueueFiguresTest {
       assertThat(recent.points(Kind.LEASED)).endsWith(0, 2);
       assertThat(recent.points(Kind.COMPLETED)).endsWith(0, 1);
       assertThat(recent.points(Kind.WAITING)).endsWith(3, 1);
+      assertThat(queue.histories().minutes().points())
+          .extracting(WorkHistory.Point::completed, WorkHistory.Point::waiting)
+          .endsWith(tuple(0, 3), tuple(1, 1));
     }
   }
 
@@ -187,8 +191,11 @@ class QueueFiguresTest {
     now.set(start.plusSeconds(250));
     PartitionFigures late =
         requireNonNull(slot.figures(Micros.of(clock.instant()), Set.of("memory")));
+    WorkCounts counts = new WorkCounts();
+    counts.count(List.of(slot), new SlowStorages(), Micros.of(clock.instant()));
     slot.close(Reason.SHUTDOWN).join();
 
+    assertThat(counts.histories().minutes().points().getLast().oldestSeconds()).isEqualTo(250);
     assertThat(early.headSince()).isEqualTo(Micros.of(start));
     assertThat(early.dueSoon()).isZero();
     assertThat(late.stalled()).isTrue();

@@ -47,7 +47,7 @@ final class ToldNode implements AutoCloseable {
             storages,
             openings,
             missing,
-            new SignsOfLife(thread, storages),
+            new SignsOfLife(thread, storages, InstantSource.system()),
             new Queues(),
             () -> CompletableFuture.completedFuture(true));
     openings.connect(assignment, (_, _) -> {});

@@ -122,6 +122,10 @@ public final class Api {
         calls, Call.QUEUE_REDRIVE, new RedriveHandler(service, queues, features, each, deadlines));
     RedrivesHandler redrives = new RedrivesHandler(service, queues, deadlines);
     on(calls, Call.REDRIVES_LIST, redrives);
+    on(
+        calls,
+        Call.DEAD_OVERVIEW,
+        new DeadOverviewHandler(service, queues, each, deadlines, redrives));
     onChange(
         calls, Call.REDRIVES_STOP, (request, context) -> redrives.stop(request, context.access()));
     on(calls, Call.QUEUE_CLEAR, new ClearHandler(queues, deadlines, each));
@@ -185,6 +189,7 @@ public final class Api {
         deletes.handler(
             Call.STORAGE_ITEMS_DELETE, new DeleteItemsHandler(queues, deadlines, finder)));
     on(calls, Call.STORAGE_ITEMS_FIND, find);
+    on(calls, Call.STORAGE_ITEMS_SEARCH, new SearchItemsHandler(service, queues, each, deadlines));
     ClusterMember member = service.member();
     on(calls, Call.CLUSTER_DRAIN, new DrainHandler(member, true));
     on(calls, Call.CLUSTER_UNDRAIN, new DrainHandler(member, false));

@@ -74,6 +74,15 @@ record EachPartition(Forwarding forwarding, InstantSource clock) {
     return answers.stream().map(Supplier::get).toList();
   }
 
+  /// Asks one partition, wherever it is.
+  ///
+  /// @throws ReplyException if it does not answer
+  <A extends Message> A answer(
+      PartitionSlot slot, Call<?, A> call, CallContext context, Function<PartitionSlot, A> here) {
+    return answer(
+        slot, call, context, Moving.before(in(context.time().left(TIMEOUT)), clock), here);
+  }
+
   private <A extends Message> A answer(
       PartitionSlot slot,
       Call<?, A> call,

@@ -11,8 +11,10 @@ import io.querator.node.http.CallContext;
 import io.querator.node.http.CallHandler;
 import io.querator.node.http.ReplyException;
 import io.querator.service.NodeService;
+import io.querator.service.QueueActivity;
 import io.querator.service.QueueFigures;
 import io.querator.service.ServedQueue;
+import io.querator.service.WorkHistory;
 import io.querator.storage.Micros;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,6 +34,7 @@ record ExplainHandler(
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
   @Override
   public QueueExplainResponse handle(QueueExplainRequest request, CallContext context) {
+    WorkHistory.Reach reach = Histories.reach(request);
     if (!request.getId().isEmpty()) {
       return item(request, context);
     }
@@ -41,19 +44,28 @@ record ExplainHandler(
     QueueExplainResponse.Builder answer =
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
     new QueueDetails(queue, situation, service.member().node())
-        .write(lines(queue, situation, context.access()), answer);
+        .write(lines(queues, queue, situation.figures(), context.access()), answer);
+    if (reach != null) {
+      Histories.write(QueueActivity.of(queue, reach, service.peers()), reach, answer);
+    }
     return answer.build();
   }
 
-  private OverviewLines lines(ServedQueue queue, Situation situation, CallAccess access) {
+  /// What makes the line of one queue, which counts its dead items, too.
+  static OverviewLines lines(
+      QueueLookup queues, ServedQueue queue, QueueFigures known, CallAccess access) {
+    NodeService service = queues.service();
     Collection<ServedQueue> shown = queues.shown(access);
     String deadQueue = queue.record().definition().deadQueue();
-    Map<String, QueueFigures> figures = new HashMap<>(Map.of(queue.name(), situation.figures()));
+    Map<String, QueueFigures> figures = new HashMap<>(Map.of(queue.name(), known));
     shown.stream()
         .filter(one -> one.name().equals(deadQueue))
         .forEach(one -> figures.put(deadQueue, service.figures().of(one)));
     return OverviewLines.of(
-        shown, figures, new UnservedPartitions(service.member()), situation.now());
+        shown,
+        figures,
+        new UnservedPartitions(service.member()),
+        Micros.of(service.clock().instant()));
   }
 
   private static QueueExplainResponse.Builder answer(ServedQueue queue, String answer) {

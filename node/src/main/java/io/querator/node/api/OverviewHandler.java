@@ -37,7 +37,11 @@ record OverviewHandler(NodeService service, QueueLookup queues)
             Micros.of(service.clock().instant()));
     List<QueueOverview.Builder> all = served.stream().map(lines::line).toList();
     List<QueueOverview.Builder> matching =
-        all.stream().filter(filter::matches).sorted(order.comparator()).toList();
+        all.stream()
+            .filter(filter::matches)
+            .filter(line -> isIn(request.getNamespace(), line.getQueueName()))
+            .sorted(order.comparator())
+            .toList();
     QueuesOverviewResponse.Builder answer =
         QueuesOverviewResponse.newBuilder()
             .setAll(lines.sum(all))
@@ -49,7 +53,22 @@ record OverviewHandler(NodeService service, QueueLookup queues)
         .forEach(line -> answer.addItems(lines.complete(line)));
     answer.addAllNotices(notices(all));
     figures.silent().forEach(node -> answer.addMissingNodes(node.value()));
+    served.stream()
+        .map(queue -> queue.record().namespace())
+        .distinct()
+        .sorted()
+        .forEach(answer::addNamespaces);
+    answer.addAllStorageNotices(StorageNotices.of(service, figures.silent(), context.caller()));
     return answer.build();
+  }
+
+  /// @param namespace empty: any
+  private boolean isIn(String namespace, String name) {
+    if (namespace.isEmpty()) {
+      return true;
+    }
+    ServedQueue queue = service.queues().find(name);
+    return queue != null && queue.record().namespace().equals(namespace);
   }
 
   /// Where the page begins: with the queue that is named. Where that is not there, with the next

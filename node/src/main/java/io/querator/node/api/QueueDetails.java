@@ -53,6 +53,7 @@ record QueueDetails(ServedQueue queue, Situation situation, NodeId here) {
     return known == null
         ? partition.build()
         : partition
+            .setEpoch(Math.toIntExact(known.epoch()))
             .setWaiting(OverviewLines.clamped(known.waiting()))
             .setLeased(OverviewLines.clamped(known.leased()))
             .setScheduled(OverviewLines.clamped(known.scheduled()))

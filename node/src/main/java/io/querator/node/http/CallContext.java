@@ -2,6 +2,7 @@ package io.querator.node.http;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.Message;
 import java.time.Instant;
 
 /// What a handler may know of a request besides its message.
@@ -39,5 +40,23 @@ public record CallContext(
     requireNonNull(access, "access");
     requireNonNull(body, "body");
     requireNonNull(disconnect, "disconnect");
+  }
+
+  /// For a part of this call, which is forwarded as `request`.
+  public CallContext asking(Message request) {
+    byte[] bytes = request.toByteArray();
+    RequestBody part = new RequestBody(bytes, bytes.length, "application/protobuf");
+    return new CallContext(
+        arrival,
+        time,
+        acceptSent,
+        optionalFields,
+        optedIn,
+        listed,
+        headers,
+        caller,
+        access,
+        part,
+        disconnect);
   }
 }

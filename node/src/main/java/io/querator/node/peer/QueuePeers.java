@@ -23,9 +23,12 @@ import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Waiter;
 import io.querator.service.Parallel;
 import io.querator.service.Peers;
+import io.querator.service.QueueActivity;
 import io.querator.service.QueueFigures;
 import io.querator.service.ServedQueue;
+import io.querator.service.StorageTrouble;
 import io.querator.service.WaitingCall;
+import io.querator.service.WorkHistory;
 import io.querator.storage.AccessChange;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -64,6 +68,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
   private final Interests interests;
   private final WaitingCallMessages waitingCalls;
   private final RepeatedMessages repeated;
+  private final Map<NodeId, List<Wire.StorageTrouble>> troubles = new ConcurrentHashMap<>();
 
   /// Numbers the leases that are asked for. It begins above all that an earlier process has given.
   private final AtomicLong leases;
@@ -327,8 +332,11 @@ public final class QueuePeers implements Peers, AutoCloseable {
     }
     Wire.FiguresRequest message = Wire.FiguresRequest.newBuilder().setQueue(queue).build();
     try {
-      List<Wire.QueueFigures> known =
-          link.ask(other, QueueSubject.FIGURES, message, FIGURES_TIMEOUT).getQueuesList();
+      Wire.FiguresAnswer answer = link.ask(other, QueueSubject.FIGURES, message, FIGURES_TIMEOUT);
+      if (troubles.put(other, answer.getTroublesList()) == null) {
+        troubles.keySet().retainAll(others()); // nodes come and go
+      }
+      List<Wire.QueueFigures> known = answer.getQueuesList();
       long now = Micros.of(clock.instant());
       return Optional.of(known.stream().map(one -> FiguresCodec.figures(one, now)).toList());
     } catch (PeerException e) {
@@ -378,6 +386,26 @@ public final class QueuePeers implements Peers, AutoCloseable {
       log.atDebug().addKeyValue("node", other).setCause(e).log("a node does not say who consumes");
       return List.of();
     }
+  }
+
+  @Override
+  public QueueActivity activity(NodeId other, String queue, WorkHistory.Reach reach) {
+    if (level(other) < QueueLink.PROTOBUF_LEVEL) {
+      return QueueActivity.NONE;
+    }
+    try {
+      return ActivityCodec.activity(
+          link.ask(
+              other, QueueSubject.ACTIVITY, ActivityCodec.request(queue, reach), FIGURES_TIMEOUT));
+    } catch (PeerException e) {
+      log.atDebug().addKeyValue("node", other).setCause(e).log("a node does not say what it did");
+      return QueueActivity.NONE;
+    }
+  }
+
+  @Override
+  public List<StorageTrouble> troubles(NodeId other) {
+    return troubles.getOrDefault(other, List.of()).stream().map(ActivityCodec::trouble).toList();
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.querator.service.NodeService;
 import io.querator.service.PartitionSlot;
 import io.querator.service.Peers.Answer;
 import io.querator.service.Peers.Hinted;
+import io.querator.service.QueueActivity;
 import io.querator.service.QueueFigures;
 import io.querator.service.ServedQueue;
 import io.querator.storage.KeyEntry;
@@ -86,6 +87,7 @@ public final class QueueServer {
     on(QueueSubject.IS_EMPTY, (_, message) -> isEmpty(message));
     on(QueueSubject.FIGURES, (_, message) -> figures(message));
     on(QueueSubject.HOLDERS, this::holders);
+    on(QueueSubject.ACTIVITY, (_, message) -> activity(message));
     on(QueueSubject.QUOTAS, (_, _) -> QuotaCodec.message(quotas.uses()));
     on(
         QueueSubject.ACCESS,
@@ -272,6 +274,7 @@ public final class QueueServer {
     Wire.FiguresAnswer.Builder answer = Wire.FiguresAnswer.newBuilder();
     long now = in(Duration.ZERO);
     known(message.getQueue()).forEach(one -> answer.addQueues(FiguresCodec.message(one, now)));
+    service.troubles().forEach(one -> answer.addTroubles(ActivityCodec.message(one)));
     return answer.build();
   }
 
@@ -293,6 +296,14 @@ public final class QueueServer {
       holders.forEach(holder -> answer.addHolders(FiguresCodec.message(holder, now)));
     }
     return answer.build();
+  }
+
+  private Wire.ActivityAnswer activity(Wire.ActivityRequest message) {
+    ServedQueue queue = service.queues().find(message.getQueue());
+    return ActivityCodec.message(
+        queue == null
+            ? QueueActivity.NONE
+            : QueueActivity.here(queue, ActivityCodec.reach(message)));
   }
 
   private <R> Outcome<R> call(Wire.Partition partition, Command<R> command, long deadline) {

@@ -74,6 +74,11 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           Wire.HoldersRequest.getDefaultInstance(),
           Wire.HoldersAnswer.getDefaultInstance());
 
+  static final QueueSubject<Wire.ActivityRequest, Wire.ActivityAnswer> ACTIVITY =
+      new QueueSubject<>(
+          "queue/activity",
+          Wire.ActivityRequest.getDefaultInstance(),
+          Wire.ActivityAnswer.getDefaultInstance());
   static final QueueSubject<Wire.AccessChanges, Wire.AccessAnswer> ACCESS =
       new QueueSubject<>(
           "queue/access",
@@ -103,6 +108,7 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           IS_EMPTY,
           FIGURES,
           HOLDERS,
+          ACTIVITY,
           ACCESS,
           QUOTAS);
 

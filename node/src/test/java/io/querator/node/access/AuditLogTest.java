@@ -67,14 +67,17 @@ class AuditLogTest {
             "queues.overview",
             "partitions.list",
             "redrives.list",
+            "dead.overview",
             "storage/items.list",
             "storage/items.find",
+            "storage/items.search",
             "storage/scheduled.list",
             "namespaces.list",
             "users.list",
             "apikeys.list",
             "roles.list",
             "rolebindings.list",
+            "access.overview",
             "access.me");
     assertThat(log.lines())
         .contains(

@@ -207,6 +207,13 @@ class CallPermissionsTest {
     assertThat(names(with(AdminKey.TEXT, "/v1/queues.overview", "{}"))).contains("payments");
   }
 
+  @Test
+  void listsOfAccessWhatTheCallerMayList() {
+    Answer some = with(key("", List.of("apikey.list", "role.list")), "/v1/access.overview", "{}");
+
+    assertThat(some.body().fieldNames()).toIterable().containsExactly("keys", "roles");
+  }
+
   private static List<String> names(Answer answer) {
     return answer.body().path("items").findValuesAsText("queue_name");
   }

@@ -95,6 +95,8 @@ class ValidationIT {
             delete(),
             list(),
             overview(),
+            search(),
+            history(),
             itemsList(Call.STORAGE_ITEMS_LIST),
             itemsList(Call.STORAGE_SCHEDULED_LIST),
             itemsImport(),
@@ -450,6 +452,28 @@ class ValidationIT {
         .refused(
             "filter is invalid; after '~' must come one of 'notice', 'dead', 'not_served',"
                 + " 'paused', 'no_consumer', 'stuck', 'failing', 'growing', 'late'")
+        .rows;
+  }
+
+  private static List<Row> search() {
+    return named(new Rows(Call.STORAGE_ITEMS_SEARCH))
+        .with("from", "'0:x'")
+        .refused("from is invalid; must be the 'next' of an earlier answer")
+        .with("limit", "1001")
+        .refused("limit is invalid; must be 0 to 1000")
+        .with("older_than", "'-1s'")
+        .refused("older_than is invalid; cannot be negative")
+        .with("texts", "['" + "é".repeat(129) + "']")
+        .refused("texts is invalid; at most 10 texts of 256 bytes each")
+        .with("state", "'dead'")
+        .refused("state is invalid; must be one of 'waiting', 'leased', 'scheduled'")
+        .rows;
+  }
+
+  private static List<Row> history() {
+    return new Rows(Call.QUEUE_EXPLAIN)
+        .with("history", "'1h'")
+        .refused("history is invalid; must be '5m' or '6h', and cannot be given with an id")
         .rows;
   }
 

@@ -9,6 +9,8 @@ import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.ClusterNodeRequest;
+import io.querator.client.message.DeadGroup;
+import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueExtendRequest;
@@ -28,6 +30,8 @@ import io.querator.client.message.QueuesOverviewResponse;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
+import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.cluster.NodeId;
 import io.querator.node.http.RequestBody;
 import io.querator.node.peer.PeerClient;
@@ -310,6 +314,36 @@ class SeveralNodesIT {
             assertThat(line.getPartitions()).isEqualTo(PARTITIONS);
             assertThat(line.getNotServed()).isZero();
           });
+    }
+  }
+
+  @Test
+  void searchesAndGroupsItemsThroughAnyNode() {
+    TestQueue queue = queue("a");
+    List<String> ids = new ArrayList<>();
+    for (int partition = 0; partition < PARTITIONS; partition++) {
+      queue.imported(partition, 2).forEach(item -> ids.add(item.getId()));
+    }
+
+    for (String node : NODES) {
+      List<String> found = new ArrayList<>();
+      var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name()).setLimit(3);
+      do {
+        StorageItemsSearchResponse page = cluster.api(node).ok(Call.STORAGE_ITEMS_SEARCH, search);
+        assertThat(page.getItemsList()).hasSize(3);
+        page.getItemsList().forEach(one -> found.add(one.getItem().getId()));
+        search.setFrom(page.getNext());
+      } while (!search.getFrom().isEmpty());
+      assertThat(found).isEqualTo(ids);
+
+      var groups = DeadOverviewRequest.newBuilder().setDeadQueue(queue.name()).setGrouped(true);
+      await()
+          .atMost(PATIENCE)
+          .until(() ->
+              cluster.api(node).ok(Call.DEAD_OVERVIEW, groups).getGroupsList().stream()
+                      .mapToInt(DeadGroup::getCount)
+                      .sum()
+                  == ids.size());
     }
   }
 

@@ -1,0 +1,108 @@
+package io.querator.node.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.client.Call;
+import io.querator.client.message.DeadGroup;
+import io.querator.client.message.DeadOverviewRequest;
+import io.querator.client.message.DeadOverviewResponse;
+import io.querator.client.message.DeadQueue;
+import io.querator.client.message.FoundItem;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.StorageItemsSearchRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Looking into queues without leasing: storage/items.search and dead.overview.
+@ExtendWith(SharedServer.class)
+class SearchIT {
+  private final TestServer server;
+
+  SearchIT(TestServer server) {
+    this.server = server;
+  }
+
+  private List<FoundItem> found(
+      TestQueue queue, UnaryOperator<StorageItemsSearchRequest.Builder> what) {
+    var request = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name());
+    return server.api().ok(Call.STORAGE_ITEMS_SEARCH, what.apply(request)).getItemsList();
+  }
+
+  private List<String> kinds(
+      TestQueue queue, UnaryOperator<StorageItemsSearchRequest.Builder> what) {
+    return found(queue, what).stream().map(one -> one.getItem().getKind()).toList();
+  }
+
+  private static QueueProduceItem.Builder item(String kind, String payload) {
+    return QueueProduceItem.newBuilder().setKind(kind).setUtf8(payload);
+  }
+
+  @Test
+  void findsItemsByStateAndContent() {
+    TestQueue queue = server.queue(info -> info.setLeaseTimeout("1h"));
+    queue.produce(
+        queue
+            .produceRequest()
+            .addItems(item("failed", "für Bob"))
+            .addItems(item("held", "für Ann"))
+            .addItems(item("plain", "für Ann").setReference("user-1"))
+            .addItems(item("later", "").setDelay("1h")));
+    String origin = queue.leaseOne().getId();
+    assertThat(queue.retry(TestQueue.retried(origin).setError("timed out")).ok()).isTrue();
+    server.api().ok(Call.QUEUE_LEASE, queue.leaseRequest(1, "1m").setClientId("worker"));
+
+    assertThat(kinds(queue, all -> all)).containsExactly("plain", "failed");
+    assertThat(kinds(queue, all -> all.setState("scheduled"))).containsExactly("later");
+    assertThat(kinds(queue, all -> all.setKind("lai"))).containsExactly("plain");
+    assertThat(kinds(queue, all -> all.setReference("user"))).containsExactly("plain");
+    assertThat(kinds(queue, all -> all.setError("d o"))).containsExactly("failed");
+    assertThat(kinds(queue, all -> all.addTexts("für").addTexts("Bob"))).containsExactly("failed");
+    assertThat(kinds(queue, all -> all.addTexts(origin))).containsExactly("failed");
+    assertThat(kinds(queue, all -> all.setOlderThan("8760h"))).isEmpty();
+    assertThat(kinds(queue, all -> all.setOlderThan("1us"))).hasSize(2);
+    assertThat(found(queue, all -> all.setState("leased")))
+        .extracting(
+            FoundItem::getClientId,
+            FoundItem::getPayloadBytes,
+            one -> one.getItem().getPayload().size())
+        .containsExactly(tuple("worker", 8, 0));
+  }
+
+  @Test
+  void groupsDeadItemsByKindAndError() {
+    TestQueue dead = server.queue();
+    TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
+    for (String error : List.of("rare", "often", "often")) {
+      queue.produce(item("mail", "").build());
+      assertThat(
+              queue
+                  .retry(TestQueue.retried(queue.leaseOne().getId()).setDead(true).setError(error))
+                  .ok())
+          .isTrue();
+    }
+    await().atMost(Duration.ofMinutes(1)).until(() -> dead.total() == 3);
+
+    DeadOverviewResponse counted =
+        server.api().ok(Call.DEAD_OVERVIEW, DeadOverviewRequest.newBuilder());
+    DeadOverviewResponse grouped =
+        server
+            .api()
+            .ok(
+                Call.DEAD_OVERVIEW,
+                DeadOverviewRequest.newBuilder().setDeadQueue(dead.name()).setGrouped(true));
+
+    assertThat(counted.getDeadQueuesList())
+        .extracting(DeadQueue::getQueueName, DeadQueue::getItems)
+        .contains(tuple(dead.name(), 3));
+    assertThat(counted.getGroupsList()).isEmpty();
+    assertThat(grouped.getGroupsList())
+        .extracting(DeadGroup::getKind, DeadGroup::getError, DeadGroup::getCount)
+        .containsExactly(tuple("mail", "often", 2), tuple("mail", "rare", 1));
+    assertThat(grouped.getGroups(0).getNewestId()).isEqualTo(dead.items().getLast().getId());
+  }
+}
