@@ -180,6 +180,11 @@ health:
   # A storage that takes longer to answer has failed: 100ms to 1m.
   timeout: 2s
 
+# The pages that a browser gets at /.
+dashboard:
+  # true: payload and headers of an item are shown only after a click, for screens that others see. The API is the same.
+  hide-payloads: false
+
 # How nodes work together. Without seeds this node is alone, and owns all partitions.
 cluster:
   # The nodes that keep the table of who owns what, by name, and where other nodes reach them; the same list on all

@@ -35,6 +35,15 @@ export interface Overview {
   matching: number;
   notices: { notice: string; queues: number }[];
   missing_nodes: string[];
+  namespaces: string[];
+  storage_notices: StorageNotice[];
+}
+
+export interface StorageNotice {
+  notice: string;
+  node: string;
+  storage: string;
+  seconds: number;
 }
 
 export interface QueueInfo {
@@ -59,7 +68,17 @@ export interface Explained {
   info: QueueInfo;
   partitions?: QueuePartition[];
   holders?: QueueHolder[];
+  waiting_clients?: string[];
   item?: QueueItem;
+}
+
+export interface QueueHistory {
+  step_seconds: number;
+  produced?: number[];
+  completed?: number[];
+  failed?: number[];
+  waiting?: number[];
+  oldest_seconds?: number[];
 }
 
 export interface QueuePartition {
@@ -72,6 +91,8 @@ export interface QueuePartition {
   leased?: number;
   scheduled?: number;
   not_served?: boolean;
+  epoch?: number;
+  commit_seconds?: number;
 }
 
 export interface QueueHolder {
@@ -152,15 +173,46 @@ export interface QueueItem {
   item: StorageItem;
 }
 
-export interface RedriveCount {
+export interface Search {
+  queue_name: string;
+  state: 'waiting' | 'leased' | 'scheduled';
+  kind?: string;
+  reference?: string;
+  error?: string;
+  older_than?: string;
+  texts?: string[];
+}
+
+export interface FoundItem {
+  partition?: number;
+  item: StorageItem;
+  payload_bytes?: number;
+  client_id?: string;
+}
+
+export interface DeadOverview {
+  dead_queues: DeadQueue[];
+  groups: DeadGroup[];
+  redrives: Redrive[];
+}
+
+export interface DeadQueue {
+  queue_name: string;
+  namespace: string;
+  items: number;
+}
+
+export interface DeadGroup {
+  dead_queue: string;
   kind?: string;
   error?: string;
   count: number;
+  newest_id: string;
+  newest_at: string;
 }
 
 export interface RedriveAnswer {
   total?: number;
-  counts?: RedriveCount[];
   kept?: { leased?: number; no_queue?: number; note?: string };
   incomplete?: boolean;
 }

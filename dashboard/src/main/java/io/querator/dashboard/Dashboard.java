@@ -1,5 +1,7 @@
 package io.querator.dashboard;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +31,7 @@ public final class Dashboard {
     "chart.js",
     "cluster.js",
     "dead.js",
+    "deletion.js",
     "dialog.js",
     "format.js",
     "figures.js",
@@ -40,6 +43,7 @@ public final class Dashboard {
     "overview.js",
     "parts.js",
     "payload.js",
+    "problems.js",
     "queue.js",
     "queues.js",
     "redrive.js",
@@ -80,23 +84,35 @@ public final class Dashboard {
   /// @param type the value of `Content-Type`
   /// @param compressed the same content by gzip
   public record Asset(String type, byte[] content, byte[] compressed) {
-    static Asset of(String type, byte[] content) throws IOException {
+    static Asset of(String type, byte[] content) {
       ByteArrayOutputStream compressed = new ByteArrayOutputStream();
       try (OutputStream out = new GZIPOutputStream(compressed)) {
         out.write(content);
+      } catch (IOException e) {
+        throw new UncheckedIOException("writing to memory", e);
       }
       return new Asset(type, content, compressed.toByteArray());
     }
   }
 
   /// Reads all files.
-  public static Dashboard load() {
+  ///
+  /// @param hidePayloads until somebody asks for one
+  public static Dashboard load(boolean hidePayloads) {
     Map<String, Asset> assets = new TreeMap<>();
     for (String name : OWN) {
       assets.put(name, read(name, name));
     }
     LIBRARIES.forEach((name, path) -> assets.put(name, read(name, WEBJARS + path)));
-    return new Dashboard(read(INDEX, INDEX), Map.copyOf(assets));
+    Asset index = read(INDEX, INDEX);
+    return new Dashboard(hidePayloads ? hidingPayloads(index) : index, Map.copyOf(assets));
+  }
+
+  private static Asset hidingPayloads(Asset index) {
+    String page =
+        new String(index.content(), UTF_8)
+            .replace("data-payloads=\"shown\"", "data-payloads=\"hidden\"");
+    return Asset.of(index.type(), page.getBytes(UTF_8));
   }
 
   /// The page that is shown at the node's address.

@@ -3,7 +3,7 @@
 import { html, nothing } from './lit-html.js';
 import { call } from './api.js';
 import { bind, newKey, newNamespace, newRole, newUser, removal } from './accessforms.js';
-import { count, moment } from './format.js';
+import { count, moment, number } from './format.js';
 import { time } from './parts.js';
 import { SYSTEM, may, me } from './rights.js';
 import { go, link } from './router.js';
@@ -83,39 +83,30 @@ function head(seen) {
       ${may('namespaces.create') ? html`<button class="button" @click=${newNamespace}>New namespace…</button>` : nothing}</div></div>`;
 }
 
-const PAGE = 1000;
+const LISTED = 1000;
+/** No cluster has more. */
+const LISTED_MAX = 100_000;
 
-/** All pages of a list; empty if the caller may not see it. @param {string} name @param {AbortSignal} signal @param {string} [namespace] */
-async function list(name, signal, namespace) {
-  const all = [];
-  for (let pivot = '', more = may(name, { namespace }); more; ) {
-    const { items = [] } = await call(name, { namespace, pivot, limit: PAGE + 1 }, signal);
-    all.push(...items.slice(0, PAGE));
-    more = items.length > PAGE;
-    pivot = items[PAGE]?.id ?? items[PAGE]?.name;
-  }
-  return all;
-}
+/** @param {Seen} seen */
+const rest = seen =>
+  [seen.keys, seen.users, seen.roles, seen.bindings].some(list => list.length >= LISTED)
+    ? html`<p class="foot"><span>Lists end after ${number(LISTED)} entries. <a href=${link(['access'], { namespace: seen.namespace, all: 1 })}>Show all</a></span></p>`
+    : nothing;
 
 /** @param {import('./router.js').Route} route @returns {import('./app.js').Page<Seen>} */
 export const access = ({ query }) => ({
   nav: 'access',
   title: 'Access',
-  needs: 'apikeys.list',
+  needs: 'access.overview',
   still: true,
   load: async signal => {
     const namespace = query.get('namespace') ?? SYSTEM;
-    const [all, people, spaces, global, own, bindings] = await Promise.all([
-      ...['apikeys.list', 'users.list', 'namespaces.list', 'roles.list'].map(name => list(name, signal)),
-      namespace === SYSTEM ? [] : list('roles.list', signal, namespace),
-      list('rolebindings.list', signal, namespace),
-    ]);
-    // the standard roles can be bound in every namespace
-    const given = [...global.filter(role => namespace === SYSTEM || !moment(role.created_at)), ...own];
-    return { keys: all, users: people, roles: given, bindings, namespace, namespaces: spaces.map(one => one.name).filter(name => name !== SYSTEM) };
+    const { namespaces = [], ...lists } = await call('access.overview', { namespace, limit: query.has('all') ? LISTED_MAX : LISTED }, signal);
+    const names = /** @type {{name: string}[]} */ (namespaces).map(one => one.name).filter(name => name !== SYSTEM);
+    return { keys: [], users: [], roles: [], bindings: [], ...lists, namespace, namespaces: names };
   },
-  view: seen => html`${head(seen)}
+  view: seen => html`${head(seen)}${query.has('all') ? nothing : rest(seen)}
     ${part('keys', 'Keys', offer('apikeys.create', 'New key…', () => newKey(seen.users, seen.namespaces)), keys(seen))}
     ${may('users.list') ? part('users', 'Users', offer('users.create', 'New user…', newUser), users(seen)) : nothing}
-    ${may('roles.list') ? part('roles', 'Roles', offer('roles.create', 'New role…', () => newRole(seen.namespace), seen.namespace), roles(seen)) : nothing}`,
+    ${may('roles.list', seen) ? part('roles', 'Roles', offer('roles.create', 'New role…', () => newRole(seen.namespace), seen.namespace), roles(seen)) : nothing}`,
 });

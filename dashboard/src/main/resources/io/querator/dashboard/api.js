@@ -67,13 +67,14 @@ async function send(path, init) {
  * @param {object} request
  * @param {AbortSignal} [signal]
  */
-export function call(name, request, signal) {
-  return send(`v1/${name}`, {
-    method: 'POST',
-    headers: { 'Content-Type': 'application/json', Accept: 'application/json;fields=all' },
-    body: JSON.stringify(request),
-    signal,
-  });
+export const call = (name, request, signal) => post(name, request, 'application/json;fields=all', signal);
+
+/** The same, without asking for anything beyond the published API. @param {string} name @param {object} request */
+export const published = (name, request) => post(name, request, 'application/json');
+
+/** @param {string} name @param {object} request @param {string} accept @param {AbortSignal} [signal] */
+function post(name, request, accept, signal) {
+  return send(`v1/${name}`, { method: 'POST', headers: { 'Content-Type': 'application/json', Accept: accept }, body: JSON.stringify(request), signal });
 }
 
 /**

@@ -5,7 +5,7 @@ import { Refusal, key } from './api.js';
 import { below, forget, told } from './dialog.js';
 import { clock, number, span, zone } from './format.js';
 import { help, listen } from './keyboard.js';
-import { nothingHere } from './parts.js';
+import { nothingHere, select } from './parts.js';
 import { forget as forgetRights, learn, may, me, permission } from './rights.js';
 import { go, link, parse } from './router.js';
 import { search } from './search.js';
@@ -20,7 +20,7 @@ import { overview } from './overview.js';
 import { queue } from './queue.js';
 import { queues } from './queues.js';
 
-/** @typedef {{draw: () => void, go: (hash: string) => void}} Shell */
+/** @typedef {{draw: () => void, stay: (hash: string) => void, go: (hash: string) => void}} Shell */
 
 /**
  * @template T
@@ -34,7 +34,9 @@ import { queues } from './queues.js';
  * @property {() => void} [changed] something was changed here
  */
 
-const INTERVALS = [2, 5, 15, 60, 0];
+/** Seconds; 0: by hand. */
+const INTERVALS = [1, 2, 5, 15, 60, 0];
+const SECONDS_DEFAULT = 5;
 /** A page is read again after so many times what it took, so that what costs a node more is asked for less often. */
 const SPARING = 20;
 /** To look at so many queues once a second would cost a node a thousandth of a core. */
@@ -47,9 +49,9 @@ const TOLD_MILLIS = 6_000;
 const NAV = [
   ['overview', 'Overview', 'queues.overview'],
   ['queues', 'Queues', 'queues.overview'],
-  ['dead', 'Dead', 'queues.overview'],
+  ['dead', 'Dead', 'dead.overview'],
   ['cluster', 'Cluster', 'system.health'],
-  ['access', 'Access', 'apikeys.list'],
+  ['access', 'Access', 'access.overview'],
 ];
 
 /** @param {string} id */
@@ -71,13 +73,18 @@ let deadItems = 0;
 let failures = 0;
 let reading = new AbortController();
 let next = 0;
-let interval = Number(localStorage.getItem('querator.interval') ?? 5);
+/** Empty: as often as costs a node next to nothing. */
+let chosen = localStorage.getItem('querator.interval') ?? '';
+let queueCount = 0;
+
+const cheap = () => Math.max(SECONDS_DEFAULT, Math.ceil(queueCount / QUEUES_A_SECOND));
+const interval = () => (chosen ? Number(chosen) : cheap());
 
 const root = document.createElement('div');
 document.body.append(root);
 
 /** @type {Shell} */
-const shell = { draw, go };
+const shell = { draw, stay, go };
 
 /** @returns {Page<any>} */
 function open() {
@@ -87,7 +94,7 @@ function open() {
     case 'queues':
       return queues(route);
     case 'queue':
-      return list ? items(route, shell) : queue(route);
+      return list ? items(route, shell) : queue(route, shell);
     case 'item':
       return item(route, shell);
     case 'dead':
@@ -113,6 +120,13 @@ function show() {
   draw();
   load();
   scrollTo(0, 0);
+}
+
+/** Reads the same page anew under another address, so that the focus stays where it is. @param {string} hash */
+function stay(hash) {
+  history.replaceState(null, '', hash);
+  shown = location.hash;
+  load();
 }
 
 function stop() {
@@ -141,6 +155,7 @@ async function load() {
     readAt = Date.now();
     took = performance.now() - begun;
     deadItems = found?.all?.dead ?? deadItems;
+    queueCount = found?.queues ?? queueCount;
   } catch (thrown) {
     if (signal.aborted) {
       return;
@@ -156,13 +171,12 @@ async function load() {
   plan();
 }
 
-const refreshes = () => interval > 0 && !document.hidden && (!page.still || Boolean(problem));
+const refreshes = () => interval() > 0 && !document.hidden && (!page.still || Boolean(problem));
 
 /** After errors ever more seldom, and not at all while nobody looks. */
 function plan() {
   clearTimeout(next);
-  const sparing = Math.max((took * SPARING) / 1000, (data?.queues ?? 0) / QUEUES_A_SECOND);
-  const seconds = Math.min(SECONDS_MAX, Math.max(interval, sparing)) * 2 ** Math.min(failures, 3);
+  const seconds = Math.min(SECONDS_MAX, Math.max(interval(), (took * SPARING) / 1000)) * 2 ** Math.min(failures, 3);
   if (refreshes()) {
     next = window.setTimeout(load, seconds * 1000);
   }
@@ -175,10 +189,18 @@ function fresh() {
   return readAt ? `${clock(new Date(readAt))}${zone.local() ? '' : ' UTC'}` : '';
 }
 
-/** @param {Event} event */
-function choose(event) {
-  interval = Number(/** @type {HTMLSelectElement} */ (event.target).value);
-  localStorage.setItem('querator.interval', String(interval));
+/** @param {string} seconds */
+function choose(seconds) {
+  chosen = seconds;
+  localStorage.setItem('querator.interval', chosen);
+  load();
+}
+
+/** @param {number} seconds @returns {[string, string]} */
+const pace = seconds => [String(seconds), seconds ? `every ${seconds} s` : 'by hand'];
+
+function loadAll() {
+  page.changed?.();
   load();
 }
 
@@ -203,9 +225,9 @@ const bar = () => html`<a class="skip" href="#main" @click=${(/** @type {Event} 
       ([id, name]) => html`<a href=${home(id)} aria-current=${page.nav === id ? 'page' : 'false'}>${name}${id === 'dead' && deadItems > 0 ? html` <b>${number(deadItems)}</b>` : nothing}</a>`,
     )}</nav>
     <form class="find" role="search" @submit=${find}><input type="search" name="text" aria-label="Find a queue or an item" placeholder="Queue, item id or kind:…"><kbd>/</kbd></form>
-    <span class="fresh">${fresh()} <select aria-label="How often the page is read anew" .value=${String(interval)} @change=${choose}>${INTERVALS.map(
-      seconds => html`<option value=${seconds} ?selected=${seconds === interval}>${seconds ? `every ${seconds} s` : 'by hand'}</option>`,
-    )}</select></span>
+    <span class="fresh">${fresh()} ${page.still
+      ? html`<button class="plain" @click=${loadAll}>Read anew</button>`
+      : select('How often the page is read anew', [['', `auto, ${cheap()} s`], ...INTERVALS.map(pace)], chosen, choose)}</span>
   </header>`;
 
 function turnZone() {
@@ -214,6 +236,7 @@ function turnZone() {
 }
 
 const choices = () => html`<footer class="choices">
+  <button class="plain narrow" @click=${loadAll}>Read anew</button>
   <button class="plain" @click=${turnTheme}>Colours: ${themeName()}</button>
   <button class="plain" @click=${turnZone}>Times: ${zone.local() ? 'local' : 'UTC'}</button>
   <button class="plain" @click=${help}>Keyboard…</button>
@@ -253,13 +276,12 @@ below.tell = text => {
 below.begin = stop;
 below.done = () => {
   if (location.hash === shown) {
-    page.changed?.();
-    load();
+    loadAll();
   }
 };
 
 listen(Object.fromEntries(NAV.map(([id]) => [id[0], home(id)])), {
-  r: load,
+  r: loadAll,
   t: turnTheme,
   u: turnZone,
 });

@@ -1,9 +1,10 @@
 // @ts-check
-// The last five minutes as lines, by uPlot, which is fetched when the first chart is shown.
+// What a queue did as lines, by uPlot, which is fetched when the first chart is shown.
 import { address } from './api.js';
-import { hour, number, rate } from './format.js';
+import { hour, number, rate, span } from './format.js';
 
-/** @typedef {{label: string, state: string, points?: number[], count?: boolean}} Line `count`: how many there were, not how many came */
+/** @typedef {{label: string, state: string, points?: number[]}} Line the latest point last; nothing is known before the first */
+/** @typedef {{lines: Line[], unit: 'rate' | 'count' | 'age', step: number, seconds: number}} Chart of so many `seconds`, with a point for each `step` of them */
 
 /** @type {Promise<any> | undefined} */
 let library;
@@ -20,10 +21,26 @@ const load = () =>
     document.head.append(style, script);
   }));
 
-const STEP = 5;
-
 /** Between two lines of the grid: no halves, which would be shown as wholes. */
 const STEPS = [1, 2, 5].flatMap(first => Array.from({ length: 9 }, (_, power) => first * 10 ** power)).sort((a, b) => a - b);
+
+const TIME_STEPS = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 21_600, ...STEPS.map(days => days * 86_400)];
+
+/** How a value reads in the legend and at the axis. @type {Record<Chart['unit'], {value: (value: number) => string, tick: (value: number) => string, steps: number[]}>} */
+const UNITS = {
+  rate: { value: value => `${rate(value)}/s`, tick: number, steps: STEPS },
+  count: { value: number, tick: number, steps: STEPS },
+  age: { value: span, tick: span, steps: TIME_STEPS },
+};
+
+/** The moments, then each line's values. @param {Chart} chart */
+function columns({ lines, unit, step, seconds }) {
+  const end = Math.floor(Date.now() / 1000 / step) * step;
+  const back = Array.from({ length: seconds / step }, (_, i) => i - seconds / step);
+  /** @param {number | undefined} point */
+  const value = point => (point === undefined ? null : point / (unit === 'rate' ? step : 1));
+  return [back.map(i => end + (i + 1) * step), ...lines.map(({ points = [0] }) => back.map(i => value(points.at(i))))];
+}
 
 /** What a name of the style sheet is now, in this theme. @param {HTMLElement} element @param {string} name */
 function colour(element, name) {
@@ -36,19 +53,19 @@ function colour(element, name) {
 /** The legend has the last numbers, unless somebody points at others. @param {any} plot */
 const latest = plot => plot.cursor.left >= 0 || plot.setLegend({ idx: plot.data[0].length - 1 });
 
-/** A chart of points that are 5 s apart, as an element; it follows its width and the theme. */
+/** A chart as an element; it follows its width and the theme. */
 export class RateChart extends HTMLElement {
   /** @type {any} */
   #plot;
-  /** @type {Line[]} */
-  #lines = [];
+  /** @type {Chart} */
+  #chart = { lines: [], unit: 'count', step: 1, seconds: 0 };
   #watch = new ResizeObserver(() => this.#plot?.setSize(this.#size()));
   #theme = matchMedia('(prefers-color-scheme: dark)');
   #again = () => this.#draw(true);
 
-  /** @param {Line[]} lines */
-  set lines(lines) {
-    this.#lines = lines;
+  /** @param {Chart} chart with the same lines and unit each time */
+  set chart(chart) {
+    this.#chart = chart;
     this.#draw(false);
   }
 
@@ -73,11 +90,7 @@ export class RateChart extends HTMLElement {
   /** @param {boolean} anew */
   async #draw(anew) {
     const UPlot = await load();
-    const end = Math.floor(Date.now() / 1000 / STEP) * STEP;
-    const data = [
-      Array.from({ length: 60 }, (_, i) => end - (59 - i) * STEP),
-      ...this.#lines.map(({ points = [], count }) => (points.length > 0 ? points : Array(60).fill(0)).map(point => (count ? point : point / STEP))),
-    ];
+    const data = columns(this.#chart);
     if (this.#plot && !anew) {
       this.#plot.setData(data);
       latest(this.#plot);
@@ -89,26 +102,27 @@ export class RateChart extends HTMLElement {
   }
 
   #options() {
+    const unit = UNITS[this.#chart.unit];
     const axis = { stroke: colour(this, 'soft'), grid: { stroke: colour(this, 'line'), width: 1 }, ticks: { show: false }, font: '11px system-ui' };
     return {
       ...this.#size(),
       legend: { live: true },
-      padding: [8, 8, 0, 0],
+      padding: [8, 0, 0, 16],
       cursor: { y: false },
       hooks: { setCursor: [latest] },
       scales: { y: { range: (/** @type {any} */ _, /** @type {number} */ __, /** @type {number} */ most) => [0, Math.max(1, most * 1.1)] } },
       axes: [
-        { ...axis, size: 28, grid: { show: false }, incrs: [60], values: (/** @type {any} */ _, /** @type {number[]} */ times) => times.map(at => hour(new Date(at * 1000))) },
-        { ...axis, side: 1, size: 40, incrs: STEPS, values: (/** @type {any} */ _, /** @type {number[]} */ ticks) => ticks.map(tick => (tick < 1 ? String(tick) : number(tick))) },
+        { ...axis, size: 28, grid: { show: false }, incrs: TIME_STEPS.filter(step => step >= 60), values: (/** @type {any} */ _, /** @type {number[]} */ times) => times.map(at => hour(new Date(at * 1000))) },
+        { ...axis, side: 1, size: 68, incrs: unit.steps, values: (/** @type {any} */ _, /** @type {number[]} */ ticks) => ticks.map(unit.tick) },
       ],
       series: [
         { label: 'at', value: (/** @type {any} */ _, /** @type {number | null} */ at) => (at ? hour(new Date(at * 1000), 'medium') : '') },
-        ...this.#lines.map(line => ({
+        ...this.#chart.lines.map(line => ({
           label: line.label,
           stroke: colour(this, line.state),
           width: 1.75,
           points: { show: false },
-          value: (/** @type {any} */ _, /** @type {number | null} */ value) => (value === null ? '' : line.count ? number(value) : `${rate(value)}/s`),
+          value: (/** @type {any} */ _, /** @type {number | null} */ value) => (value === null ? '' : unit.value(value)),
         })),
       ],
     };

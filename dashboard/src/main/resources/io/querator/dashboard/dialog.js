@@ -60,7 +60,8 @@ function closed() {
 /** Where somebody goes on elsewhere. */
 export const forget = () => box?.close();
 
-export const isAsking = () => box?.open ?? false;
+/** @param {Question | null} [asked] absent: anything */
+export const isAsking = (asked = question) => Boolean(box?.open) && asked === question;
 
 export function redraw() {
   if (box && question) {
@@ -112,15 +113,21 @@ async function submit(event) {
   try {
     const next = await asked.run();
     if (typeof next === 'string') {
-      box?.close();
+      if (isAsking(asked)) {
+        forget();
+      }
       below.tell(next);
     } else {
       ask(next);
     }
   } catch (problem) {
-    busy = false;
-    refused = told(problem);
-    redraw();
+    if (isAsking(asked)) {
+      busy = false;
+      refused = told(problem);
+      redraw();
+    } else {
+      below.tell(told(problem));
+    }
   }
   below.done();
 }

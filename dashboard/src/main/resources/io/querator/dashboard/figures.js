@@ -19,5 +19,5 @@ export const whole = line => ({ ...NONE, ...line });
  */
 export async function figures(request, signal) {
   const { items = [], all, ...rest } = await call('queues.overview', request, signal);
-  return { queues: 0, matching: 0, notices: [], missing_nodes: [], ...rest, items: items.map(whole), all: whole(all) };
+  return { queues: 0, matching: 0, notices: [], missing_nodes: [], namespaces: [], storage_notices: [], ...rest, items: items.map(whole), all: whole(all) };
 }

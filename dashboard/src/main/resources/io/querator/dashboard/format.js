@@ -30,8 +30,8 @@ export const rate = perSecond => (perSecond > 0 && perSecond < 9.95 ? perSecond.
 export function span(seconds) {
   const whole = Math.round(seconds);
   const first = UNITS.findIndex(([size]) => whole >= size);
-  if (first < 0) {
-    return seconds > 0 ? `${Math.round(seconds * 1000)} ms` : '0 s';
+  if (seconds < 0.9995) {
+    return seconds > 0 ? `${(seconds * 1000).toFixed(seconds < 0.00995 ? 1 : 0)} ms` : '0 s';
   }
   const [size, unit] = UNITS[first];
   const large = `${Math.floor(whole / size)} ${unit}`;
@@ -77,5 +77,5 @@ export function clock(date) {
 /** `4 min ago`, or `in 4 min`. @param {Date} date */
 export function relative(date) {
   const seconds = (date.getTime() - Date.now()) / 1000;
-  return seconds > 0.5 ? `in ${span(seconds)}` : `${span(Math.max(0, -seconds))} ago`;
+  return seconds > 0.5 ? `in ${span(Math.round(seconds))}` : `${span(Math.max(0, Math.round(-seconds)))} ago`;
 }

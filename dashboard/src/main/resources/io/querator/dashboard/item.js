@@ -109,8 +109,8 @@ function remove(queue, partition, ids) {
   });
 }
 
-/** @param {QueueItem} found */
-const facts = ({ item, partition = 0 }) => html`<section class="part" aria-labelledby="facts">
+/** @param {QueueItem} found @param {boolean} hides */
+const facts = ({ item, partition = 0 }, hides) => html`<section class="part" aria-labelledby="facts">
   <header><h2 id="facts">Facts</h2></header>
   <dl class="facts">
     <dt>Id</dt><dd class="mono">${item.id}</dd>
@@ -118,30 +118,32 @@ const facts = ({ item, partition = 0 }) => html`<section class="part" aria-label
     <dt>Partition</dt><dd>${partition}</dd>
     <dt>Attempts</dt><dd>${item.attempts ?? 0}${item.max_attempts ? ` of ${item.max_attempts}` : ''}${item.dead_from ? ' since it died' : ''}</dd>
     ${item.encoding ? html`<dt>Encoding</dt><dd>${item.encoding}</dd>` : nothing}
-    ${Object.entries(item.headers ?? {}).map(([name, value]) => html`<dt>${name}</dt><dd class="mono">${value}</dd>`)}
+    ${Object.entries(item.headers ?? {}).map(([name, value]) => html`<dt>${name}</dt><dd class="mono">${hides ? 'hidden' : value}</dd>`)}
   </dl>
 </section>`;
 
-/** @param {QueueItem} found @param {string} as @param {(as: string) => void} choose */
+/** @param {QueueItem} found @param {string} as empty: hidden @param {(as: string) => void} choose */
 function payload({ item }, as, choose) {
   const content = decode(item.payload);
   const letters = text(content);
   const json = letters === null || content.length === 0 ? null : parse(letters);
   const views = [...(json ? ['Tree'] : []), ...(letters === null ? [] : ['Text']), 'Hex'];
-  const shown = views.includes(as) ? as : views[0];
+  const shown = !as || views.includes(as) ? as : views[0];
+  const body = () =>
+    content.length === 0 ? html`<p class="soft">It has none.</p>` : shown === 'Tree' && json ? tree(json) : html`<pre class="load">${shown === 'Hex' ? hex(content) : letters}</pre>`;
   return html`<section class="part" aria-labelledby="load">
     <header><h2 id="load">Payload</h2><span class="soft">${json ? 'JSON, ' : ''}${bytes(content.length)}</span>
       <nav class="tabs" aria-label="Payload as">${views.map(
         view => html`<button aria-current=${view === shown} @click=${() => choose(view)}>${view}</button>`,
       )}</nav></header>
-    ${content.length === 0 ? html`<p class="soft">It has none.</p>` : shown === 'Tree' && json ? tree(json) : html`<pre class="load">${shown === 'Hex' ? hex(content) : letters}</pre>`}
+    ${as ? body() : html`<p class="soft">Hidden until you ask for it. <button class="plain" @click=${() => choose(views[0])}>Show it</button></p>`}
   </section>`;
 }
 
 /** @param {import('./router.js').Route} route @param {import('./app.js').Shell} shell @returns {import('./app.js').Page<Explained>} */
 export function item({ path }, shell) {
   const [, queue, id] = path;
-  let as = 'Tree';
+  let as = document.documentElement.dataset.payloads === 'hidden' ? '' : 'Tree';
   /** What it is found by once it has come back under another id. */
   let origin = '';
   const choose = (/** @type {string} */ view) => {
@@ -176,7 +178,7 @@ export function item({ path }, shell) {
           ${actions(info, found)}</div>
         <div class="two">
           ${timeline(found, reasons.map(reason => reason.text))}
-          <div>${payload(found, as, choose)}${facts(found)}</div>
+          <div>${payload(found, as, choose)}${facts(found, !as)}</div>
         </div>`;
     },
   };

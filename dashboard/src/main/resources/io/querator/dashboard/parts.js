@@ -17,9 +17,26 @@ const ends = text => {
     : html`<bdi>${letters.slice(0, -TAIL).join('')}</bdi><bdi>${letters.slice(-TAIL).join('')}</bdi>`;
 };
 
-/** @param {string} queue */
-export const queueName = queue =>
-  html`<a class="name" href=${link(['queue', queue])} title=${queue}>${ends(queue)}</a>`;
+/** @param {string} queue @param {string} [to] where it leads */
+export const queueName = (queue, to = link(['queue', queue])) =>
+  html`<a class="name" href=${to} title=${queue}>${ends(queue)}</a>`;
+
+/** Of a queue, in words that fit a column. @type {Record<string, ['dead' | 'warn', string]>} */
+export const NOTICES = {
+  not_served: ['dead', 'not all served'],
+  paused: ['warn', 'paused'],
+  no_consumer: ['dead', 'no consumer'],
+  stuck: ['dead', 'nothing gets done'],
+  failing: ['dead', 'most tries fail'],
+  growing: ['dead', 'falls behind'],
+  late: ['warn', 'items wait long'],
+};
+
+/** @param {string} [notice] */
+export function tag(notice = '') {
+  const [state, text] = NOTICES[notice] ?? ['warn', notice];
+  return text ? html`<span class="tag ${state}">${text}</span>` : nothing;
+}
 
 /** Zero is grey: nothing to see. @param {number} value @param {(value: number) => string} [as] */
 export const figure = (value, as = number) => (value > 0 ? as(value) : html`<span class="zero">${as === span ? '–' : as(0)}</span>`);
@@ -81,6 +98,12 @@ export function forecast(line) {
   }
   return line.out_rate > 0 ? 'keeps up' : 'stands still';
 }
+
+/** A choice of which one holds. @param {string} label @param {[string, string][]} options value, text @param {string} value @param {(value: string) => void} choose */
+export const select = (label, options, value, choose) =>
+  html`<select aria-label=${label} @change=${(/** @type {Event} */ event) => choose(/** @type {HTMLSelectElement} */ (event.target).value)}>${options.map(
+    ([one, text]) => html`<option value=${one} .selected=${one === value}>${text}</option>`,
+  )}</select>`;
 
 /** @param {string} text @param {Content} body */
 export const nothingHere = (text, body = nothing) => html`<div class="none"><p><b>${text}</b></p>${body}</div>`;

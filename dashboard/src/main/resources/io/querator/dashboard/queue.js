@@ -5,7 +5,7 @@ import { call, curl } from './api.js';
 import { whole } from './figures.js';
 import { count, duration, number, span } from './format.js';
 import * as forms from './forms.js';
-import { figure, flow } from './parts.js';
+import { figure, flow, tag } from './parts.js';
 import { SYSTEM, may } from './rights.js';
 import { link } from './router.js';
 import './chart.js';
@@ -13,8 +13,7 @@ import './chart.js';
 /** @typedef {import('./types.js').QueueOverview} QueueOverview */
 /** @typedef {import('./types.js').QueueInfo} QueueInfo */
 /** @typedef {import('./types.js').QueuePartition} QueuePartition */
-/** @typedef {import('./types.js').QueueHolder} QueueHolder */
-/** @typedef {import('./types.js').Explained & {line: QueueOverview}} Seen */
+/** @typedef {import('./types.js').Explained & {line: QueueOverview, history: import('./types.js').QueueHistory, last: string}} Seen */
 
 /** @type {Record<string, string>} what a reason is about, as a colour */
 const STATES = { leased: 'leased', scheduled: 'scheduled', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', busy: 'leased' };
@@ -38,32 +37,44 @@ const reasons = (why, queue) => html`<section class=${why.reasons.some(reason =>
 const partition = one => html`<tr>
   <td data-l="No.">${one.partition ?? 0}</td>
   <td data-l="Node">${one.next_node ? `to ${one.next_node}` : one.node || '–'}</td>
-  <td class="half" data-l="Storage">${one.storage}${one.next_storage ? html` <small>moves to ${one.next_storage}</small>` : nothing}</td>
+  <td data-l="Storage">${one.storage}${one.next_storage ? html` <small>moves to ${one.next_storage}</small>` : nothing}</td>
   ${one.not_served
-    ? html`<td class="n dead" colspan="3" data-l="State">not served</td>`
-    : html`<td class="n" data-l="Waiting">${figure(one.waiting ?? 0)}</td>
+    ? html`<td class="n dead" colspan="5" data-l="State">not served</td>`
+    : html`<td class="n" data-l="Epoch">${one.epoch}</td>
+      <td class="n" data-l="Waiting">${figure(one.waiting ?? 0)}</td>
       <td class="n" data-l="Leased">${figure(one.leased ?? 0)}</td>
-      <td class="n" data-l="Scheduled">${figure(one.scheduled ?? 0)}</td>`}
+      <td class="n" data-l="Scheduled">${figure(one.scheduled ?? 0)}</td>
+      <td class="n" data-l="Last commit">${figure(one.commit_seconds ?? 0, span)}</td>`}
 </tr>`;
 
 /** @param {QueuePartition[]} all */
 const partitions = all => html`<section class="part" aria-labelledby="parts">
   <header><h2 id="parts">${count(all.length, 'partition')}</h2></header>
   <table class="fold">
-    <thead><tr><th class="w2">No.</th><th>Node</th><th>Storage</th><th class="n w4">Waiting</th><th class="n w4">Leased</th><th class="n w4">Scheduled</th></tr></thead>
+    <thead><tr><th class="w2">No.</th><th>Node</th><th>Storage</th><th class="n w2">Epoch</th><th class="n w3">Waiting</th><th class="n w3">Leased</th><th class="n w4">Scheduled</th><th class="n w4">Last commit</th></tr></thead>
     <tbody>${all.map(partition)}</tbody>
   </table>
 </section>`;
 
-/** @param {QueueHolder[]} all @param {QueueOverview} line */
-const holders = (all, { consumers, queue_name }) => html`<section class="part" aria-labelledby="holders">
-  <header><h2 id="holders">${count(consumers, 'consumer')}</h2>${consumers > all.length ? html`<span class="soft">${number(consumers - all.length)} of them ${consumers - all.length === 1 ? 'waits' : 'wait'} for items</span>` : nothing}</header>
-  ${all.length === 0
-    ? html`<p class="soft">${consumers > 0 ? 'Nobody holds an item now.' : 'Nobody asks for items. A worker does it like this:'}</p>
-        ${consumers > 0 ? nothing : html`<pre class="load">${curl('queue.lease', { queue_name, client_id: 'me', batch_size: 1, request_timeout: '5s' })}</pre>`}`
-    : html`<table><thead><tr><th>Who has items</th><th class="n w3">Items</th><th class="n w5">The first for</th></tr></thead>
-        <tbody>${all.map(one => html`<tr><td><span class="cut" title=${one.client_id}><bdi>${one.client_id || 'an import'}</bdi></span></td><td class="n">${number(one.items)}</td><td class="n">${span(one.seconds ?? 0)}</td></tr>`)}</tbody></table>`}
-</section>`;
+/** @param {string} client @param {import('./parts.js').Content} does @param {string} [since] */
+const consumer = (client, does, since) => html`<tr><td><span class="cut" title=${client}><bdi>${client}</bdi></span></td><td>${does}</td><td class="n">${since}</td></tr>`;
+
+/** @param {Seen} seen */
+function consumers({ holders = [], waiting_clients = [], line }) {
+  const rows = [
+    ...holders
+      .toSorted((a, b) => (a.client_id ?? '').localeCompare(b.client_id))
+      .map(one => consumer(one.client_id || 'an import', html`<span class="tag leased">holds ${count(one.items, 'item')}</span>`, span(one.seconds ?? 0))),
+    ...waiting_clients.filter(client => !holders.some(one => one.client_id === client)).map(client => consumer(client, html`<span class="tag quiet">waits for items</span>`)),
+  ];
+  return html`<section class="part" aria-labelledby="consumers">
+    <header><h2 id="consumers">${count(line.consumers, 'consumer')}</h2>${line.consumers > rows.length ? html`<span class="soft">${number(rows.length)} of them</span>` : nothing}</header>
+    ${rows.length > 0
+      ? html`<table><thead><tr><th>Client</th><th class="w6">Does</th><th class="n w4">For</th></tr></thead><tbody>${rows}</tbody></table>`
+      : html`<p class="soft">Nobody asks for items. A worker does it like this:</p>
+          <pre class="load">${curl('queue.lease', { queue_name: line.queue_name, client_id: 'me', batch_size: 1, request_timeout: '5s' })}</pre>`}
+  </section>`;
+}
 
 /** @param {QueueInfo} info */
 const facts = info => html`<section class="part" aria-labelledby="facts">
@@ -93,38 +104,64 @@ function actions(line, info) {
     ${all.filter(([name]) => may(name, info)).map(([, style, label, act]) => html`<button class="button ${style}" @click=${act}>${label}</button>`)}</div>`;
 }
 
-/** @param {string} title @param {import('./chart.js').Line[]} lines */
-const chart = (title, lines) => html`<div class="part chart"><h2>${title}</h2><rate-chart .lines=${lines}></rate-chart></div>`;
+/** How far charts go back. @type {Record<string, {label: string, seconds: number, history: string}>} */
+const REACHES = {
+  '5m': { label: '5 minutes', seconds: 300, history: '5m' },
+  '1h': { label: '1 hour', seconds: 3600, history: '6h' },
+  '6h': { label: '6 hours', seconds: 21_600, history: '6h' },
+};
 
-/** @param {import('./router.js').Route} route @returns {import('./app.js').Page<Seen>} */
-export function queue({ path }) {
+/** @param {Seen} seen @param {(last: string) => void} choose */
+function charts({ history, last }, choose) {
+  /** @param {string} title @param {import('./chart.js').Chart['unit']} unit @param {import('./chart.js').Line[]} lines */
+  const chart = (title, unit, ...lines) =>
+    html`<div class="chart"><h3>${title}</h3><rate-chart .chart=${{ lines, unit, step: history.step_seconds, seconds: REACHES[last].seconds }}></rate-chart></div>`;
+  return html`<section class="part" aria-labelledby="history">
+    <header><h2 id="history">History</h2><nav class="tabs" aria-label="How far back">${Object.entries(REACHES).map(
+      ([name, { label }]) => html`<button aria-current=${name === last} @click=${() => choose(name)}>${label}</button>`,
+    )}</nav></header>
+    <div class="charts">
+      ${chart(
+        'Items a second',
+        'rate',
+        { label: 'in', state: 'waiting', points: history.produced },
+        { label: 'completed', state: 'leased', points: history.completed },
+        { label: 'failed', state: 'dead', points: history.failed },
+      )}
+      ${chart('Waiting items', 'count', { label: 'waiting', state: 'waiting', points: history.waiting })}
+      ${chart('Age of the oldest waiting item', 'age', { label: 'age', state: 'waiting', points: history.oldest_seconds })}
+    </div>
+  </section>`;
+}
+
+/** @param {import('./router.js').Route} route @param {import('./app.js').Shell} shell @returns {import('./app.js').Page<Seen>} */
+export function queue({ path, query }, shell) {
   const name = path[1];
+  let last = Object.keys(REACHES).find(one => one === query.get('last')) ?? '5m';
+  /** @param {string} reach */
+  const choose = reach => {
+    last = reach;
+    shell.stay(link(path, { last }));
+  };
   return {
     nav: 'queues',
     title: name,
     needs: 'queue.explain',
     load: async signal => {
-      const why = await call('queue.explain', { queue_name: name }, signal);
-      return { ...why, line: whole(why.figures) };
+      const why = await call('queue.explain', { queue_name: name, history: REACHES[last].history }, signal);
+      return { ...why, last, line: whole(why.figures) };
     },
     view: seen => {
       const { line, info } = seen;
       return html`
         <div class="head">
-          <div><p class="crumb"><a href=${link(['queues'])}>Queues</a></p><h1><bdi>${name}</bdi></h1></div>
+          <div><p class="crumb"><a href=${link(['queues'])}>Queues</a></p><h1><bdi>${name}</bdi> ${line.notices?.map(tag)}</h1></div>
           ${actions(line, info)}
         </div>
         ${flow(line)}
         ${reasons(seen, name)}
-        <div class="two">
-          ${chart('Items a second', [
-            { label: 'in', state: 'waiting', points: line.produced },
-            { label: 'completed', state: 'leased', points: line.completed },
-            { label: 'failed', state: 'dead', points: line.failed },
-          ])}
-          ${chart('Waiting items', [{ label: 'waiting', state: 'waiting', points: line.waited, count: true }])}
-        </div>
-        <div class="two wide-left">${partitions(seen.partitions ?? [])}<div>${holders(seen.holders ?? [], line)}${facts(info)}</div></div>`;
+        ${charts(seen, choose)}
+        <div class="two wide-left"><div>${partitions(seen.partitions ?? [])}${facts(info)}</div>${consumers(seen)}</div>`;
     },
   };
 }

@@ -4,8 +4,8 @@ import { html, nothing } from './lit-html.js';
 import { figures } from './figures.js';
 import { number, rate, span } from './format.js';
 import { newQueue } from './forms.js';
-import { bars, figure, nothingHere, queueName } from './parts.js';
-import { may } from './rights.js';
+import { NOTICES, bars, figure, nothingHere, queueName, select, tag } from './parts.js';
+import { SYSTEM, may } from './rights.js';
 import { go, link } from './router.js';
 import { begin } from './begin.js';
 
@@ -13,17 +13,6 @@ import { begin } from './begin.js';
 /** @typedef {import('./types.js').QueueOverview} QueueOverview */
 
 const PAGE = 100;
-
-/** Of a queue, in words that fit a column. @type {Record<string, [string, string]>} */
-export const NOTICES = {
-  not_served: ['dead', 'not all served'],
-  paused: ['warn', 'paused'],
-  no_consumer: ['dead', 'no consumer'],
-  stuck: ['dead', 'nothing gets done'],
-  failing: ['dead', 'most tries fail'],
-  growing: ['dead', 'falls behind'],
-  late: ['warn', 'items wait long'],
-};
 
 /** @type {[string, string, string][]} sort, label, class */
 const COLUMNS = [
@@ -39,11 +28,11 @@ const COLUMNS = [
 /** @param {string} text */
 const capital = text => text[0].toUpperCase() + text.slice(1);
 
-/** @param {QueueOverview} line */
-const tag = line => {
-  const [state, text] = NOTICES[line.notices?.[0] ?? ''] ?? ['', ''];
-  return text ? html`<span class="tag ${state}">${text}</span>` : nothing;
-};
+/** Where rows are folded, and have no heads to click. @param {string[]} column @returns {[string, string]} */
+const order = ([by, label]) => [by, `By ${label.toLowerCase()}`];
+
+/** @param {string} namespace @returns {[string, string]} */
+const option = namespace => [namespace, namespace === SYSTEM ? 'No namespace' : namespace];
 
 /** @param {QueueOverview} line */
 const row = line => html`<tr>
@@ -57,27 +46,28 @@ const row = line => html`<tr>
   <td class="n small-off" data-l="Out/s">${figure(line.out_rate, rate)}</td>
   <td class="half">${bars(line.completed)}</td>
   <td class="n late" data-l="Consumers">${figure(line.consumers)}</td>
-  <td class="half">${tag(line)}</td>
+  <td class="half">${tag(line.notices?.[0])}</td>
 </tr>`;
 
 /** @param {import('./router.js').Route} route @returns {import('./app.js').Page<Overview>} */
 export function queues({ query }) {
   const sort = query.get('sort') ?? 'name';
   const filter = query.get('filter') ?? '';
+  const namespace = query.get('namespace') ?? '';
   const pivot = query.get('from') ?? '';
   /** @param {Record<string, string | undefined>} change */
-  const here = change => link(['queues'], { sort, filter, ...change });
+  const here = change => link(['queues'], { sort, filter, namespace, ...change });
   /** @param {string} by @param {string} label @param {string} style */
   const head = (by, label, style) => html`<th class=${style} aria-sort=${sort === by ? 'descending' : 'none'}><a href=${here({ sort: by })}>${label}</a></th>`;
-  /** @param {string} word @param {string} label @param {number} [matches] */
+  /** @param {string} word @param {string} label @param {number} [matches] in all namespaces */
   const choice = (word, label, matches) =>
-    html`<a href=${here({ filter: word })} aria-current=${filter === word ? 'true' : 'false'}>${label} ${matches === undefined ? nothing : number(matches)}</a>`;
+    html`<a href=${here({ filter: word })} aria-current=${filter === word ? 'true' : 'false'}>${label} ${matches === undefined || namespace ? nothing : number(matches)}</a>`;
   return {
     nav: 'queues',
     title: 'Queues',
     needs: 'queues.overview',
-    load: signal => figures({ sort, filter, pivot, limit: PAGE + 1 }, signal),
-    view: ({ items, queues: all, matching, notices }) => {
+    load: signal => figures({ sort, filter, namespace, pivot, limit: PAGE + 1 }, signal),
+    view: ({ items, queues: all, matching, notices, namespaces }) => {
       if (all === 0) {
         return begin();
       }
@@ -87,12 +77,16 @@ export function queues({ query }) {
         <div class="filters">
           <input type="search" aria-label="Filter by name" placeholder="Filter by name" .value=${filter.startsWith('~') ? '' : filter}
             @change=${(/** @type {Event} */ event) => go(here({ filter: /** @type {HTMLInputElement} */ (event.target).value }))}>
+          ${namespaces.length > 1 || namespace ? select('Namespace', [['', 'All namespaces'], ...namespaces.map(option)], namespace, name => go(here({ namespace: name }))) : nothing}
+          <span class="narrow">${select('Order', [['name', 'By name'], ...COLUMNS.map(order)], sort, by => go(here({ sort: by })))}</span>
+        </div>
+        <div class="filters">
           ${choice('', 'All', all)}
           ${choice('~notice', 'With a notice')} ${choice('~dead', 'With dead items')}
           ${notices.map(({ notice, queues: some }) => choice(`~${notice}`, capital(NOTICES[notice]?.[1] ?? notice), some))}
         </div>
         ${items.length === 0
-          ? nothingHere(`None of ${number(all)} queues matches`, html`<a href=${here({ filter: undefined })}>Show all</a>`)
+          ? nothingHere(`None of ${number(all)} queues matches`, html`<a href=${here({ filter: undefined, namespace: undefined })}>Show all</a>`)
           : html`<table class="fold">
               <thead><tr><th class="w12" aria-sort=${sort === 'name' ? 'ascending' : 'none'}><a href=${here({ sort: 'name' })}>Queue</a></th>
                 ${COLUMNS.map(([by, label, style]) => head(by, label, style))}

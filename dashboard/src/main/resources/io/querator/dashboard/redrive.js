@@ -21,27 +21,29 @@ export async function redrive(dead, which = {}) {
   if (!trial) {
     return;
   }
-  const total = trial.total ?? 0;
   const values = { to: '', rate: '' };
+  // items whose own queue is gone need one to be named
+  const homeless = trial.kept?.no_queue ?? 0;
+  const total = () => (trial.total ?? 0) + (values.to ? homeless : 0);
   const request = () => ({ ...selected, to: values.to, rate: Number(values.rate) || 0 });
-  const stays = (trial.kept?.leased ?? 0) + (trial.kept?.no_queue ?? 0);
+  const stays = () => (trial.kept?.leased ?? 0) + (values.to ? 0 : homeless);
   ask({
-    title: `Redrive ${count(total, 'item')}?`,
+    title: `Redrive ${count(total() + homeless, 'item')}?`,
     body: () => html`
       <div class="all trial"><b>Dry run, nothing has moved yet</b>
-        <ul><li><b>${number(total)}</b>would go${trial.incomplete ? ', and perhaps more: not all could be looked at in time' : ''}</li>
-          ${stays > 0 ? html`<li><b>${number(stays)}</b>would stay. ${trial.kept?.note}</li>` : nothing}</ul></div>
+        <ul><li><b>${number(total())}</b>would go${trial.incomplete ? ', and perhaps more: not all could be looked at in time' : ''}</li>
+          ${stays() > 0 ? html`<li><b>${number(stays())}</b>would stay. ${trial.kept?.note}</li>` : nothing}</ul></div>
       ${field('to', 'Back to', text(values, 'to', { placeholder: 'the queue each came from' }), 'or the name of another one')}
       ${field('rate', 'Rate', html`<select id="rate" .value=${values.rate} @change=${keep(values, 'rate')}>
         <option value="">as fast as possible</option><option value="1">1 a second</option><option value="10">10 a second</option><option value="100">100 a second</option><option value="1000">1,000 a second</option>
-      </select>`, values.rate ? `done in ${span(total / Number(values.rate))}` : '')}`,
-    button: () => `Redrive ${number(total)}`,
-    ready: () => total > 0,
-    sure: () => (total > MANY ? dead : ''),
+      </select>`, values.rate ? `done in ${span(total() / Number(values.rate))}` : '')}`,
+    button: () => `Redrive ${number(total())}`,
+    ready: () => total() > 0,
+    sure: () => (total() > MANY ? dead : ''),
     request: () => ['queue.redrive', request()],
     run: async () => {
       await call('queue.redrive', request());
-      return `${count(total, 'item')} ${total === 1 ? 'is' : 'are'} on the way`;
+      return `${count(total(), 'item')} ${total() === 1 ? 'is' : 'are'} on the way`;
     },
   });
 }

@@ -6,6 +6,8 @@ import { call } from './api.js';
 
 /** Calls whose permission is not called as they are. @type {Record<string, string>} */
 const PERMISSIONS = {
+  'access.overview': 'apikey.list',
+  'dead.overview': 'queue.stats',
   'queue.explain': 'queue.stats',
   'queue.pause': 'queue.update',
   'queue.redrive': 'queue.clear',
@@ -14,6 +16,7 @@ const PERMISSIONS = {
   'queues.overview': 'queue.stats',
   'redrives.stop': 'queue.clear',
   'storage/items.delete': 'queue.clear',
+  'storage/items.search': 'queue.stats',
   'cluster.drain': 'cluster.update',
 };
 

@@ -1,88 +1,59 @@
 // @ts-check
-// Looks through the items of a queue, page by page and partition by partition, for those that are wanted.
+// Searches the items of a queue, one call after the other.
 import { call } from './api.js';
-import { moment } from './format.js';
-import { decode } from './payload.js';
+import { whole } from './figures.js';
 
-/** @typedef {import('./types.js').StorageItem} StorageItem */
-/** @typedef {{partition: number, item: StorageItem, size: number}} Found `size` of its payload in bytes */
+/** @typedef {import('./types.js').FoundItem} FoundItem */
+/** @typedef {import('./types.js').Search} Search */
 
-export const SHOWN_MAX = 1000;
-const PAGE = 100;
-const LOOKED_MAX = 5000;
+const WORD = /(?:(kind|reference|error|older):)?(?:"((?:[^"\\]|\\.)*)"(?=\s|$)|(\S+))/g;
 
-/** What is searched for: `kind:`, `reference:`, `error:`, `older:` in minutes, and parts of the payload. @param {string} words */
+/**
+ * What typed words ask for: `kind:`, `reference:`, `error:`, `older:`, and parts of the payload. Quotes keep words together.
+ *
+ * @param {string} words
+ * @returns {Partial<Search>}
+ */
 export function wanted(words) {
-  const tests = words
-    .split(/\s+/)
-    .filter(Boolean)
-    .map(word => {
-      const [, name, value] = /^(kind|reference|error|older):(.*)$/.exec(word) ?? ['', '', word];
-      return (/** @type {StorageItem} */ item, /** @type {Uint8Array} */ payload) => {
-        if (name === 'older') {
-          return Date.now() - (moment(item.created_at)?.getTime() ?? 0) > Number(value) * 60_000;
-        }
-        return name ? (item[/** @type {'kind'} */ (name)] ?? '').includes(value) : new TextDecoder().decode(payload).includes(value) || item.id === value || item.origin === value;
-      };
-    });
-  return (/** @type {StorageItem} */ item, /** @type {Uint8Array} */ payload) => tests.every(test => test(item, payload));
+  const terms = [...words.matchAll(WORD)].map(([, name, quoted, plain]) => [name, quoted?.replace(/\\(.)/g, '$1') ?? plain]);
+  const { older, ...parts } = Object.fromEntries(terms.filter(([name]) => name));
+  return { ...parts, older_than: older?.replace(/^\d+$/, '$&m'), texts: terms.filter(([name]) => !name).map(([, text]) => text) };
+}
+
+/** The word for `wanted` that asks for the first line of a text. @param {string} name @param {string} [text] */
+export function term(name, text = '') {
+  const [line] = text.split(/[\r\n]/);
+  return line && `${name}:${/[\s"]/.test(line) ? `"${line.replace(/["\\]/g, '\\$&')}"` : line}`;
 }
 
 export class Scan {
-  /** @type {Found[]} */
+  /** @type {FoundItem[]} */
   found = [];
-  looked = 0;
+  searched = 0;
   busy = false;
-  #partition = 0;
-  #pivot = '';
-  #queue;
-  #state;
-  #partitions;
-  #matches;
+  ended = false;
+  line = whole({});
+  namespace = '';
+  #from = '';
 
-  /** @param {string} queue @param {string} state @param {number} partitions @param {ReturnType<typeof wanted>} matches */
-  constructor(queue, state, partitions, matches) {
-    this.#queue = queue;
-    this.#state = state;
-    this.#partitions = partitions;
-    this.#matches = matches;
+  /** @param {Search} search */
+  constructor(search) {
+    this.search = search;
   }
 
-  get ended() {
-    return this.#partition >= this.#partitions;
-  }
-
-  /** Until there is another page of them, all was seen, or it has looked at many. @param {AbortSignal} signal */
+  /** As far as one call gets. @param {AbortSignal} [signal] */
   async more(signal) {
     this.busy = true;
-    const enough = this.found.length + PAGE;
-    const last = this.looked + LOOKED_MAX;
     try {
-      while (!this.ended && this.found.length < enough && this.looked < last) {
-        await this.#page(signal);
-      }
+      const { items = [], searched = 0, next = '', figures, namespace } = await call('storage/items.search', { ...this.search, from: this.#from }, signal);
+      this.found.push(...items);
+      this.searched += searched;
+      this.line = whole(figures);
+      this.namespace = namespace;
+      this.ended = !next;
+      this.#from = next;
     } finally {
       this.busy = false;
-    }
-  }
-
-  /** @param {AbortSignal} signal */
-  async #page(signal) {
-    const request = { queue_name: this.#queue, partition: this.#partition, pivot: this.#pivot, limit: PAGE + 1 };
-    const { items = [] } = await call(`storage/${this.#state === 'scheduled' ? 'scheduled' : 'items'}.list`, request, signal);
-    for (const item of items.slice(0, PAGE)) {
-      const payload = decode(item.payload);
-      if ((this.#state === 'leased') === Boolean(item.is_leased) && this.#matches(item, payload)) {
-        delete item.payload; // thousands of them would fill the memory
-        this.found.push({ partition: this.#partition, item, size: payload.length });
-      }
-    }
-    this.looked += Math.min(items.length, PAGE);
-    if (items.length > PAGE) {
-      this.#pivot = items[PAGE].id;
-    } else {
-      this.#partition++;
-      this.#pivot = '';
     }
   }
 }

@@ -8,7 +8,7 @@ import { nothingHere } from './parts.js';
 import { instead, link } from './router.js';
 
 const ID = /^[0-9A-Za-z]{27}$/;
-const QUEUES_MAX = 200;
+const QUEUES_MAX = 10_000;
 const AT_ONCE = 8;
 
 /** @param {string} id @param {AbortSignal} signal */
@@ -49,17 +49,17 @@ export function search({ query }) {
         instead(link(['queue', within, 'waiting'], { find: text }));
         return 0;
       }
-      const { items, matching } = await figures({ filter: ID.test(text) ? '' : text, limit: QUEUES_MAX }, signal);
-      const names = items.map(line => line.queue_name);
+      const { items, matching } = await figures({ limit: ID.test(text) ? QUEUES_MAX : 1, filter: ID.test(text) ? '' : text }, signal);
       if (!ID.test(text)) {
-        instead(matching === 1 ? link(['queue', names[0]]) : link(['queues'], { filter: text }));
+        instead(matching === 1 ? link(['queue', items[0].queue_name]) : link(['queues'], { filter: text }));
         return 0;
       }
+      const names = items.filter(line => line.waiting + line.leased + line.scheduled > 0).map(line => line.queue_name);
       const found = await locate(text, [...new Set([...(within ? [within] : []), ...names])], signal);
       if (found) {
         instead(found);
       }
-      return names.length;
+      return items.length;
     },
     view: queues => nothingHere('There is no such item', html`<p>None of ${count(queues, 'queue')} has or had an item with this id. It may be completed.</p>`),
   };

@@ -212,7 +212,7 @@ public final class Node implements AutoCloseable {
   }
 
   private HttpApi api() {
-    Page dashboard = new DashboardPage(Dashboard.load());
+    Page dashboard = new DashboardPage(Dashboard.load(settings.dashboard().hidePayloads()));
     Authenticator keys = new KeyAuthenticator(() -> access, rules, clock);
     Map<String, Page> pages =
         Map.of(

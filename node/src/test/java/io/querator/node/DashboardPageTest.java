@@ -19,7 +19,7 @@ class DashboardPageTest {
   /// What a browser fetches when a page is opened, and for the first chart.
   private static final int BYTES_MAX = 100_000;
 
-  private static final DashboardPage PAGE = new DashboardPage(Dashboard.load());
+  private static final DashboardPage PAGE = new DashboardPage(Dashboard.load(false));
 
   private record Request(String path, Map<String, String> headers) implements RequestHeaders {
     @Override
@@ -52,7 +52,7 @@ class DashboardPageTest {
   void servesWhatItsScriptsImport() {
     Pattern imported = Pattern.compile("from '\\./([^']+)'|import '\\./([^']+)'");
     int bytes = compressed("/").body().length;
-    for (String name : Dashboard.load().names()) {
+    for (String name : Dashboard.load(false).names()) {
       Page.Content file = get(DashboardPage.FILES + name);
       bytes += compressed(DashboardPage.FILES + name).body().length;
       assertThat(file.status()).isEqualTo(200);

@@ -37,6 +37,7 @@ public record NodeSettings(
     MetricSettings metrics,
     TraceSettings traces,
     HealthSettings health,
+    DashboardSettings dashboard,
     ClusterSettings cluster) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
   private static final int STORAGES_MAX = 64;
@@ -58,6 +59,7 @@ public record NodeSettings(
           MetricSettings.DEFAULT,
           TraceSettings.DEFAULT,
           HealthSettings.DEFAULT,
+          DashboardSettings.DEFAULT,
           ClusterSettings.DEFAULT);
 
   public NodeSettings {
@@ -75,6 +77,7 @@ public record NodeSettings(
     requireNonNull(metrics, "metrics");
     requireNonNull(traces, "traces");
     requireNonNull(health, "health");
+    requireNonNull(dashboard, "dashboard");
     requireNonNull(cluster, "cluster");
     checkPartition(queue.partition());
     checkStorages(storages);

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +78,11 @@ class DashboardIT {
   @BeforeEach
   void load() {
     page.setViewportSize(1280, 900);
-    tab.load(server.uri());
+    if (page.url().startsWith(server.uri() + "/")) {
+      tab.open("#/");
+    } else {
+      tab.load(server.uri());
+    }
   }
 
   @AfterEach
@@ -86,7 +91,7 @@ class DashboardIT {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(Browser.PATIENCE).until(condition);
+    await().atMost(Browser.PATIENCE).pollDelay(Duration.ZERO).until(condition);
   }
 
   private static String hash(TestQueue queue) {
@@ -222,6 +227,43 @@ class DashboardIT {
   }
 
   @Test
+  void deletesAllThatMatch() {
+    TestQueue queue = server.queue();
+    for (int i = 0; i < 2; i++) {
+      queue.produce(Collections.nCopies(600, "bad one").toArray(String[]::new));
+      queue.produce("one bad");
+    }
+    tab.open(hash(queue) + "/waiting?find=%22bad+one%22");
+    tab.awaitText("100 found among 100 of 1,202");
+
+    page.getByLabel("Select all").check();
+    tab.press("Delete all that match");
+    assertThat(tab.yes().isDisabled()).isTrue();
+    tab.fill("sure", queue.name());
+    tab.confirm();
+
+    assertThat(TestQueue.payloads(queue.items())).containsExactly("one bad", "one bad");
+  }
+
+  @Test
+  void showsWhoWaitsAndSixHours() {
+    TestQueue queue = server.queue();
+    var waiting =
+        server.api().later(Call.QUEUE_LEASE, queue.leaseRequest(1, "5m").setClientId(MARKUP));
+    queue.awaitWaiting(1);
+    tab.open(hash(queue));
+    assertThat(tab.text("tr:has-text('waits for items')")).contains(MARKUP);
+
+    queue.produce("a");
+    assertThat(waiting.join().ok()).isTrue();
+    tab.press("6 hours");
+
+    page.locator("[aria-current='true']:text('6 hours')").waitFor();
+    assertThat(page.url()).endsWith("last=6h");
+    assertThat(tab.text("[data-l='Last commit']")).endsWith("s");
+  }
+
+  @Test
   void stopsARedrive() {
     TestQueue dead = server.queue();
     dead.produceKinds(500);
@@ -267,9 +309,10 @@ class DashboardIT {
   }
 
   @Test
-  void isForEverybody() throws IOException {
+  void isForEverybodyByOneCallAPage() throws IOException {
+    tab.open("#/"); // a tab asks once who the caller is
     for (String hash : pages()) {
-      tab.open(hash);
+      assertThat(tab.callsOf(hash)).as(hash).isEqualTo(1);
       assertFits(hash);
     }
     tab.open("#/queues");
@@ -389,7 +432,8 @@ class DashboardIT {
   /// Its user owns one namespace, and may look at another.
   @Test
   void offersWhatTheKeyAllows() {
-    try (TestServer guarded = TestServer.start("--access-mode=keys")) {
+    try (TestServer guarded =
+        TestServer.start("--access-mode=keys", "--dashboard-hide-payloads=true")) {
       ApiClient api = guarded.api();
       String user =
           api.ok(Call.USERS_CREATE, UserCreateRequest.newBuilder().setUsername("ana")).getId();
@@ -425,12 +469,21 @@ class DashboardIT {
 
       tab.open(hash(foreign));
       assertThat(tab.text("main .buttons")).isEqualTo("Items");
-      assertThat(tab.text("nav")).isEqualToNormalizingWhitespace("Overview Queues Dead");
+      assertThat(tab.text(".nav")).isEqualToNormalizingWhitespace("Overview Queues Dead");
+      foreign.produce("a secret");
+      tab.open(hash(foreign, foreign.items().getFirst().getId()));
+      assertThat(tab.text("main")).doesNotContain("a secret");
+      tab.press("Show it");
+      tab.awaitText("a secret");
       tab.open("#/queues");
       tab.press("New queue");
       tab.fill("queue_name", "own");
       tab.confirm();
       tab.awaitText("Produce an item…");
+      tab.open("#/queues");
+      page.getByLabel("Namespace").selectOption("bank");
+      tab.awaitText("1 of 1");
+      assertThat(tab.text("tbody .name")).isEqualToIgnoringWhitespace(foreign.name());
       tab.open("#/access");
       tab.awaitText("It takes the permission apikey.list");
       assertThat(page.context().cookies()).isEmpty();

@@ -32,6 +32,27 @@ final class DashboardTab {
       })
       """;
 
+  /// Goes to a page, and counts its calls until it is drawn, also those that it plans for the next
+  /// second.
+  private static final String CALLS =
+      """
+      hash => new Promise(done => {
+        const {fetch, setTimeout} = window;
+        let calls = 0;
+        window.fetch = (...request) => (calls++, fetch(...request));
+        window.setTimeout = (work, millis) => (millis >= 1000 || calls++, setTimeout(work, millis));
+        history.replaceState(null, '', hash);
+        dispatchEvent(new Event('hashchange'));
+        new MutationObserver((_, observer) => {
+          if (document.querySelector('main :is(h1, .none)')) {
+            observer.disconnect();
+            Object.assign(window, {fetch, setTimeout});
+            done(calls);
+          }
+        }).observe(document.body, {childList: true, subtree: true});
+      })
+      """;
+
   private final Page page;
   private final List<String> problems = new ArrayList<>();
 
@@ -58,6 +79,11 @@ final class DashboardTab {
   void open(String hash) {
     page.evaluate(GO, hash);
     page.locator("main :is(h1, .none)").first().waitFor();
+  }
+
+  /// [#open], which tells how many calls that takes.
+  Object callsOf(String hash) {
+    return requireNonNull(page.evaluate(CALLS, hash));
   }
 
   /// Clicks the first link or button of the page that begins with a text.

@@ -1,0 +1,73 @@
+// @ts-check
+// Deletes items of a queue: those that were selected, or all that a search finds.
+import { html, nothing } from './lit-html.js';
+import { published } from './api.js';
+import { ask, isAsking, redraw } from './dialog.js';
+import { count, number } from './format.js';
+import { MANY } from './forms.js';
+
+/** @typedef {import('./types.js').FoundItem} FoundItem */
+
+const AT_ONCE = 1000;
+
+/** @param {string} queue @param {FoundItem[]} items */
+const requests = (queue, items) =>
+  [...Map.groupBy(items, one => one.partition ?? 0)].map(([partition, some]) => ({ queue_name: queue, partition, ids: some.map(one => one.item.id) }));
+
+/** As the published call does it, which searches for none that a consumer has taken meanwhile. @param {string} queue @param {FoundItem[]} items */
+async function remove(queue, items) {
+  for (const request of requests(queue, items)) {
+    await published('storage/items.delete', request);
+  }
+}
+
+/** @param {string} queue @param {FoundItem[]} chosen */
+export const deleteChosen = (queue, chosen) =>
+  ask({
+    title: `Delete ${count(chosen.length, 'item')}?`,
+    body: () => html`<p class="all">They are gone for good, and do not go to the dead queue.</p>`,
+    button: () => `Delete ${number(chosen.length)}`,
+    harm: true,
+    sure: () => (chosen.length > MANY ? queue : ''),
+    request: () => ['storage/items.delete', requests(queue, chosen)[0]],
+    run: async () => {
+      await remove(queue, chosen);
+      return 'Deleted';
+    },
+  });
+
+/** @param {import('./scan.js').Scan} scan @param {string} words what it looks for, as it was typed */
+export function deleteAll({ search, found, line }, words) {
+  const askedAt = performance.now();
+  // durations add up where they follow each other
+  const age = () => `${search.older_than ?? ''}${Math.ceil(performance.now() - askedAt)}ms`;
+  let deleted = 0;
+  let searched = 0;
+  /** @type {import('./dialog.js').Question} */
+  const question = {
+    title: `Delete all ${search.state} items${words ? ' that match' : ''}?`,
+    body: () => html`${words ? html`<pre class="all">${words}</pre>` : nothing}
+      <p class="all">These are ${words ? `between ${number(found.length)} and ` : ''}${count(line[search.state], 'item')}. They are gone for good, and do not go to
+        the dead queue. Items that are produced from now on stay.</p>
+      <p class="all" role="status">${searched > 0 ? html`<b>${number(deleted)} deleted</b> among ${number(searched)}. Cancel keeps the rest.` : nothing}</p>`,
+    button: () => 'Delete all',
+    harm: true,
+    sure: () => search.queue_name,
+    run: async () => {
+      let from = '';
+      do {
+        const { items = [], ...answer } = await published('storage/items.search', { ...search, older_than: age(), limit: AT_ONCE, from });
+        if (!isAsking(question)) {
+          return `Stopped after ${count(deleted, 'item')}`;
+        }
+        await remove(search.queue_name, items);
+        deleted += items.length;
+        searched += answer.searched ?? 0;
+        from = answer.next;
+        redraw();
+      } while (from);
+      return `${count(deleted, 'item')} deleted`;
+    },
+  };
+  ask(question);
+}

@@ -1,0 +1,169 @@
+// @ts-check
+// What is wrong, in words, and what to do about it.
+import { count, hour, number, rate, span } from './format.js';
+import { NOTICES } from './parts.js';
+import { link } from './router.js';
+
+/** @typedef {import('./types.js').Overview} Overview */
+/** @typedef {import('./types.js').QueueOverview} QueueOverview */
+/** @typedef {import('./types.js').StorageNotice} StorageNotice */
+/** @typedef {{items: number, at: Date}} Fewest the lowest count of dead items that this page has seen */
+/** @typedef {{state: 'dead' | 'warn', title: string, text: string, advice: string, to: string, link: string, points?: number[], of?: string}} Problem */
+
+/** With more of a kind, one notice speaks for all of them. */
+const ALONE_MAX = 3;
+
+/** What several queues have in common. @type {Record<string, [string, string]>} */
+const TOGETHER = {
+  not_served: ['are served in part', 'Another node takes over within seconds; if it stays so, look at the cluster.'],
+  no_consumer: ['have items, and nobody asks for them', 'Start their workers.'],
+  stuck: ['get nothing done', 'Look at what their workers have in common, such as a database or a host.'],
+  failing: ['fail in most of their tries', 'Look at what their errors have in common.'],
+  late: ['keep their items waiting long', 'Start more workers.'],
+  growing: ['fall behind', 'Start more workers.'],
+  paused: ['are paused', 'They go on when somebody says so.'],
+};
+
+/** @type {Record<string, (line: QueueOverview) => Problem>} */
+const PROBLEMS = {
+  not_served: line => ({
+    state: 'dead',
+    title: `${line.queue_name} is served in part`,
+    text: `${number(line.not_served)} of its ${count(line.partitions, 'partition')} ${line.not_served === 1 ? 'has' : 'have'} no owner or no storage now, and nothing comes from there.`,
+    advice: 'Another node takes over within seconds; if it stays so, look at the cluster.',
+    to: link(['cluster']),
+    link: 'Watch the moves',
+  }),
+  no_consumer: line => ({
+    state: 'dead',
+    title: `Nobody asks for ${line.queue_name}`,
+    text: `${count(line.waiting, 'item')} ${line.waiting === 1 ? 'waits' : 'wait'}, the first for ${span(line.oldest_seconds)}${line.in_rate > 0 ? `, and ${rate(line.in_rate)} more come each second` : ''}.`,
+    advice: 'Start its workers, or look whether they lease from this queue.',
+    to: link(['queue', line.queue_name]),
+    link: 'See why',
+    points: line.waited,
+    of: 'waiting, last 5 min',
+  }),
+  stuck: line => ({
+    state: 'dead',
+    title: `Nothing gets done in ${line.queue_name}`,
+    text: `${count(line.consumers, 'consumer')} ${line.consumers === 1 ? 'is' : 'are'} there, and for five minutes nothing was completed.`,
+    advice: 'Look at the errors of its items, and at the logs of its workers.',
+    to: line.dead > 0 ? link(['dead', line.dead_queue]) : link(['queue', line.queue_name]),
+    link: line.dead > 0 ? 'See the errors' : 'See why',
+    points: line.failed,
+    of: 'failed, last 5 min',
+  }),
+  failing: line => ({
+    ...PROBLEMS.stuck(line),
+    title: `Most tries fail in ${line.queue_name}`,
+    text: `${rate(line.failed_rate)} fail each second, ${line.out_rate > 0 ? rate(line.out_rate) : 'none'} are completed.`,
+  }),
+  late: line => ({
+    ...PROBLEMS.growing(line),
+    state: 'warn',
+    title: `Items wait long in ${line.queue_name}`,
+    text: `The first of ${count(line.waiting, 'item')} has waited for ${span(line.oldest_seconds)}.`,
+  }),
+  growing: line => ({
+    state: 'dead',
+    title: `${line.queue_name} falls behind`,
+    text: `${rate(line.in_rate)} come each second, ${rate(line.out_rate)} are completed by ${count(line.consumers, 'consumer')}.`,
+    advice: more(line),
+    to: link(['queue', line.queue_name]),
+    link: 'See its rates',
+    points: line.waited,
+    of: 'waiting, last 5 min',
+  }),
+  paused: line => ({
+    state: 'warn',
+    title: `${line.queue_name} is paused`,
+    text: `${line.paused?.lease ? 'Consumers get nothing.' : ''} ${line.paused?.produce ? 'Producers are refused.' : ''} ${line.paused?.note ? `The note says: ${line.paused.note}.` : ''}`.trim(),
+    advice: 'It goes on when somebody says so.',
+    to: link(['queue', line.queue_name]),
+    link: 'Look at it',
+  }),
+};
+
+/** @param {QueueOverview} line */
+function more(line) {
+  const needed = line.out_rate > 0 ? Math.ceil((line.consumers * line.in_rate) / line.out_rate) - line.consumers : 0;
+  return needed > 0 ? `${number(needed)} more of them would keep up.` : 'Start more workers.';
+}
+
+/** @param {QueueOverview[]} lines some that have the notice @param {{notice: string, queues: number}} all how many have it @returns {Problem} */
+function together(lines, { notice, queues }) {
+  const [what, advice] = TOGETHER[notice];
+  const [state, label] = NOTICES[notice];
+  const names = lines.slice(0, ALONE_MAX).map(line => line.queue_name);
+  return {
+    state,
+    title: queues === 1 ? `One more queue: ${label}` : `${number(queues)} queues ${what}`,
+    text: names.length > 0 ? `${names.join(', ')} and ${number(queues - names.length)} more.` : '',
+    advice,
+    to: link(['queues'], { filter: `~${notice}`, sort: 'waiting' }),
+    link: 'See them',
+  };
+}
+
+/** Each queue with its worst notice. Where many have one, those with a lesser one are not among the lines. @param {Overview} seen */
+const ofQueues = ({ items, notices }) =>
+  notices
+    .filter(kind => kind.notice in PROBLEMS)
+    .flatMap(kind => {
+      const lines = items.filter(line => line.notices?.[0] === kind.notice);
+      const unseen = kind.queues > items.filter(line => line.notices?.includes(kind.notice)).length;
+      return lines.length > ALONE_MAX || unseen ? [together(lines, kind)] : lines.map(PROBLEMS[kind.notice]);
+    });
+
+/** @type {Record<string, (worst: StorageNotice, nodes: string) => Omit<Problem, 'to' | 'link'>>} */
+const OF_STORAGES = {
+  away: ({ storage, seconds }, nodes) => ({
+    state: 'dead',
+    title: `The storage ${storage} does not answer`,
+    text: `Nothing has come to ${nodes} for ${span(seconds)}. Its queues go on by themselves when it is back.`,
+    advice: 'Look at that database, and at the network to it.',
+  }),
+  slow: ({ storage, seconds }, nodes) => ({
+    state: 'warn',
+    title: `The storage ${storage} is slow`,
+    text: `A commit takes ${span(seconds)} on ${nodes}, and every produce, lease and complete waits for one.`,
+    advice: 'Look at its disk, its load, and the network to it.',
+  }),
+  clock: ({ storage, seconds }, nodes) => ({
+    state: 'warn',
+    title: `The clock of ${nodes} is off`,
+    text: `It is ${span(Math.abs(seconds))} ${seconds > 0 ? 'ahead of' : 'behind'} that of the storage ${storage}, so scheduled items may come early or late.`,
+    advice: 'Check the time service on both machines. Restart a node after its clock was set.',
+  }),
+};
+
+/** One for each storage and kind, whichever nodes say it; one for all clocks. @param {StorageNotice[]} notices @returns {Problem[]} */
+function ofStorages(notices) {
+  const known = notices.filter(one => one.notice in OF_STORAGES);
+  return [...Map.groupBy(known, one => (one.notice === 'clock' ? '' : `${one.notice} ${one.storage}`)).values()].map(some => {
+    const [worst] = some.toSorted((a, b) => Math.round(Math.abs(b.seconds) - Math.abs(a.seconds)));
+    const nodes = [...new Set(some.map(one => one.node))].join(', ');
+    return { ...OF_STORAGES[worst.notice](worst, nodes), to: link(['cluster']), link: 'See the cluster' };
+  });
+}
+
+/** The urgent ones first. @param {Overview} seen @param {Fewest} fewest @returns {Problem[]} */
+export function problems(seen, fewest) {
+  const { all, missing_nodes } = seen;
+  const found = [...ofStorages(seen.storage_notices), ...ofQueues(seen)];
+  missing_nodes.forEach(node =>
+    found.push({ state: 'warn', title: `${node} does not answer`, text: 'What it has is not in these numbers.', advice: '', to: link(['cluster']), link: 'See the cluster' }),
+  );
+  if (all.dead > 0) {
+    found.push({
+      state: 'warn',
+      title: `${count(all.dead, 'dead item')} ${all.dead === 1 ? 'waits' : 'wait'} for somebody to decide`,
+      text: `They failed too often, or expired.${all.dead > fewest.items ? ` Their number has risen by ${number(all.dead - fewest.items)} since ${hour(fewest.at)}.` : ''}`,
+      advice: 'Mend the cause first, then redrive them together.',
+      to: link(['dead']),
+      link: 'Group and redrive',
+    });
+  }
+  return found.sort((a, b) => Number(b.state === 'dead') - Number(a.state === 'dead'));
+}
