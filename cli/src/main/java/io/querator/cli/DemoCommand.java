@@ -1,10 +1,12 @@
 package io.querator.cli;
 
+import io.querator.cli.demo.DemoFaults;
 import io.querator.cli.demo.DemoTraffic;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.ShellCommand;
 import io.querator.cli.trial.TrialCluster;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +30,8 @@ final class DemoCommand extends ShellCommand {
       The demo runs. Open %s/
 
         Overview   a queue is paused, one fails all the time, one has nobody who works
-                   (shows after a minute), and one falls behind (after five minutes)
+                   (shows after a minute), one falls behind and one is late (after five);
+                   a clock is wrong, a storage is slow, and away every four minutes
         Dead       which error is the most frequent, and how to send these items again
         Queues     payments.capture, or images.resize: why does my worker get nothing?
         Cluster    n3 is killed now, and comes back
@@ -44,10 +47,12 @@ final class DemoCommand extends ShellCommand {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     shell.divertLog().accept(output()::note);
     CompletableFuture<Void> stopped = shell.signals().get();
-    try (TrialCluster cluster = TrialCluster.start(place.options(NODES, null), output()::note)) {
+    try (DemoFaults faults = new DemoFaults();
+        TrialCluster cluster =
+            TrialCluster.start(place.options(NODES, null), faults, output()::note)) {
       List<URI> nodes = cluster.names().stream().map(name -> cluster.node(name).uri()).toList();
       output().note("making queues");
       try (DemoTraffic _ = DemoTraffic.start(nodes)) {
@@ -59,7 +64,7 @@ final class DemoCommand extends ShellCommand {
         String last = cluster.names().stream().toList().getLast();
         cluster.kill(last);
         cluster.start(last);
-        stopped.join();
+        faults.lastUntil(stopped);
         output().note("stopping all of it");
       }
     }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.querator.cli.process.ChildNode;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.APIKeysListRequest;
+import io.querator.client.message.QueueExplainRequest;
+import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
@@ -103,6 +105,18 @@ final class ClusterCommandIT {
             assertThat(seen.getItems(0).getPaused().getNote()).isNotEmpty();
             assertThat(seen.getItemsList())
                 .anyMatch(queue -> queue.getWaiting() > 0 && queue.getConsumers() == 0);
+            assertThat(seen.getStorageNoticesList())
+                .anyMatch(one -> one.getNotice().equals("clock") && one.getNode().equals("n2"));
+            QueueExplainResponse spread =
+                client.explain(
+                    QueueExplainRequest.newBuilder()
+                        .setQueueName("stock.sync")
+                        .setHistory("5m")
+                        .build());
+            assertThat(spread.getHistory().getCompletedList()).anyMatch(items -> items > 0);
+            assertThat(spread.getPartitionsList())
+                .allMatch(one -> one.getEpoch() > 0)
+                .anyMatch(one -> one.getCommitSeconds() > 0);
           });
       assertThat(client.keys(APIKeysListRequest.getDefaultInstance()).getItemsList()).isNotEmpty();
     }

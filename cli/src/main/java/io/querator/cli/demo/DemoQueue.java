@@ -1,5 +1,6 @@
 package io.querator.cli.demo;
 
+import io.querator.client.GoDuration;
 import io.querator.client.message.QueueInfo;
 import java.time.Duration;
 
@@ -17,8 +18,8 @@ record DemoQueue(
     double perSecond,
     DemoWorkers workers,
     String note) {
-  /// Long enough for the slowest workers.
-  private static final String LEASE = "5m";
+  /// What a lease lasts longer than its worker needs.
+  private static final Duration LEASE_MARGIN = Duration.ofSeconds(25);
 
   private static final String EXPIRE = "24h";
   private static final int ATTEMPTS = 3;
@@ -41,6 +42,11 @@ record DemoQueue(
 
   DemoQueue paused(String reason) {
     return new DemoQueue(name, items, backlog, scheduled, perSecond, workers, reason);
+  }
+
+  /// Of the team that it belongs to.
+  String namespace() {
+    return DemoQueues.FINANCE.contains(name) ? "finance" : "shop";
   }
 
   /// Where its dead items go.
@@ -68,10 +74,11 @@ record DemoQueue(
     return definition(deadQueue(), "720h").setRequestedPartitions(1).build();
   }
 
-  private static QueueInfo.Builder definition(String name, String expires) {
+  private QueueInfo.Builder definition(String queue, String expires) {
     return QueueInfo.newBuilder()
-        .setQueueName(name)
-        .setLeaseTimeout(LEASE)
+        .setQueueName(queue)
+        .setNamespace(namespace())
+        .setLeaseTimeout(GoDuration.format(workers.time().plus(LEASE_MARGIN)))
         .setExpireTimeout(expires);
   }
 

@@ -2,6 +2,7 @@ package io.querator.cli.demo;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /// The story of a shop at night. Each state and each notice of a queue is in it.
 final class DemoQueues {
@@ -13,6 +14,11 @@ final class DemoQueues {
            "parcels": [{"carrier": "parcel-net", "kilos": 1.20}, {"carrier": null, "pickup": true}],
            "note": "<b>gift</b> 🎁 مع أطيب التمنيات"}\
           """);
+
+  static final Set<String> FINANCE = Set.of("payments.capture", "invoices.render", "refunds");
+
+  /// The queue that lies on the storage of [DemoFaults].
+  static final String ARCHIVED = "orders.archive";
 
   /// Few enough for a laptop: about thirty items a second in all.
   static final List<DemoQueue> ALL =
@@ -44,6 +50,11 @@ final class DemoQueues {
                           "certificate of hooks.example.com expired")),
           new DemoQueue("invoices.render", 0.9, new DemoItems("render", "{\"invoice\": \"#\"}"))
               .backlog(1_800),
+          new DemoQueue("labels.print", 0, new DemoItems("label", "{\"parcel\": \"#\"}"))
+              .backlog(900)
+              .workers(
+                  DemoWorkers.of("printer", 1, 1, Duration.ofSeconds(1))
+                      .failing(0.7, "the printer is out of paper")),
           new DemoQueue("refunds", 0.1, new DemoItems("refund", "{\"order\": \"#\"}"))
               .backlog(23)
               .workers(DemoWorkers.of("refund", 1, 1, Duration.ofSeconds(1)))
@@ -53,7 +64,9 @@ final class DemoQueues {
               .workers(DemoWorkers.of("gpu", 3, 8, Duration.ofMinutes(2))),
           new DemoQueue("search.reindex", 2, new DemoItems("index", "{\"product\": \"#\"}"))
               .backlog(3_000)
-              .workers(DemoWorkers.of("search", 2, 20, Duration.ofSeconds(5))),
+              .workers(DemoWorkers.of("search", 2, 6, Duration.ofSeconds(5))),
+          new DemoQueue(ARCHIVED, 0.8, new DemoItems("archive", "{\"order\": \"#\"}"))
+              .workers(DemoWorkers.of("archive", 4, 5, Duration.ofSeconds(1))),
           new DemoQueue("طلبات-الشحن", 0.5, new DemoItems("ship", "{\"order\": \"#\"}"))
               .workers(DemoWorkers.of("ship", 2, 2, Duration.ofSeconds(2))),
           new DemoQueue(

@@ -1,6 +1,8 @@
 package io.querator.cli.demo;
 
 import io.querator.client.QueratorClient;
+import io.querator.client.message.NamespaceInfo;
+import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueuePauseRequest;
 import java.net.URI;
 import java.util.Collection;
@@ -40,6 +42,10 @@ public final class DemoTraffic implements AutoCloseable {
 
   private void begin() {
     DemoAccess.make(client);
+    DemoQueues.ALL.stream()
+        .map(DemoQueue::namespace)
+        .distinct()
+        .forEach(name -> client.createNamespace(NamespaceInfo.newBuilder().setName(name).build()));
     for (DemoQueue queue : DemoQueues.ALL) {
       if (queue.hasDead()) {
         client.createQueue(queue.deadDefinition());
@@ -55,6 +61,11 @@ public final class DemoTraffic implements AutoCloseable {
       }
       use(queue);
     }
+    client.movePartition(
+        PartitionsMoveRequest.newBuilder()
+            .setQueueName(DemoQueues.ARCHIVED)
+            .setStorage(DemoFaults.STORAGE)
+            .build());
   }
 
   private void use(DemoQueue queue) {

@@ -13,6 +13,9 @@ import java.util.random.RandomGenerator;
 final class DemoWorker {
   private static final String WAIT = "20s";
 
+  /// An error that begins like this is not worth another try.
+  private static final String FINAL = "410";
+
   private final QueratorClient client;
   private final DemoQueue queue;
   private final RandomGenerator random;
@@ -49,7 +52,12 @@ final class DemoWorker {
     QueueNextRequest.Builder outcome = ask.toBuilder().setPartition(leased.getPartition());
     for (QueueLeaseItem item : leased.getItemsList()) {
       if (random.nextDouble() < queue.workers().failing()) {
-        outcome.addFailed(QueueRetryItem.newBuilder().setId(item.getId()).setError(error(item)));
+        String error = error(item);
+        outcome.addFailed(
+            QueueRetryItem.newBuilder()
+                .setId(item.getId())
+                .setError(error)
+                .setDead(error.startsWith(FINAL)));
       } else {
         outcome.addIds(item.getId());
       }

@@ -36,6 +36,7 @@ public final class TrialCluster implements AutoCloseable {
   private static final int HEAP_PERCENT = 50;
 
   private final TrialOptions options;
+  private final Adjustment adjustment;
   private final Consumer<String> progress;
   private final Path directory;
   private final CleanUp cleanUp;
@@ -47,8 +48,19 @@ public final class TrialCluster implements AutoCloseable {
   private @Nullable EmbeddedPostgres embedded;
   private boolean closed;
 
-  private TrialCluster(TrialOptions options, Consumer<String> progress) throws IOException {
+  /// Changes how a node is started.
+  @FunctionalInterface
+  public interface Adjustment {
+    /// @param home the node's folder, which has its name
+    /// @param settings by their variables
+    /// @param jvm options
+    void apply(Path home, Map<String, String> settings, List<String> jvm) throws IOException;
+  }
+
+  private TrialCluster(TrialOptions options, Adjustment adjustment, Consumer<String> progress)
+      throws IOException {
     this.options = options;
+    this.adjustment = adjustment;
     this.progress = progress;
     Path parent = Files.createDirectories(options.directory());
     directory = Files.createTempDirectory(parent, "querator-cluster-");
@@ -62,10 +74,17 @@ public final class TrialCluster implements AutoCloseable {
   /// @throws TrialException if that cannot be done
   public static TrialCluster start(TrialOptions options, Consumer<String> progress)
       throws InterruptedException {
+    return start(options, (_, _, _) -> {}, progress);
+  }
+
+  /// Likewise, with nodes that differ from the usual ones.
+  public static TrialCluster start(
+      TrialOptions options, Adjustment adjustment, Consumer<String> progress)
+      throws InterruptedException {
     TrialCluster cluster = null;
     boolean started = false;
     try {
-      cluster = new TrialCluster(options, progress);
+      cluster = new TrialCluster(options, adjustment, progress);
       cluster.start();
       started = true;
       return cluster;
@@ -139,7 +158,9 @@ public final class TrialCluster implements AutoCloseable {
             .collect(Collectors.joining(",")));
     settings.put(ChildNode.variable("cluster.secret"), secret);
     int percent = Math.max(1, HEAP_PERCENT / Math.max(options.nodes(), SEEDS_MAX));
-    ChildNode started = ChildNode.start(home, List.of("-XX:MaxRAMPercentage=" + percent), settings);
+    List<String> jvm = new ArrayList<>(List.of("-XX:MaxRAMPercentage=" + percent));
+    adjustment.apply(home, settings, jvm);
+    ChildNode started = ChildNode.start(home, jvm, settings);
     nodes.put(name, started);
     paused.remove(name);
     cleanUp.watch(started.pid());
