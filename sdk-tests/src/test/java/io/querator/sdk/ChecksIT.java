@@ -1,41 +1,58 @@
 package io.querator.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.cli.process.ChildNode;
-import java.nio.file.Files;
+import io.querator.client.QueratorClient;
+import io.querator.client.work.LocalNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The linters, type checkers and own tests of the SDKs that Maven does not build.
+/// The linters, type checkers and own tests of the SDKs that Maven does not build, and what the
+/// Java client cannot test before there is a node.
 @Order(1)
 @ExtendWith(Nodes.Shared.class)
 final class ChecksIT {
+  /// Needs no nodes, so the tools are installed while those start.
   @ParameterizedTest(name = "{0}")
   @EnumSource
-  void passesItsOwnChecks(Toolchain toolchain, Nodes nodes, @TempDir Path directory)
-      throws Exception {
-    String server =
-        Stream.of(Nodes.java(), ChildNode.cache(Nodes.JAR), List.of("-jar", Nodes.JAR.toString()))
-            .flatMap(List::stream)
-            .map(word -> "'" + word.replace("'", "'\\''") + "'")
-            .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", " \"$@\"\n"));
-    Path command = Files.writeString(directory.resolve("querator"), server);
-    assertThat(command.toFile().setExecutable(true)).isTrue();
+  void passesItsLinters(Toolchain toolchain) throws Exception {
+    toolchain.check("lint", Map.of());
+  }
 
+  @ParameterizedTest(name = "{0}")
+  @EnumSource
+  void passesItsOwnTests(Toolchain toolchain, Nodes nodes, @TempDir Path directory)
+      throws Exception {
     toolchain.check(
+        "test",
         Map.of(
             "QUERATOR_TEST_URL",
             nodes.uri("n1").toString(),
             "QUERATOR_COMMAND",
-            command.toString()));
+            Nodes.command(directory)));
+  }
+
+  @Test
+  void theJavaClientStartsALocalNodeOrSaysWhyNot(@TempDir Path directory) throws Exception {
+    try (LocalNode node = LocalNode.start(Nodes.command(directory));
+        QueratorClient client = QueratorClient.to(node.uri())) {
+      TestQueue queue = new TestQueue(client, List.of(node.uri()), Duration.ofMinutes(1), 1);
+      queue.produce(Job.of("a", "return"));
+
+      assertThat(queue.lease()).hasSize(1);
+    }
+    assertThatThrownBy(() -> LocalNode.start("./absent"))
+        .hasMessageContaining("set QUERATOR_COMMAND");
+    assertThatThrownBy(() -> LocalNode.start("echo"))
+        .hasMessageContaining("did not start:\n--storage memory");
   }
 }

@@ -117,6 +117,7 @@ final class JavaDriver {
 
   private static void sleep(Job job) throws InterruptedException {
     try {
+      // This is the job itself: work of a given length that an interrupt ends.
       Thread.sleep(job.ms());
     } catch (InterruptedException e) {
       IO.println("cancelled " + job.name());

@@ -1,9 +1,12 @@
 package io.querator.sdk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.querator.chaos.cluster.Cluster;
 import io.querator.chaos.cluster.Jars;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.network.Host;
+import io.querator.cli.process.ChildNode;
 import io.querator.client.QueratorClient;
 import java.io.IOException;
 import java.net.URI;
@@ -11,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -68,6 +72,18 @@ final class Nodes implements AutoCloseable {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     return Stream.concat(Stream.of(java, "--sun-misc-unsafe-memory-access=allow"), JVM.stream())
         .toList();
+  }
+
+  /// Writes a program that starts a node, as an installed `querator` does.
+  static String command(Path directory) throws IOException {
+    String server =
+        Stream.of(java(), ChildNode.cache(JAR), List.of("-jar", JAR.toString()))
+            .flatMap(List::stream)
+            .map(word -> "'" + word.replace("'", "'\\''") + "'")
+            .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", " \"$@\"\n"));
+    Path command = Files.writeString(directory.resolve("querator"), server);
+    assertThat(command.toFile().setExecutable(true)).isTrue();
+    return command.toString();
   }
 
   Cluster cluster() {

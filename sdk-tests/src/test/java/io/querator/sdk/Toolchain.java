@@ -1,13 +1,9 @@
 package io.querator.sdk;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
 /// A language other than Java, and the folder of its SDK. Safe for use by many threads.
@@ -24,8 +20,6 @@ enum Toolchain {
       "sh",
       "-c",
       "command -v npm && node -e 'process.exit(+(parseInt(process.versions.node) < 20))'");
-
-  private static final Duration CHECK = Duration.ofMinutes(10);
 
   private final Path folder;
   private final String needs;
@@ -53,29 +47,17 @@ enum Toolchain {
 
   /// A file of the SDK, once that is installed. Skips the test if the language is missing.
   synchronized String file(String name) throws IOException, InterruptedException {
+    assumeTrue(present, "needs " + needs);
     if (!installed) {
-      check(Map.of(), "install");
+      Script.run("install-" + this, Map.of(), folder.resolve("check").toString(), "install");
+      installed = true;
     }
     return folder.resolve(name).toString();
   }
 
-  /// Runs the SDK's script `check`, which begins by installing. Skips the test if the language is
-  /// missing.
-  synchronized void check(Map<String, String> environment, String... arguments)
+  /// Runs a step of the SDK's script `check`. Skips the test if the language is missing.
+  void check(String step, Map<String, String> environment)
       throws IOException, InterruptedException {
-    assumeTrue(present, "needs " + needs);
-    Path log = Nodes.logs().resolve("check-" + folder.getFileName() + ".log");
-    ProcessBuilder builder = new ProcessBuilder(folder.resolve("check").toString());
-    builder.command().addAll(List.of(arguments));
-    builder.environment().putAll(environment);
-    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    if (!process.waitFor(CHECK)) {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly().waitFor();
-    }
-    assertThat(process.exitValue())
-        .as("%s printed:%n%s", builder.command(), Files.readString(log))
-        .isZero();
-    installed = true;
+    Script.run(step + "-" + this, environment, file("check"), step);
   }
 }

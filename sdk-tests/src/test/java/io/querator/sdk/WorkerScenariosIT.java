@@ -20,13 +20,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The contract of docs/sdks.md, while the nodes are well.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class WorkerScenariosIT {
+  /// Such scenarios begin first, and the others run while they wait.
+  private static final int OUTLASTS_A_LEASE = 1;
+
   private static final Duration LEASE = Duration.ofSeconds(9);
   private static final Duration BEYOND_LEASE = LEASE.plusSeconds(1);
 
@@ -114,6 +120,7 @@ final class WorkerScenariosIT {
 
   /// Once by a node whose deadlines all seem far away, once by one whose deadlines seem past.
   @Scenario
+  @Order(OUTLASTS_A_LEASE)
   void keepsTheLeaseOfASlowHandlerWhateverTheClocksSay(Sdk sdk) throws Exception {
     TestQueue far = ahead.queue(LEASE);
     TestQueue past = behind.queue(LEASE);
@@ -130,6 +137,7 @@ final class WorkerScenariosIT {
   }
 
   @Scenario
+  @Order(OUTLASTS_A_LEASE)
   void keepsTheLeaseWhileAHandlerBlocksItsEventLoop(Sdk sdk) throws Exception {
     TestQueue queue = nodes.queue(LEASE, 3);
     try (Driver worker = queue.with(sdk).worker(10)) {
@@ -140,6 +148,7 @@ final class WorkerScenariosIT {
   }
 
   @Scenario
+  @Order(OUTLASTS_A_LEASE)
   void keepsTheLeaseThroughAnotherNodeWhenOneHangs(Sdk sdk) throws Exception {
     TestQueue queue = nodes.queue(LEASE, 1);
     try (Link first = new Link("first", this::node);
@@ -158,6 +167,7 @@ final class WorkerScenariosIT {
   }
 
   @Scenario
+  @Order(OUTLASTS_A_LEASE)
   void holdsNoMoreThanItWorksOnAndLosesNothingWhenKilled(Sdk sdk) throws Exception {
     TestQueue queue = nodes.queue(LEASE, 1);
     Stream.of("a", "b", "c", "d", "e")
@@ -193,6 +203,7 @@ final class WorkerScenariosIT {
 
   /// Another worker may have the item by then, and no node can say so.
   @Scenario
+  @Order(OUTLASTS_A_LEASE)
   void cancelsAHandlerWhoseLeaseRunsOutWhileNoNodeAnswers(Sdk sdk) throws Exception {
     TestQueue queue = nodes.queue(LEASE, 1);
     try (Link link = new Link("cut", this::node);
@@ -210,6 +221,7 @@ final class WorkerScenariosIT {
   }
 
   @Scenario
+  @Order(OUTLASTS_A_LEASE)
   void finishesWhatItCanWhenStoppedAndReleasesTheRest(Sdk sdk) throws Exception {
     TestQueue queue = nodes.queue(LEASE, 1);
     queue.produce(

@@ -1,0 +1,32 @@
+package io.querator.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+
+/// Runs a program that must succeed.
+final class Script {
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+
+  private Script() {}
+
+  /// @param name of its log
+  static void run(String name, Map<String, String> environment, String... command)
+      throws IOException, InterruptedException {
+    Path log = Nodes.logs().resolve(name + ".log");
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    if (!process.waitFor(LIMIT)) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly().waitFor();
+    }
+    assertThat(process.exitValue())
+        .as("%s printed:%n%s", builder.command(), Files.readString(log))
+        .isZero();
+  }
+}
