@@ -82,5 +82,10 @@ export class Gatherer<S extends Share, R> {
 }
 
 function mayBlameOne(error: unknown): boolean {
-  return error instanceof QueratorError && REFUSED_CONTENT.includes(error.code) && error.outcome !== "unknown";
+  return (
+    error instanceof QueratorError &&
+    REFUSED_CONTENT.includes(error.code) &&
+    error.outcome !== "unknown" &&
+    !error.message.startsWith("queue does not exist")
+  );
 }

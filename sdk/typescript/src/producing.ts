@@ -7,6 +7,7 @@ import type { QueueProduceItem } from "./messages.js";
 import { firstSampled, type Carrier } from "./trace-context.js";
 
 const CALL_BYTES_MAX = 900_000; // nginx takes 1 MiB by default.
+const HEADERS_BYTES_MAX = 4096;
 
 interface Produce extends Share {
   queue: string;
@@ -27,7 +28,7 @@ export class Producer {
 
   produce(queue: string, items: QueueProduceItem[], key: string | undefined, trace: Carrier): Promise<Produced[]> {
     // A repeat under the caller's key must have the same items. These get the trace from the HTTP header.
-    if (trace.traceparent && !key) items = items.map((item) => ({ ...item, headers: { ...trace, ...item.headers } }));
+    if (trace.traceparent && !key) items = items.map((item) => traced(item, trace));
     return this.#gatherer.add(queue, {
       queue,
       items,
@@ -49,11 +50,19 @@ export class Producer {
     const fields = { queue_name: queue, items, idempotency_key: key ?? crypto.randomUUID() };
     // The node would put the call's trace on items that have none.
     const traces = shares.map((share) => share.traceparent);
-    const traceparent = traces.every(Boolean) ? (firstSampled(traces) ?? traces[0]) : undefined;
+    const safe = shares.length === 1 || items.every((item) => item.headers?.traceparent);
+    const traceparent = safe ? (firstSampled(traces) ?? traces[0]) : undefined;
     const answer = await this.connection.repeat({ name: "queue.produce", fields, traceparent }, deadline);
     const { ids = [], partition = 0 } = answer;
     const repeated = Boolean(key && answer.repeated);
     let next = 0;
     return shares.map((share) => share.items.map(() => ({ id: ids[next++] ?? "", partition, repeated })));
   }
+}
+
+/** Adds the trace, unless the item has one or has no room: tracing must not make a produce fail. */
+function traced(item: QueueProduceItem, trace: Carrier): QueueProduceItem {
+  const headers = { ...trace, ...item.headers };
+  const bytes = Buffer.byteLength(Object.entries(headers).flat().join(""));
+  return item.headers?.traceparent || bytes > HEADERS_BYTES_MAX ? item : { ...item, headers };
 }

@@ -115,3 +115,9 @@ test("the fields of messages.ts are those of openapi.yaml", () => {
     for (const [, field] of body.matchAll(/(\w+)\??:/g)) assert.match(schema, new RegExp(`^ {8}${field}:`, "m"));
   }
 });
+
+nodeTest("a missing queue fails all callers by one call", async () => {
+  const { client, calls } = tapped();
+  await Promise.all([1, 2, 3].map((n) => assert.rejects(client.produce("absent", n), /queue does not exist/)));
+  assert.equal(calls.length, 1);
+});

@@ -34,3 +34,7 @@ nodeTest("a failure is on its span", async ({ client, queue }) => {
   await assert.rejects(client.produce(queue, 1, { kind: "\0" }));
   assert.equal(span(`send ${queue}`).attributes["error.type"], "QueratorError");
 });
+
+nodeTest("an item whose headers are full is stored", async ({ client, queue }) => {
+  assert.ok((await client.produce(queue, 1, { headers: { full: "ü".repeat(2045) } })).id);
+});
