@@ -176,3 +176,11 @@ def test_both_clients_have_the_same_methods():
         return {name: inspect.signature(each) for name, each in vars(kind).items() if name[0] != "_"}
 
     assert methods(Client) == methods(AsyncClient)
+
+
+def test_a_missing_queue_fails_all_callers_by_one_call(url):
+    tap = Tap()
+    errors = together(AsyncClient(url, transport=tap), "absent", [{}] * 8)
+    assert ([error.code for error in errors], len(tap.calls)) == ([400] * 8, 1)
+    with Client(url) as client, pytest.raises(QueratorError, match="queue does not exist"):
+        client.produce("absent", 1)

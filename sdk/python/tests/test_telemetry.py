@@ -71,3 +71,7 @@ def test_counts_sent_items(monkeypatch):
 def test_does_nothing_without_a_provider():
     Client(transport=FakeQueue()).produce("q", 1)
     assert _telemetry._api.cache_info().misses == 0
+
+
+def test_an_item_whose_headers_are_full_is_stored(client, queue, span):
+    assert client.produce(queue, 1, headers={"full": "ü" * 2045}).id

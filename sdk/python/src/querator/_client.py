@@ -3,25 +3,19 @@
 import asyncio
 import os
 import threading
-import time
 import weakref
-from collections import deque
 from collections.abc import Iterable, Mapping
-from concurrent.futures import Future
 from datetime import datetime
 from typing import Any
 
 from . import _calls
-from ._connection import Connection
 from ._durations import Duration
 from ._errors import QueratorError
 from ._items import NewItem, Produced
-from ._producing import Producer, Share, prepare
-from ._settings import Configured, Settings
+from ._producing import prepare
+from ._sender import Sender
+from ._settings import Configured
 from ._telemetry import Telemetry
-from ._threads import LoopThread
-
-_WAKE_SECONDS_MAX = 0.002
 
 
 class Client(Configured):
@@ -33,7 +27,7 @@ class Client(Configured):
 
     def _reset(self) -> None:
         self._lock = threading.Lock()
-        self._sender: _Sender | None = None
+        self._sender: Sender | None = None
         _clients.add(self)
 
     def produce(
@@ -64,11 +58,9 @@ class Client(Configured):
             return []
         with Telemetry(self._settings.urls[0], queue).send(len(items)) as trace:
             share = prepare(queue, items, idempotency_key, trace, self._settings.timeout)
-            asleep = threading.Lock()
-            with asleep:
-                with self._lock:
-                    answer = self._open().produce(share, asleep)
-                return answer.result()
+            with self._lock:
+                waiter = self._open().produce(share)
+            return waiter.wait()
 
     def create_queue(
         self,
@@ -140,67 +132,15 @@ class Client(Configured):
         if sender := getattr(self, "_sender", None):
             sender.abandon()
 
-    def _open(self) -> "_Sender":
+    def _open(self) -> Sender:
         if self._closed:
             raise RuntimeError("the client is closed")
-        self._sender = self._sender or _Sender(self._settings)
+        self._sender = self._sender or Sender(self._settings)
         return self._sender
 
 
-class _Sender:
-    """The thread that makes a client's calls."""
-
-    def __init__(self, settings: Settings) -> None:
-        self.producer = Producer(Connection(settings))
-        self.thread = LoopThread("querator-client")
-        self._inbox: deque[tuple[Share, Future[list[Produced]]]] = deque()
-        self._woken = False
-        self._answered: list[threading.Lock] = []
-
-    def produce(self, share: Share, asleep: threading.Lock) -> Future[list[Produced]]:
-        """The caller holds `asleep` until it has taken its answer."""
-        answer: Future[list[Produced]] = Future()
-        answer.add_done_callback(lambda _: self._note_answered(asleep))
-        self._inbox.append((share, answer))
-        if not self._woken:  # Waking the loop costs more than all else that an item needs.
-            self._woken = True
-            self.thread.loop.call_soon_threadsafe(self._empty_inbox)
-        return answer
-
-    def close(self) -> Future[None]:
-        return asyncio.run_coroutine_threadsafe(self._close(), self.thread.loop)
-
-    def abandon(self) -> None:
-        """Closes without waiting."""
-        self.thread.loop.call_soon_threadsafe(
-            lambda: self.close().add_done_callback(lambda _: self.thread.stop())
-        )
-
-    def _note_answered(self, asleep: threading.Lock) -> None:
-        if not self._answered:
-            self.thread.loop.call_soon(self._let_callers_wake)
-        self._answered.append(asleep)
-
-    def _let_callers_wake(self) -> None:
-        """Gives the GIL to the threads that were just answered, so that they can join the next call."""
-        deadline = time.monotonic() + _WAKE_SECONDS_MAX
-        while self._answered:
-            self._answered.pop().acquire(timeout=max(deadline - time.monotonic(), 0))
-        self._empty_inbox()
-
-    def _empty_inbox(self) -> None:
-        self._woken = False
-        while self._inbox:
-            self.producer.add(*self._inbox.popleft())
-
-    async def _close(self) -> None:
-        if calls := asyncio.all_tasks() - {asyncio.current_task()}:
-            await asyncio.wait(calls)
-        await self.producer.close()
-
-
 _clients: weakref.WeakSet[Client] = weakref.WeakSet()
-_inherited: list[_Sender | None] = []
+_inherited: list[Sender | None] = []
 
 
 def _after_fork() -> None:

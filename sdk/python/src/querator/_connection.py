@@ -1,6 +1,7 @@
 """Sends calls, fails over between nodes, and repeats what is safe to repeat."""
 
 import asyncio
+import functools
 import json
 import random
 import ssl
@@ -14,6 +15,7 @@ import httpx
 from ._durations import as_text, parse
 from ._errors import Outcome, QueratorError
 from ._settings import Settings
+from ._transport import Transport
 
 Json = dict[str, Any]
 
@@ -21,7 +23,6 @@ ATTEMPT_SECONDS = 10.0
 _CONNECT_SECONDS = 5.0
 _BACKOFF_SECONDS_MIN = 0.05
 _BACKOFF_SECONDS_MAX = 5.0
-_LIMITS = httpx.Limits(max_connections=256, max_keepalive_connections=32)
 _HARMLESS_VERBS = (
     "complete",
     "retry",
@@ -37,6 +38,7 @@ _HARMLESS_VERBS = (
     "me",
 )
 _TIMED_CALLS = ("queue.produce", "queue.complete", "queue.extend", "queue.release")
+_parse_url = functools.lru_cache(maxsize=256)(httpx.URL)
 
 
 def backoff(failures: int, longest: float = _BACKOFF_SECONDS_MAX) -> float:
@@ -66,9 +68,7 @@ class Connection:
         if settings.api_key:
             self._headers["authorization"] = f"Bearer {settings.api_key}"
         # An httpx.AsyncClient on top would only add cookies and a log line for each call.
-        self._http = settings.transport or httpx.AsyncHTTPTransport(
-            verify=settings.tls or True, limits=_LIMITS
-        )
+        self._http = settings.transport or Transport(settings.tls)
 
     async def repeat(self, call: Call, deadline: float, patience: float = ATTEMPT_SECONDS) -> Json:
         """Sends until the monotonic `deadline`. A node that is silent for `patience` seconds is left."""
@@ -118,7 +118,7 @@ class Connection:
         timeouts = {"connect": min(timeout, _CONNECT_SECONDS), "pool": timeout, "write": wait, "read": wait}
         request = httpx.Request(
             "POST",
-            f"{url}/v1/{call.name}",
+            _parse_url(f"{url}/v1/{call.name}"),
             headers={**self._headers, "traceparent": call.traceparent} if call.traceparent else self._headers,
             content=json.dumps(fields, ensure_ascii=False, separators=(",", ":")).encode(),
             extensions={"timeout": timeouts},

@@ -1,22 +1,29 @@
 """Gathers what arrives while a call is under way into the next call."""
 
 import asyncio
-import concurrent.futures
-import contextlib
 from collections import deque
 from collections.abc import Awaitable, Callable, Hashable, Sequence
 from dataclasses import dataclass
-from typing import Generic, TypeVar
+from typing import Generic, Protocol, TypeVar
 
 from ._errors import QueratorError
 
 K = TypeVar("K", bound=Hashable)
 V = TypeVar("V")
 R = TypeVar("R")
+R_contra = TypeVar("R_contra", contravariant=True)
 
 ITEMS_MAX = 1000
 WAITING_MAX = 100_000
 _REFUSED_CONTENT = (400, 413, 455)
+
+
+class Answer(Protocol[R_contra]):
+    """What a caller waits for: an asyncio future, or the like for a thread."""
+
+    def cancelled(self) -> bool: ...
+    def set_result(self, result: R_contra, /) -> None: ...
+    def set_exception(self, error: Exception, /) -> None: ...
 
 
 @dataclass(slots=True)
@@ -24,14 +31,13 @@ class Entry(Generic[V, R]):
     """One caller's share of a call."""
 
     value: V
-    answer: asyncio.Future[R] | concurrent.futures.Future[R]
+    answer: Answer[R]
     size: int
     items: int = 1
     alone: bool = False
 
     def resolve(self, result: R | Exception) -> None:
-        # The caller may have cancelled.
-        with contextlib.suppress(asyncio.InvalidStateError, concurrent.futures.InvalidStateError):
+        if not self.answer.cancelled():
             if isinstance(result, Exception):
                 self.answer.set_exception(result)
             else:
@@ -98,4 +104,9 @@ class Gatherer(Generic[K, V, R]):
 
 
 def _may_blame_one(error: Exception) -> bool:
-    return isinstance(error, QueratorError) and error.code in _REFUSED_CONTENT and error.outcome != "unknown"
+    return (
+        isinstance(error, QueratorError)
+        and error.code in _REFUSED_CONTENT
+        and error.outcome != "unknown"
+        and not str(error).startswith("queue does not exist")
+    )

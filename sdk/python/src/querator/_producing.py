@@ -1,7 +1,5 @@
 """Turns the produces of many callers into few calls."""
 
-import asyncio
-import concurrent.futures
 import json
 import time
 import uuid
@@ -10,11 +8,12 @@ from dataclasses import dataclass
 
 from ._connection import Call, Connection, Json
 from ._errors import QueratorError
-from ._gathering import ITEMS_MAX, Entry, Gatherer
+from ._gathering import ITEMS_MAX, Answer, Entry, Gatherer
 from ._items import NewItem, Produced, write_item
 from ._telemetry import Carrier, first_sampled
 
 _CALL_BYTES_MAX = 900_000  # nginx takes 1 MiB by default.
+_HEADERS_BYTES_MAX = 4096
 _serialise = json.JSONEncoder(ensure_ascii=False).encode
 
 
@@ -42,9 +41,16 @@ def prepare(queue: str, items: Sequence[NewItem], key: str | None, trace: Carrie
     # A repeat under the caller's key must have the same items. These get the trace from the HTTP header.
     if trace and key is None:
         for fields in written:
-            fields["headers"] = {**trace, **fields.get("headers", {})}
+            fields["headers"] = _traced(fields.get("headers", {}), trace)
     size = len(_serialise(written).encode())
     return Share(queue, written, size, key, trace.get("traceparent", ""), time.monotonic() + timeout)
+
+
+def _traced(headers: Carrier, trace: Carrier) -> Carrier:
+    """Adds the trace, unless the item has one or has no room: tracing must not make a produce fail."""
+    both = {**trace, **headers}
+    size = sum(len(f"{name}{value}".encode()) for name, value in both.items())
+    return headers if "traceparent" in headers or size > _HEADERS_BYTES_MAX else both
 
 
 class Producer:
@@ -54,9 +60,7 @@ class Producer:
         self.connection = connection
         self._gatherer = Gatherer(self._send, _CALL_BYTES_MAX)
 
-    def add(
-        self, share: Share, answer: asyncio.Future[list[Produced]] | concurrent.futures.Future[list[Produced]]
-    ) -> None:
+    def add(self, share: Share, answer: Answer[list[Produced]]) -> None:
         self._gatherer.add(
             share.queue, Entry(share, answer, share.size, len(share.items), share.key is not None)
         )
@@ -73,7 +77,8 @@ class Producer:
         fields = {"queue_name": queue, "items": items, "idempotency_key": key or uuid.uuid4().hex}
         # The node would put the call's trace on items that have none.
         traces = [share.traceparent for share in shares]
-        traceparent = (first_sampled(traces) or traces[0]) if all(traces) else ""
+        safe = len(shares) == 1 or all("traceparent" in item.get("headers", ()) for item in items)
+        traceparent = (first_sampled(traces) or traces[0]) if safe else ""
         answer = await self.connection.repeat(Call("queue.produce", fields, traceparent), deadline)
         ids, partition = iter(answer.get("ids", ())), answer.get("partition", 0)
         repeated = key is not None and answer.get("repeated", False)

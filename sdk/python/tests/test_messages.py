@@ -1,0 +1,96 @@
+"""Compares each field that the package writes or reads with openapi.yaml."""
+
+from datetime import datetime, timezone
+from pathlib import Path
+
+import pytest
+import yaml
+from support import until
+
+from querator import GiveBack, NewItem, RetryLater, Worker
+from querator._connection import Connection
+
+OPENAPI = Path(__file__).parents[3] / "client/src/main/resources/io/querator/client/openapi.yaml"
+API = yaml.load(OPENAPI.read_bytes(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+TYPES = {
+    "string": str,
+    "integer": int,
+    "number": (int, float),
+    "boolean": bool,
+    "array": list,
+    "object": dict,
+}
+
+
+def resolved(part):
+    if "$ref" not in part:
+        return part
+    *_, section, name = part["$ref"].split("/")
+    return API["components"][section][name]
+
+
+class Message(dict):
+    """Has only fields of its schema, and can be asked for no others."""
+
+    def __init__(self, fields, known):
+        super().__init__({name: checked(value, known[name]) for name, value in fields.items()})
+        self.known = known
+
+    def get(self, name, default=None):
+        return self[name] if name in self else default  # noqa: SIM401
+
+    def __contains__(self, name):
+        assert name in self.known
+        return super().__contains__(name)
+
+
+def checked(value, schema):
+    schema = resolved(schema)
+    assert isinstance(value, TYPES[schema["type"]])
+    if isinstance(value, list):
+        return [checked(each, schema["items"]) for each in value]
+    return Message(value, schema["properties"]) if "x-protobuf-message" in schema else value
+
+
+def body(value, description):
+    return checked(value, resolved(description)["content"]["application/json"]["schema"])
+
+
+@pytest.fixture
+def calls(monkeypatch):
+    async def checking(connection, call, timeout):
+        operation = API["paths"][f"/v1/{call.name}"]["post"]
+        body(call.fields, operation["requestBody"])
+        answer = body(await send(connection, call, timeout), operation["responses"]["200"])
+        names.add(call.name)
+        return answer
+
+    names, send = set(), Connection.send
+    monkeypatch.setattr(Connection, "send", checking)
+    return names
+
+
+def test_the_fields_are_those_of_openapi(calls, client, queue):
+    def handle(item):
+        if item.kind == "slow":
+            until(lambda: "queue.extend" in calls)
+        else:
+            raise RetryLater(3600, "busy") if item.kind == "retry" else GiveBack(3600)
+
+    client.call("queues.update", {"queue_name": queue, "lease_timeout": "4s"})
+    items = [
+        NewItem(1, kind="slow", reference="r", headers={"a": "b"}),
+        NewItem(b"2", kind="retry", delay=0.001),
+        NewItem(3, delay=datetime.now(timezone.utc)),
+    ]
+    client.produce_all(queue, items, idempotency_key="k")
+    with Worker(queue, handle, client=client):
+        until(lambda: {"queue.complete", "queue.retry", "queue.release"} <= calls)
+
+
+def test_a_wrong_field_is_noticed():
+    schema = API["components"]["schemas"]["QueueLeaseItem"]
+    with pytest.raises(KeyError):
+        checked({"attempt": 1}, schema)
+    with pytest.raises(AssertionError):
+        checked({}, schema).get("attempt")
