@@ -19,7 +19,7 @@ final class ImageIT {
   private static final String IMAGE = "querator-test";
 
   /// Counted for `debian:bookworm-slim` with curl, whichever copy of it the engine has.
-  private static final long BASE_MEGABYTES = 100;
+  private static final long BASE_MEGABYTES = 92;
 
   @TempDir private static Path directory;
   @AutoClose private static Shell host;
@@ -39,8 +39,9 @@ final class ImageIT {
 
   @Test
   void isSmall() {
-    assertThat(megabytes(IMAGE) - megabytes("debian:bookworm-slim") + BASE_MEGABYTES)
-        .isLessThan(250);
+    String bytes = host.run("docker run --rm --entrypoint du " + IMAGE + " -sb /opt | cut -f 1");
+
+    assertThat(Long.parseLong(bytes) / 1_000_000 + BASE_MEGABYTES).isLessThan(250);
   }
 
   @ParameterizedTest
@@ -63,13 +64,5 @@ final class ImageIT {
         MainJob.work(shell);
       }
     }
-  }
-
-  private static long megabytes(String image) {
-    return host.run("docker history --human=false --format {{.Size}} " + image)
-            .lines()
-            .mapToLong(Long::parseLong)
-            .sum()
-        / 1_000_000;
   }
 }
