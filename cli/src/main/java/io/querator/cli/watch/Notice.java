@@ -13,7 +13,7 @@ record Notice(Severity severity, String title, String advice) {
   ///
   /// @param overview sorted by notice
   static List<Notice> all(QueuesOverviewResponse overview) {
-    List<Notice> notices = new ArrayList<>();
+    List<Notice> notices = new ArrayList<>(StorageNotices.of(overview.getStorageNoticesList()));
     overview.getItemsList().stream()
         .filter(queue -> queue.getNoticesCount() > 0)
         .map(Notice::of)

@@ -6,6 +6,7 @@ import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Terminal;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuesOverviewResponse;
+import io.querator.client.message.StorageNotice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +22,10 @@ final class NoticeTest {
 
   @Test
   void saysEveryNoticeAsTheDashboardDoes() throws IOException {
-    String overview = Files.readString(DASHBOARD.resolve("overview.js"));
+    String problems = Files.readString(DASHBOARD.resolve("problems.js"));
     Matcher labels =
         Pattern.compile("(\\w+): \\['(dead|warn)', '([^']+)']")
-            .matcher(Files.readString(DASHBOARD.resolve("queues.js")));
+            .matcher(Files.readString(DASHBOARD.resolve("parts.js")));
 
     assertThat(labels.results())
         .isNotEmpty()
@@ -39,7 +40,34 @@ final class NoticeTest {
           assertThat(QueueList.notices(queue)).isEqualTo(label.group(3));
           assertThat(notice.severity())
               .isEqualTo(label.group(2).equals("dead") ? Severity.CRITICAL : Severity.WARNING);
-          assertThat(overview).contains(notice.title(), notice.advice());
+          assertThat(problems).contains(notice.title(), notice.advice());
+        });
+  }
+
+  @Test
+  void saysEveryNoticeOfStoragesAsTheDashboardDoes() throws IOException {
+    Matcher kinds =
+        Pattern.compile(
+                "(?s)(\\w+): \\(\\{ storage.*?state: '(\\w+)'.*?title: `(.*?)`.*?advice: '(.*?)'")
+            .matcher(Files.readString(DASHBOARD.resolve("problems.js")));
+
+    assertThat(kinds.results())
+        .isNotEmpty()
+        .allSatisfy(kind -> {
+          StorageNotice told =
+              StorageNotice.newBuilder()
+                  .setNotice(kind.group(1))
+                  .setStorage("${storage}")
+                  .setNode("${nodes}")
+                  .build();
+          Severity severity = kind.group(2).equals("dead") ? Severity.CRITICAL : Severity.WARNING;
+
+          assertThat(
+                  Notice.all(
+                      QueuesOverviewResponse.newBuilder()
+                          .addAllStorageNotices(List.of(told, told))
+                          .build()))
+              .containsExactly(new Notice(severity, kind.group(3), kind.group(4)));
         });
   }
 
