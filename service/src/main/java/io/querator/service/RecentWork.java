@@ -117,24 +117,15 @@ public final class RecentWork {
     return values[kind.ordinal() * POINTS + point];
   }
 
-  /// Hands over the [#points] of one kind; none where all are 0.
-  public void tell(Kind kind, IntConsumer points) {
-    tell(kind, zeros(kind) == POINTS ? POINTS : 0, points);
-  }
-
   /// Hands over the [#points] of one kind from the first that is not 0, as [#of] takes them.
-  public void tellBriefly(Kind kind, IntConsumer points) {
-    tell(kind, zeros(kind), points);
-  }
-
-  private void tell(Kind kind, int first, IntConsumer points) {
-    for (int i = first; i < POINTS; i++) {
+  public void tell(Kind kind, IntConsumer points) {
+    for (int i = zeros(kind); i < POINTS; i++) {
       points.accept(at(kind, i));
     }
   }
 
   /// How many points are 0 at the beginning.
-  private int zeros(Kind kind) {
+  public int zeros(Kind kind) {
     int start = kind.ordinal() * POINTS;
     int first = Arrays.mismatch(values, start, start + POINTS, NONE.values, 0, POINTS);
     return first < 0 ? POINTS : first;

@@ -9,10 +9,12 @@ import io.querator.service.ServedQueue;
 import io.querator.storage.QueueDefinition;
 import io.querator.storage.QueueDefinition.Pause;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// What an overview says of each queue. Lives for one request.
@@ -25,6 +27,12 @@ record OverviewLines(
     Set<String> deadQueues,
     UnservedPartitions unserved,
     long now) {
+  /// A list of Protobuf's own is added in one piece; number by number, a list grows six times.
+  private static final List<Integer> ZEROS =
+      QueueOverview.newBuilder()
+          .addAllWaited(Collections.nCopies(RecentWork.POINTS, 0))
+          .getWaitedList();
+
   static OverviewLines of(
       Collection<ServedQueue> queues,
       Map<String, QueueFigures> figures,
@@ -89,11 +97,27 @@ record OverviewLines(
   }
 
   private static QueueOverview withPoints(QueueOverview.Builder line, RecentWork recent) {
-    recent.tell(Kind.PRODUCED, line::addProduced);
-    recent.tell(Kind.COMPLETED, line::addCompleted);
-    recent.tell(Kind.FAILED, line::addFailed);
-    recent.tell(Kind.WAITING, line::addWaited);
+    fill(recent, Kind.PRODUCED, line::addAllProduced, line::setProduced);
+    fill(recent, Kind.COMPLETED, line::addAllCompleted, line::setCompleted);
+    fill(recent, Kind.FAILED, line::addAllFailed, line::setFailed);
+    fill(recent, Kind.WAITING, line::addAllWaited, line::setWaited);
     return line.build();
+  }
+
+  private interface Setter {
+    void set(int point, int value);
+  }
+
+  /// Leaves a list empty whose points are all 0.
+  private static void fill(
+      RecentWork recent, Kind kind, Consumer<List<Integer>> list, Setter setter) {
+    int first = recent.zeros(kind);
+    if (first < RecentWork.POINTS) {
+      list.accept(ZEROS);
+      for (int i = first; i < RecentWork.POINTS; i++) {
+        setter.set(i, recent.at(kind, i));
+      }
+    }
   }
 
   /// All queues together, without a name.

@@ -23,11 +23,11 @@ final class FiguresCodec {
             .addAllConsumers(figures.consumers());
     figures.partitions().forEach(one -> message.addPartitions(message(one, now)));
     RecentWork recent = figures.recent();
-    recent.tellBriefly(Kind.PRODUCED, message::addProduced);
-    recent.tellBriefly(Kind.LEASED, message::addLeased);
-    recent.tellBriefly(Kind.COMPLETED, message::addCompleted);
-    recent.tellBriefly(Kind.FAILED, message::addFailed);
-    recent.tellBriefly(Kind.WAITING, message::addWaiting);
+    recent.tell(Kind.PRODUCED, message::addProduced);
+    recent.tell(Kind.LEASED, message::addLeased);
+    recent.tell(Kind.COMPLETED, message::addCompleted);
+    recent.tell(Kind.FAILED, message::addFailed);
+    recent.tell(Kind.WAITING, message::addWaiting);
     return message.build();
   }
 
