@@ -32,9 +32,19 @@ record Accepted(BodyFormat format, boolean optionalFields, boolean optedIn) {
   /// @param accept all headers of that name, with commas between them; null if there is none
   /// @return null if there is no encoding that the client takes
   static @Nullable Accepted of(@Nullable String accept) {
-    if (accept == null || accept.equals("*/*") || accept.equals("application/json")) {
-      return JSON;
-    }
+    return switch (accept) {
+      case null -> JSON;
+      // what programs send with each call is not parsed
+      case "*/*", "application/json" -> JSON;
+      case "application/json;fields=all" -> JSON_ALL;
+      case "application/protobuf" -> PROTOBUF;
+      case "application/protobuf;fields=all" -> PROTOBUF_ALL;
+      case "application/protobuf;fields=published" -> PROTOBUF_PUBLISHED;
+      default -> best(accept);
+    };
+  }
+
+  private static @Nullable Accepted best(String accept) {
     List<MediaRange> ranges = MediaRange.list(accept);
     Set<BodyFormat> refused = EnumSet.noneOf(BodyFormat.class);
     for (MediaRange range : ranges) {

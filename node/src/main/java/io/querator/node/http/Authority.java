@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A host and its port as `Host` and `Origin` name them, in one way of writing: lower case, no dot
 /// at the end, IPv6 addresses in their plain form and without brackets.
@@ -16,8 +17,22 @@ record Authority(String host, int port) {
   /// No name ends in a number: browsers take whatever does for an address.
   private static final Pattern IPV4 = Pattern.compile("(?:.*\\.)?[0-9]+");
 
+  /// Nearly each request names the host of the one before. Any thread replaces it.
+  private static volatile @Nullable Parsed last;
+
+  private record Parsed(String text, Authority authority) {}
+
   /// @throws IllegalArgumentException if `text` is not such as `localhost:2319` or `[::1]`
   static Authority parse(String text) {
+    Parsed known = last;
+    if (known == null || !known.text.equals(text)) {
+      known = new Parsed(text, read(text));
+      last = known;
+    }
+    return known.authority;
+  }
+
+  private static Authority read(String text) {
     Matcher matcher = TEXT.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException("not a host and a port");
