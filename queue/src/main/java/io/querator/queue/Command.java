@@ -56,7 +56,11 @@ public sealed interface Command<R> {
 
     @Override
     public long bytes() {
-      return newItems.stream().mapToLong(i -> i.content().sizeBytes()).sum();
+      long bytes = 0;
+      for (NewItem item : newItems) {
+        bytes += item.content().sizeBytes();
+      }
+      return bytes;
     }
   }
 

@@ -20,6 +20,7 @@ final class Ksuid {
   /// As many digits as an int holds are taken off at a time.
   private static final int CHUNK_DIGITS = 5;
 
+  private static final int FIRST_DIGITS = TEXT_LENGTH % CHUNK_DIGITS;
   private static final int CHUNK = BASE * BASE * BASE * BASE * BASE;
   private static final char[] DIGITS =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".toCharArray();
@@ -43,20 +44,25 @@ final class Ksuid {
   static String text(int second, long high, long low) {
     int[] words = {second, (int) (high >>> 32), (int) high, (int) (low >>> 32), (int) low};
     char[] text = new char[TEXT_LENGTH];
-    for (int end = TEXT_LENGTH; end > 0; end -= CHUNK_DIGITS) {
+    for (int end = TEXT_LENGTH; end > CHUNK_DIGITS; end -= CHUNK_DIGITS) {
       long remainder = 0;
       for (int w = 0; w < WORDS; w++) {
         long dividend = remainder << 32 | Integer.toUnsignedLong(words[w]);
         words[w] = (int) (dividend / CHUNK);
         remainder = dividend % CHUNK;
       }
-      int digits = (int) remainder;
-      for (int i = end - 1; i >= Math.max(0, end - CHUNK_DIGITS); i--) {
-        text[i] = DIGITS[digits % BASE];
-        digits /= BASE;
-      }
+      write((int) remainder, text, end, CHUNK_DIGITS);
     }
+    write(words[WORDS - 1], text, FIRST_DIGITS, FIRST_DIGITS);
     return new String(text);
+  }
+
+  private static void write(int chunk, char[] text, int end, int digits) {
+    int rest = chunk;
+    for (int i = 1; i <= digits; i++) {
+      text[end - i] = DIGITS[rest % BASE];
+      rest /= BASE;
+    }
   }
 
   /// The 20 bytes of `text` as five big-endian words. Its length is that of its UTF-8, as all
@@ -64,19 +70,18 @@ final class Ksuid {
   ///
   /// @throws ItemId.MalformedException with the texts that clients know
   static int[] words(String text) {
-    if (text.getBytes(StandardCharsets.UTF_8).length != TEXT_LENGTH) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    if (bytes.length != TEXT_LENGTH) {
       throw new ItemId.MalformedException(WRONG_LENGTH);
     }
     int[] words = new int[WORDS];
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      int digit = c < VALUES.length ? VALUES[c] : -1;
-      if (digit < 0) {
-        throw new ItemId.MalformedException(OUT_OF_BOUNDS);
+    for (int end = FIRST_DIGITS; end <= TEXT_LENGTH; end += CHUNK_DIGITS) {
+      long carry = 0;
+      for (int i = Math.max(0, end - CHUNK_DIGITS); i < end; i++) {
+        carry = carry * BASE + digit(bytes[i]);
       }
-      long carry = digit;
       for (int w = WORDS - 1; w >= 0; w--) {
-        carry += Integer.toUnsignedLong(words[w]) * BASE;
+        carry += Integer.toUnsignedLong(words[w]) * CHUNK;
         words[w] = (int) carry;
         carry >>>= 32;
       }
@@ -85,5 +90,12 @@ final class Ksuid {
       }
     }
     return words;
+  }
+
+  private static int digit(byte character) {
+    if (character < 0 || VALUES[character] < 0) {
+      throw new ItemId.MalformedException(OUT_OF_BOUNDS);
+    }
+    return VALUES[character];
   }
 }

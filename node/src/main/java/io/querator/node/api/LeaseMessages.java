@@ -1,5 +1,6 @@
 package io.querator.node.api;
 
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.querator.client.GoDuration;
 import io.querator.client.message.QueueLeaseItem;
@@ -16,7 +17,9 @@ record LeaseMessages(InstantSource clock) {
   QueueLeaseResponse of(String queue, LeaseAnswer.Leased leased, CallContext context) {
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue).setPartition(leased.partition());
+    Times times = null;
     for (LeasedItem item : leased.items()) {
+      times = times != null && times.fit(item) ? times : times(item, context);
       QueueLeaseItem.Builder message =
           QueueLeaseItem.newBuilder()
               .setEncoding(item.content().encoding())
@@ -24,23 +27,35 @@ record LeaseMessages(InstantSource clock) {
               .setReference(item.content().reference())
               .setId(item.id().toString())
               .setAttempts(item.attempts())
-              .setLeaseDeadline(Timestamps.of(item.deadline()))
+              .setLeaseDeadline(times.deadline())
               .setBytes(UnsafeByteOperations.unsafeWrap(item.content().payload()));
       if (context.optionalFields()) {
         ItemExtra extra = item.extra();
+        extra.headers().forEach(message::putHeaders);
         message
-            .putAllHeaders(extra.headers())
             .setOrigin(extra.origin().isEmpty() ? message.getId() : extra.origin())
             .setError(extra.error())
             .setReleases(extra.releases())
-            .setLeaseLeft(left(item.deadline()));
+            .setLeaseLeft(times.left());
         if (item.createdAt() != 0) {
-          message.setCreatedAt(Timestamps.of(item.createdAt()));
+          message.setCreatedAt(times.createdAt());
         }
       }
       answer.addItems(message);
     }
     return answer.build();
+  }
+
+  /// Those of `first`, which the items that were produced with it share.
+  private record Times(LeasedItem first, Timestamp deadline, Timestamp createdAt, String left) {
+    boolean fit(LeasedItem item) {
+      return item.deadline() == first.deadline() && item.createdAt() == first.createdAt();
+    }
+  }
+
+  private Times times(LeasedItem item, CallContext context) {
+    String left = context.optionalFields() ? left(item.deadline()) : "";
+    return new Times(item, Timestamps.of(item.deadline()), Timestamps.of(item.createdAt()), left);
   }
 
   /// The time until `deadline`, by the server's clock.
