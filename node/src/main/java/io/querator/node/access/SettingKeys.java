@@ -1,5 +1,7 @@
 package io.querator.node.access;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.access.KeyText;
 import io.querator.node.config.AccessSettings;
 import io.querator.node.config.Secret;
@@ -10,7 +12,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,24 +29,30 @@ public final class SettingKeys implements KeyRules {
   private static final Logger log = LoggerFactory.getLogger(SettingKeys.class);
   private static final Duration LOOK = Duration.ofSeconds(5);
 
+  /// After so long, other calls go on without a file system that hangs.
+  private static final Duration READING_MAX = Duration.ofSeconds(2);
+
   private final AccessSettings settings;
   private final InstantSource clock;
   private final @Nullable Path file;
 
-  /// By which one call reads the file while the others go on.
-  private final ReentrantLock reading = new ReentrantLock();
+  private final AtomicReference<Reading> lastReading;
 
   /// Hashes of the admin keys.
   private volatile Set<String> admins;
 
-  private volatile Instant lookedAt;
+  /// One call reads the file. Those that come meanwhile wait for it: after a quiet time, the keys
+  /// in memory may be of any age.
+  private record Reading(Instant begunAt, CompletableFuture<Boolean> ended) {}
 
   /// @throws IOException if the file of admin keys cannot be read
   /// @throws IllegalArgumentException if something in it is no key
   public SettingKeys(AccessSettings settings, InstantSource clock) throws IOException {
     this.settings = settings;
     this.clock = clock;
-    lookedAt = clock.instant();
+    lastReading =
+        new AtomicReference<>(
+            new Reading(clock.instant(), CompletableFuture.completedFuture(true)));
     file = settings.adminKeyFile();
     Secret key = settings.adminKey();
     admins = file != null ? read(file) : key == null ? Set.of() : hashes(key.reveal());
@@ -79,16 +89,28 @@ public final class SettingKeys implements KeyRules {
 
   @Override
   public boolean isAdmin(String hash) {
-    if (file != null && clock.instant().isAfter(lookedAt.plus(LOOK))) {
-      readAgain(file);
+    if (file != null) {
+      awaitFresh(file);
     }
     return admins.contains(hash);
   }
 
-  private void readAgain(Path changing) {
-    if (!reading.tryLock()) {
-      return;
+  private void awaitFresh(Path changing) {
+    Reading last = requireNonNull(lastReading.get());
+    Instant now = clock.instant();
+    if (now.isAfter(last.begunAt().plus(LOOK))) {
+      CompletableFuture<Boolean> ended =
+          new CompletableFuture<Boolean>()
+              .completeOnTimeout(false, READING_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      if (lastReading.compareAndSet(last, new Reading(now, ended))) {
+        readAgain(changing);
+      }
+      ended.complete(true);
     }
+    requireNonNull(lastReading.get()).ended().join();
+  }
+
+  private void readAgain(Path changing) {
     try {
       admins = read(changing);
     } catch (IOException | IllegalArgumentException e) {
@@ -96,9 +118,6 @@ public final class SettingKeys implements KeyRules {
           .addKeyValue("file", changing)
           .addKeyValue("reason", e.getMessage())
           .log("the admin keys stay as they were");
-    } finally {
-      lookedAt = clock.instant();
-      reading.unlock();
     }
   }
 

@@ -12,6 +12,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -82,5 +87,23 @@ class SettingKeysTest {
     assertThatThrownBy(this::keys)
         .hasMessage("a key " + KeyText.FORM_TEXT)
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void knowsTheNewKeyForAllCallsThatComeTogetherAfterAQuietTime() throws Exception {
+    Files.writeString(file, OLD);
+    SettingKeys keys = keys();
+    int callers = 8;
+    try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
+      for (int round = 0; round < 20; round++) {
+        String key = NEW + round;
+        change("\n".repeat(100_000) + key); // takes a while to read
+        Callable<Boolean> call = () -> takes(keys, key);
+
+        for (Future<Boolean> taken : threads.invokeAll(Collections.nCopies(callers, call))) {
+          assertThat(taken.get()).isTrue();
+        }
+      }
+    }
   }
 }
