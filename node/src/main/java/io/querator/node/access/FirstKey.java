@@ -50,9 +50,9 @@ public final class FirstKey {
   /// @throws IOException if its file cannot be written or read
   public Optional<String> make() throws IOException {
     Files.deleteIfExists(unfinished);
-    FirstStart before = data.book().firstStart();
-    if (before != null) {
-      tidyUp(before);
+    if (data.book().firstStart() != null) {
+      // the first node may have died before it had closed the database to older programs
+      tidyUp(data.begin(node, null));
       return Optional.empty();
     }
     String key = Files.exists(file) ? found() : written(data.newKey());

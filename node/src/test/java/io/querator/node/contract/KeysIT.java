@@ -1,6 +1,7 @@
 package io.querator.node.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.querator.client.ClientSettings;
@@ -16,6 +17,7 @@ import io.querator.storage.TestPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -46,6 +48,14 @@ class KeysIT {
     }
   }
 
+  /// As a node leaves the database that is killed right after it has stored the first key.
+  private static void reopenToOlderPrograms(TestServer server) throws SQLException {
+    try (Connection connection = server.database().connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE querator.schema_version SET oldest_reader = 1");
+    }
+  }
+
   @Test
   void makesTheFirstKeyOnce() throws IOException, SQLException {
     try (TestServer server = TestServer.start("--access-mode=keys")) {
@@ -55,7 +65,9 @@ class KeysIT {
           .isEqualTo("rw-------");
       assertThat(oldestReader(server)).as("programs that know no keys").isGreaterThan(2);
 
+      reopenToOlderPrograms(server);
       server.restart();
+      assertThat(oldestReader(server)).isGreaterThan(2);
       try (QueratorClient client = client(server, key)) {
         String id = client.keys(APIKeysListRequest.getDefaultInstance()).getItems(0).getId();
         client.deleteKey(APIKeysDeleteRequest.newBuilder().setId(id).build());
@@ -124,6 +136,14 @@ class KeysIT {
           assertThat(limited.listQueues(QueuesListRequest.getDefaultInstance()).getItemsList())
               .isEmpty();
         }
+
+        String next = ADMIN + "next";
+        Files.writeString(file, next, StandardOpenOption.APPEND);
+        await()
+            .until(() -> {
+              assertThat(with(server, ADMIN, "/v1/users.list").status()).isEqualTo(200);
+              return with(server, next, "/v1/users.list").ok();
+            });
       }
     } finally {
       Files.delete(file);
