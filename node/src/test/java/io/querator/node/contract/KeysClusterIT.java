@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.querator.access.KeyText;
 import io.querator.client.Call;
 import io.querator.client.message.APIKeyCreateRequest;
@@ -14,6 +16,7 @@ import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.Reply;
+import io.querator.node.peer.SignedCall;
 import io.querator.storage.CutProxy;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
@@ -295,6 +298,11 @@ class KeysClusterIT {
     asAdmin("c", Call.APIKEYS_DELETE, "{'id':'%s'}".formatted(key.getId()));
 
     assertThat(lease.orTimeout(30, TimeUnit.SECONDS).join().status()).isEqualTo(401);
+    assertThat(add("a", "empty").ok()).isTrue();
+    assertThat(
+            lease("c", "empty", "30s").as(QueueLeaseResponse.getDefaultInstance()).getItemsList())
+        .extracting(QueueLeaseItem::getAttempts)
+        .containsExactly(1);
   }
 
   /// Neither keys, nor the cluster's secret, nor what items carry.
@@ -468,6 +476,37 @@ class KeysClusterIT {
 
     await().atMost(PATIENCE).until(() -> cluster.output().contains("done for another node" + line));
     assertThat(cluster.output()).doesNotContain("mallory", Call.QUEUE_REDRIVE.path());
+  }
+
+  /// Older nodes name no caller. The partition may be on its way to another owner.
+  @Test
+  void executesAForwardedCallUnlessItsCallerWasChanged() {
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThat(forwardedWithRightChangedAndNoCaller()).containsExactly(200, 401, 200));
+  }
+
+  private static List<Integer> forwardedWithRightChangedAndNoCaller() throws IOException {
+    Answer page = cluster.api("a").get("/cluster", "Authorization", "Bearer " + admin);
+    JsonNode partition = new ObjectMapper().readTree(page.body()).at("/partitions/0");
+    String owner = partition.path("owner").asText();
+    assertThat(owner).isIn(NAMES);
+    String path = Call.STORAGE_ITEMS_LIST.path();
+    String body =
+        "{\"queue_name\":%s,\"partition\":%d}"
+            .formatted(partition.path("queue_name"), partition.path("partition").asInt());
+    SignedCall signed =
+        SignedCall.of(
+            path, body.getBytes(UTF_8), owner, partition.path("key").asText(), TestCluster.SECRET);
+    String peer = "Querator-Peer";
+    String caller = "Querator-Caller";
+    try (ApiClient api = new ApiClient(() -> cluster.peer(owner))) {
+      return List.of(
+          api.json(path, body, peer, signed.peer(), caller, signed.caller()).status(),
+          api.json(path, body, peer, signed.peer(), caller, "h" + signed.caller()).status(),
+          api.json(path, body, peer, signed.peer()).status());
+    }
   }
 
   // Quotas
