@@ -127,8 +127,7 @@ class ExpiryIT {
               return leased;
             });
 
-    await().until(() -> dead.total() == 1);
-    assertThat(queue.total()).isZero();
+    await().until(() -> dead.total() == 1 && queue.total() == 0);
   }
 
   @Test
@@ -258,7 +257,11 @@ class ExpiryIT {
     queue.produce("a");
     QueueLeaseItem item = queue.leaseOne();
     queue.retry(TestQueue.retried(item.getId()).setRetryAt(Times.in(time.multipliedBy(2))));
-    return new Retried(queue, dead, queue.scheduled().getFirst(), time);
+    // or the item could die of its second lease before the test has looked
+    Duration ample = Duration.ofHours(1);
+    queue.update(
+        info -> info.setLeaseTimeout(Times.text(ample)).setExpireTimeout(Times.text(ample)));
+    return new Retried(queue, dead, queue.scheduled().getFirst(), ample);
   }
 
   @Test

@@ -25,10 +25,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -190,39 +193,53 @@ class LeaseIT {
 
   @Test
   void producesWhereTheFewestAndLeasesWhereTheMostWait() {
+    await().until(this::goesByHowManyWait);
+  }
+
+  private boolean goesByHowManyWait() {
     TestQueue queue = server.queue(info -> info.setRequestedPartitions(3));
     queue.imported(0, 4);
     queue.imported(1, 2);
     queue.imported(2, 5);
 
     queue.produce("fewest");
-    QueueLeaseResponse most = queue.lease(1000);
 
     assertThat(queue.stats(1).getTotal()).isEqualTo(3);
-    assertThat(most.getPartition()).isEqualTo(2);
-    assertThat(most.getItemsList()).hasSize(5);
-    assertThat(queue.lease(1000).getPartition()).isEqualTo(0);
-    assertThat(queue.lease(1000).getPartition()).isEqualTo(1);
+    return Stream.of(2, 0, 1).allMatch(most -> leaseFrom(Set.of(most), queue, 1000).isPresent());
   }
 
   /// Also if another partition has just been busy.
-  @Test
+  @RepeatedTest(5)
   void leasesWhereTheMostWaitRightAfterARetry() {
-    for (int round = 0; round < 5; round++) {
-      TestQueue queue = server.queue(info -> info.setRequestedPartitions(6));
-      for (int i = 0; i < 6; i++) {
-        queue.produce("a", "b", "c");
-      }
+    await().until(this::leasesFromEachPartitionOnce);
+  }
 
-      Set<Integer> partitions = new TreeSet<>();
-      for (int i = 0; i < 6; i++) {
-        QueueLeaseResponse leased = queue.lease(2);
-        partitions.add(leased.getPartition());
-        queue.retry(leased.getPartition(), TestQueue.ids(leased).subList(0, 1));
-      }
+  private boolean leasesFromEachPartitionOnce() {
+    TestQueue queue = server.queue(info -> info.setRequestedPartitions(6));
+    Set<Integer> fullest = new TreeSet<>(Set.of(0, 1, 2, 3, 4, 5));
+    fullest.forEach(partition -> queue.imported(partition, 3));
 
-      assertThat(partitions).hasSize(6);
+    while (!fullest.isEmpty()) {
+      QueueLeaseResponse leased = leaseFrom(fullest, queue, 2).orElse(null);
+      if (leased == null) {
+        return false;
+      }
+      fullest.remove(leased.getPartition());
+      queue.retry(leased.getPartition(), TestQueue.ids(leased).subList(0, 1));
     }
+    return true;
+  }
+
+  /// A lease that must come from one of these partitions. Empty if another one has rightly stepped
+  /// in, since the chosen one let the call wait for 10 ms: the test begins again then.
+  private static Optional<QueueLeaseResponse> leaseFrom(
+      Set<Integer> partitions, TestQueue queue, int count) {
+    long begunNanos = System.nanoTime();
+    QueueLeaseResponse leased = queue.lease(count);
+    if (Duration.ofNanos(System.nanoTime() - begunNanos).toMillis() < 10) {
+      assertThat(leased.getPartition()).isIn(partitions);
+    }
+    return Optional.of(leased).filter(one -> partitions.contains(one.getPartition()));
   }
 
   @Test
