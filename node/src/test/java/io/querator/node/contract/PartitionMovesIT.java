@@ -16,6 +16,7 @@ import io.querator.storage.TestMysql;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.mongo.TestMongo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -97,7 +98,13 @@ final class PartitionMovesIT {
     goals.add(goals.removeFirst());
 
     for (String goal : goals) {
+      Duration longer = Duration.ofHours(2L + goals.indexOf(goal));
+      Instant extendedUntil = Instant.now().plus(longer);
+      queue.extend(held, longer);
       move(queue, 0, goal);
+
+      assertThat(Times.instant(queue.items().getFirst().getLeaseDeadline()))
+          .isAfter(extendedUntil.minusSeconds(60));
 
       assertThat(ids(queue.items())).as("on " + goal).isEqualTo(ids);
       assertThat(ids(queue.scheduled())).isEqualTo(scheduled);

@@ -51,14 +51,12 @@ class RestartIT {
     queue.produce(Times.later(TestQueue.item("scheduled")));
     for (int i = 0; i < 3; i++) {
       QueueLeaseResponse leased = queue.lease(2);
-      server
-          .api()
-          .ok(
-              Call.QUEUE_RETRY,
-              io.querator.client.message.QueueRetryRequest.newBuilder()
-                  .setQueueName(queue.name())
-                  .setPartition(leased.getPartition())
-                  .addItems(TestQueue.retried(leased.getItems(1).getId())));
+      queue.extend(leased, Duration.ofHours(1));
+      assertThat(
+              queue
+                  .retry(leased.getPartition(), TestQueue.retried(leased.getItems(1).getId()))
+                  .status())
+          .isEqualTo(200);
     }
     QueueInfo info = queue.info();
     List<List<StorageItem>> items = all(queue);

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.querator.client.Call;
 import io.querator.client.message.QueueCompleteRequest;
+import io.querator.client.message.QueueExtendRequest;
+import io.querator.client.message.QueueExtendedItem;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseRequest;
@@ -26,6 +28,7 @@ import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsListRequest;
 import io.querator.client.message.StorageItemsListResponse;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -218,6 +221,19 @@ public final class TestQueue {
 
   Answer retry(List<QueueRetryItem.Builder> items) {
     return retry(0, items.toArray(QueueRetryItem.Builder[]::new));
+  }
+
+  /// Extends a lease, of which nothing may be lost.
+  void extend(QueueLeaseResponse leased, Duration timeout) {
+    QueueExtendRequest.Builder request =
+        QueueExtendRequest.newBuilder()
+            .setQueueName(name)
+            .setPartition(leased.getPartition())
+            .setLeaseTimeout(Times.text(timeout))
+            .addAllIds(ids(leased));
+    assertThat(api.ok(Call.QUEUE_EXTEND, request).getItemsList())
+        .hasSize(leased.getItemsCount())
+        .noneMatch(QueueExtendedItem::getLost);
   }
 
   /// Gives items of partition 0 back to their places.
