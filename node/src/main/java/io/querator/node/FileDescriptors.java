@@ -17,7 +17,7 @@ enum FileDescriptors {
   /// Connections of other nodes.
   FROM_NODES(1),
 
-  /// Connections to other nodes, by which calls are passed on.
+  /// Connections to other nodes, by which calls are forwarded.
   TO_NODES(1);
 
   private static final Logger log = LoggerFactory.getLogger(FileDescriptors.class);

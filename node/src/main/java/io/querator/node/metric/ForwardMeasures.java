@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// How long calls take that are passed on to other nodes. Used by the threads of all connections.
+/// How long calls take that are forwarded to other nodes. Used by the threads of all connections.
 public final class ForwardMeasures {
   private static final double NANOS = 1e9;
   private static final double ERROR = .005;
@@ -19,7 +19,7 @@ public final class ForwardMeasures {
     Summary all =
         Summary.builder()
             .name("http_forward_duration")
-            .help("Seconds until another node has answered a call that was passed on to it.")
+            .help("Seconds until another node has answered a call that was forwarded to it.")
             .labelNames("path")
             .quantile(.5, ERROR)
             .quantile(.99, ERROR)

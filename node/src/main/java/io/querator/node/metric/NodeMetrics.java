@@ -114,7 +114,7 @@ public final class NodeMetrics implements AutoCloseable {
     return calls;
   }
 
-  /// Is to be told of every call that is passed on to another node.
+  /// Is to be told of every call that is forwarded to another node.
   public ForwardMeasures forwards() {
     return forwards;
   }
