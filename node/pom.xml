@@ -229,6 +229,8 @@
             <id>default</id>
             <configuration>
               <excludedGroups>timed,${excludedGroups}</excludedGroups>
+              <!-- The last packages have short tests, so all processes end at about the same time. -->
+              <runOrder>alphabetical</runOrder>
             </configuration>
           </execution>
           <execution>

@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.cli.trial.TrialCertificates;
 import io.querator.client.TlsFiles;
-import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 
 final class CertificatesIT {
-  private static TrialCertificates made() throws IOException, InterruptedException {
-    return TrialCertificates.make(TestDirectories.create("certs"), List.of());
-  }
 
   private static void copy(Path from, Path to) throws IOException {
     Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
@@ -27,8 +22,8 @@ final class CertificatesIT {
 
   @Test
   void usesChangedFilesOnceTheyFitTogether() throws IOException, InterruptedException {
-    TrialCertificates used = made();
-    TrialCertificates next = made();
+    TrialCertificates used = TestCertificates.FIRST.copy();
+    TrialCertificates next = TestCertificates.SECOND.copy();
     TlsFiles files = new TlsFiles(used.authority(), used.nodeCertificate(), used.nodeKey());
     try (Certificates certificates = new Certificates("api", files, InstantSource.system())) {
       SSLContext first = certificates.context();
@@ -54,7 +49,7 @@ final class CertificatesIT {
 
   @Test
   void saysWhyFilesCannotBeUsed() throws IOException, InterruptedException {
-    TrialCertificates made = made();
+    TrialCertificates made = TestCertificates.FIRST.copy();
     Path certificate = made.nodeCertificate();
     Path empty = Files.createFile(made.directory().resolve("empty.pem"));
     Path none = made.directory().resolve("none.pem");

@@ -125,7 +125,11 @@ public final class NodeProcess implements AutoCloseable {
 
   /// Waits until it has printed something.
   public NodeProcess awaitOutput(String text) {
-    await().atMost(PATIENCE).until(() -> output().contains(text) || !reader.isAlive());
+    await()
+        .atMost(PATIENCE)
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(25))
+        .until(() -> output().contains(text) || !reader.isAlive());
     if (!output().contains(text)) {
       throw new AssertionError("ended without '" + text + "':\n" + output());
     }

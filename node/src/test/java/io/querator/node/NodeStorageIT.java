@@ -26,6 +26,9 @@ import org.junit.jupiter.api.Test;
 
 /// A node on databases of its user's.
 class NodeStorageIT {
+  /// How many a node is given to show that it serves.
+  private static final int ITEMS = 8;
+
   private final List<NodeProcess> nodes = new ArrayList<>();
   private Path directory = Path.of("");
 
@@ -146,7 +149,7 @@ class NodeStorageIT {
   }
 
   private void assertServed(NodeProcess node) throws IOException, InterruptedException {
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < ITEMS; i++) {
       assertThat(node.post("/v1/queue.produce", produce("q", "1m")).statusCode()).isEqualTo(200);
     }
   }
@@ -155,17 +158,31 @@ class NodeStorageIT {
     assertThat(node.signal("TERM").awaitEnd()).isZero();
   }
 
+  /// Each start finds the second storage, which has two partitions, amiss in another way.
   @Test
-  void saysWhatIsMissingWithoutAStorageAndServesTheOthers()
-      throws IOException, InterruptedException {
-    String first = storage("first", TestPostgres.database());
-    String second = storage("second", TestPostgres.database());
-    configure(List.of(first, second));
-    NodeProcess before = start(Map.of()).awaitReady();
-    assertThat(before.post("/v1/queues.create", create("q", 4)).statusCode()).isEqualTo(200);
-    end(before);
+  void saysWhatIsWrongWithAStorageAndLosesNothingOfIt() throws IOException, InterruptedException {
+    try (TestPostgresServer server = TestPostgres.ownServer()) {
+      String first = storage("first", TestPostgres.database());
+      String second = storage("second", server.database());
+      configure(List.of(first, second));
+      NodeProcess before = start(Map.of()).awaitReady();
+      assertThat(before.post("/v1/queues.create", create("q", 4)).statusCode()).isEqualTo(200);
+      assertServed(before);
+      end(before);
 
-    configure(List.of(first));
+      configure(List.of(second, first));
+      doesNotStartWhereAnotherStorageWasTheFirst();
+      configure(List.of(first));
+      saysWhatIsMissingAndServesTheOthers();
+      configure(List.of(first, storage("second", TestPostgres.database())));
+      saysThatAStorageIsAnotherDatabaseThanItWas();
+      configure(List.of(first, second));
+      findsAllItems(3 * ITEMS);
+      startsWithoutAStorageThatIsAwayAndTakesItInWhenItComes(server);
+    }
+  }
+
+  private void saysWhatIsMissingAndServesTheOthers() throws IOException, InterruptedException {
     NodeProcess without = start(Map.of()).awaitReady();
     without.awaitOutput("partitions lie on a storage that is not configured");
     assertThat(without.output())
@@ -179,89 +196,59 @@ class NodeStorageIT {
     assertThat(without.get("/metrics").body()).contains("queue_missing_partitions 2.0");
     assertServed(without);
     end(without);
-
-    configure(List.of(first, second));
-    NodeProcess after = start(Map.of()).awaitReady();
-    awaitFailing(after, "q", 0);
-    awaitCheck(after, "pass", "");
-    assertThat(after.output()).doesNotContain("ERROR");
-    end(after);
   }
 
-  @Test
-  void saysThatAStorageIsAnotherDatabaseThanItWas() throws IOException, InterruptedException {
-    String first = storage("first", TestPostgres.database());
-    String second = storage("second", TestPostgres.database());
-    configure(List.of(first, second));
-    NodeProcess before = start(Map.of()).awaitReady();
-    assertThat(before.post("/v1/queues.create", create("q", 2)).statusCode()).isEqualTo(200);
-    assertThat(before.post("/v1/queue.produce", produce("q", "1m")).statusCode()).isEqualTo(200);
-    assertThat(before.post("/v1/queue.produce", produce("q", "1m")).statusCode()).isEqualTo(200);
-    end(before);
-
-    configure(List.of(first, storage("second", TestPostgres.database())));
+  private void saysThatAStorageIsAnotherDatabaseThanItWas()
+      throws IOException, InterruptedException {
     NodeProcess wrong = start(Map.of()).awaitReady();
     wrong.awaitOutput("partitions are not in their storage: is it another database?");
-    assertThat(wrong.output()).containsPattern("ERROR .* storage=second count=1 partitions=\"?q/");
+    assertThat(wrong.output()).containsPattern("ERROR .* storage=second count=2 partitions=\"?q/");
     awaitCheck(wrong, "warn", "second: does not have partitions");
-    awaitFailing(wrong, "q", 1);
+    awaitFailing(wrong, "q", 2);
     assertServed(wrong);
     end(wrong);
+  }
 
-    configure(List.of(first, second));
+  private void findsAllItems(int count) throws IOException, InterruptedException {
     NodeProcess right = start(Map.of()).awaitReady();
+
     awaitFailing(right, "q", 0);
+    awaitCheck(right, "pass", "");
+    String lease =
+        """
+        {"queue_name": "q", "client_id": "c", "batch_size": 100, "request_timeout": "1m"}
+        """;
     int leased = 0;
-    while (leased < 10) {
-      String lease =
-          right
-              .post(
-                  "/v1/queue.lease",
-                  """
-                  {"queue_name": "q", "client_id": "c", "batch_size": 10, "request_timeout": "5s"}
-                  """)
-              .body();
-      leased += new ObjectMapper().readTree(lease).path("items").size();
+    while (leased < count) {
+      HttpResponse<String> answer = right.post("/v1/queue.lease", lease);
+      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+      leased += new ObjectMapper().readTree(answer.body()).path("items").size();
     }
+    assertThat(leased).isEqualTo(count);
+    assertThat(right.output()).doesNotContain("ERROR");
     end(right);
   }
 
-  @Test
-  void startsWithoutAStorageThatIsAwayAndTakesItInWhenItComes()
+  private void startsWithoutAStorageThatIsAwayAndTakesItInWhenItComes(TestPostgresServer server)
       throws IOException, InterruptedException {
-    try (TestPostgresServer server = TestPostgres.ownServer()) {
-      configure(
-          List.of(storage("first", TestPostgres.database()), storage("second", server.database())));
-      NodeProcess before = start(Map.of()).awaitReady();
-      assertThat(before.post("/v1/queues.create", create("q", 4)).statusCode()).isEqualTo(200);
-      end(before);
-      server.stop();
+    server.stop();
 
-      NodeProcess node = start(Map.of()).awaitReady();
-      assertThat(node.output()).contains("starting without a storage that cannot be reached");
-      awaitCheck(node, "warn", "second: ");
-      awaitFailing(node, "q", 2);
-      assertServed(node);
-      assertThat(node.post("/v1/queues.create", create("new", 4)).statusCode()).isEqualTo(200);
-      awaitFailing(node, "new", 0);
+    NodeProcess node = start(Map.of()).awaitReady();
+    assertThat(node.output()).contains("starting without a storage that cannot be reached");
+    awaitCheck(node, "warn", "second: ");
+    awaitFailing(node, "q", 2);
+    assertServed(node);
+    assertThat(node.post("/v1/queues.create", create("new", 4)).statusCode()).isEqualTo(200);
+    awaitFailing(node, "new", 0);
 
-      server.start();
-      node.awaitOutput("storage is open");
-      await().until(() -> failing(node, "q") == 0);
-      end(node);
-    }
+    server.start();
+    node.awaitOutput("storage is open");
+    await().until(() -> failing(node, "q") == 0);
+    end(node);
   }
 
-  @Test
-  void doesNotStartWhereAnotherStorageWasTheFirst() throws IOException, InterruptedException {
-    String first = storage("first", TestPostgres.database());
-    String second = storage("second", TestPostgres.database());
-    configure(List.of(first, second));
-    NodeProcess before = start(Map.of()).awaitReady();
-    assertThat(before.post("/v1/queues.create", create("q", 4)).statusCode()).isEqualTo(200);
-    end(before);
-
-    configure(List.of(second, first));
+  private void doesNotStartWhereAnotherStorageWasTheFirst()
+      throws IOException, InterruptedException {
     NodeProcess swapped = start(Map.of());
 
     assertThat(swapped.awaitEnd()).isEqualTo(1);
@@ -287,7 +274,8 @@ class NodeStorageIT {
   }
 
   @Test
-  void saysThatItsDatabaseIsAwayAndServesOnWhenItIsBack() throws IOException, InterruptedException {
+  void servesOnWhenItsDatabaseIsBackAndStopsThoughItIsAway()
+      throws IOException, InterruptedException {
     try (TestPostgresServer server = TestPostgres.ownServer()) {
       NodeProcess node = start(server);
       assertThat(node.post("/v1/queues.create", create("away", 1)).statusCode()).isEqualTo(200);
@@ -304,15 +292,7 @@ class NodeStorageIT {
       await().until(() -> node.get("/health").statusCode() == 200);
       assertThat(node.post("/v1/queue.produce", produce("away", "30s")).statusCode())
           .isEqualTo(200);
-      assertThat(node.signal("TERM").awaitEnd()).isZero();
-    }
-  }
 
-  @Test
-  void stopsThoughItsDatabaseIsAway() throws IOException, InterruptedException {
-    try (TestPostgresServer server = TestPostgres.ownServer()) {
-      NodeProcess node = start(server);
-      assertThat(node.post("/v1/queues.create", create("away", 1)).statusCode()).isEqualTo(200);
       server.stop();
       await().until(() -> node.get("/health").statusCode() == 503);
 

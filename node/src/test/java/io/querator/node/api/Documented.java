@@ -3,6 +3,8 @@ package io.querator.node.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /// A message that the description of the API has for a call.
@@ -10,6 +12,7 @@ import java.util.regex.Pattern;
 /// @param text with `<x>` where something is filled in
 public record Documented(int code, String text) {
   private static final Pattern PLACE = Pattern.compile("<[^<>]+>");
+  private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
 
   /// The messages of the call with this path.
   public static List<Documented> of(String path) {
@@ -35,13 +38,17 @@ public record Documented(int code, String text) {
 
   /// Whether an answer is this one.
   public boolean is(int answered, String message) {
+    return answered == code
+        && PATTERNS.computeIfAbsent(text, Documented::pattern).matcher(message).matches();
+  }
+
+  private static Pattern pattern(String text) {
     StringBuilder pattern = new StringBuilder();
     int end = 0;
     for (var place = PLACE.matcher(text); place.find(); end = place.end()) {
       pattern.append(Pattern.quote(text.substring(end, place.start()))).append(".*");
     }
     pattern.append(Pattern.quote(text.substring(end)));
-    return answered == code
-        && Pattern.compile(pattern.toString(), Pattern.DOTALL).matcher(message).matches();
+    return Pattern.compile(pattern.toString(), Pattern.DOTALL);
   }
 }

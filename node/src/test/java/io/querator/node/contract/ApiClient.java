@@ -23,6 +23,7 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.impl.io.MonitoringResponseOutOfOrderStrategy;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.entity.InputStreamEntity;
 import org.apache.hc.core5.io.CloseMode;
@@ -80,7 +81,19 @@ public final class ApiClient implements AutoCloseable {
 
   /// Calls, in one encoding or another, and expects success.
   public <A extends Message> A ok(Call<?, A> call, MessageOrBuilder request) {
-    Answer answer = send(call, request);
+    Encoding sent = Encoding.any();
+    // in one piece: to look for an early refusal takes a millisecond for every 8 KiB
+    HttpEntity body = new ByteArrayEntity(sent.encode(request), null);
+    Answer answer =
+        wait(
+            request(
+                "POST",
+                call.path(),
+                body,
+                "Content-Type",
+                sent.type(),
+                "Accept",
+                Encoding.any().type()));
     if (!answer.ok()) {
       throw new AssertionError(call.path() + " answered " + answer);
     }

@@ -3,7 +3,7 @@ package io.querator.node.contract;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.cli.trial.TrialCertificates;
-import io.querator.storage.TestDirectories;
+import io.querator.node.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +23,11 @@ final class ClusterTlsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Pattern RENEWED = Pattern.compile("new certificate in use");
 
-  private static TrialCertificates made() throws IOException, InterruptedException {
-    return TrialCertificates.make(TestDirectories.create("certs"), List.of());
-  }
-
   /// As the manual says: the new authority beside the old one, then the certificates.
   @Test
   void losesNothingWhileItsAuthorityIsChanged() throws IOException, InterruptedException {
-    TrialCertificates used = made();
-    TrialCertificates next = made();
+    TrialCertificates used = TestCertificates.FIRST.copy();
+    TrialCertificates next = TestCertificates.SECOND.copy();
     List<String> flags =
         List.of(
             "--cluster-tls-certificate=" + used.nodeCertificate(),

@@ -16,12 +16,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Every check of every call against the running server, as [Contract] has them: each alone in all
 /// encodings, and each together with every later one, which must not be the one that is answered.
@@ -70,10 +72,19 @@ class ContractIT {
 
   @TestFactory
   Stream<DynamicNode> refusesWhatBreaksARule() {
+    return eachRule(this::refusal);
+  }
+
+  /// Calls are tested side by side, since a node waits 20 ms before it says that something does not
+  /// exist. The rules of one call take turns.
+  private Stream<DynamicNode> eachRule(BiFunction<Rules, Rule, DynamicTest> test) {
     return all.stream()
         .map(rules ->
-            dynamicContainer(
-                rules.call().path(), rules.inOrder().stream().map(rule -> refusal(rules, rule))));
+            dynamicContainer(call ->
+                call.displayName(rules.call().path())
+                    .executionMode(ExecutionMode.CONCURRENT)
+                    .childExecutionMode(ExecutionMode.SAME_THREAD)
+                    .children(rules.inOrder().stream().map(rule -> test.apply(rules, rule)))));
   }
 
   private DynamicTest refusal(Rules rules, Rule rule) {
@@ -101,11 +112,7 @@ class ContractIT {
 
   @TestFactory
   Stream<DynamicNode> checksInOrder() {
-    return all.stream()
-        .map(rules ->
-            dynamicContainer(
-                rules.call().path(),
-                rules.inOrder().stream().map(rule -> precedence(rules, rule))));
+    return eachRule(this::precedence);
   }
 
   /// The rule wins over every later one that can be broken at the same time.

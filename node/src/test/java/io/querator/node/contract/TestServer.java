@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class TestServer implements AutoCloseable {
   static {
     Awaitility.setDefaultPollDelay(Duration.ZERO);
-    Awaitility.setDefaultPollInterval(Duration.ofMillis(10));
+    // what takes long is asked for less often, which leaves it the processors
+    Awaitility.setDefaultPollInterval(
+        (polls, _) -> Duration.ofMillis(Math.min(10L + 4L * polls, 200)));
   }
 
   private final @Nullable Database database;

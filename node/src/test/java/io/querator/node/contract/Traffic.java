@@ -55,7 +55,7 @@ final class Traffic {
   private static final Duration CALM = Duration.ofMillis(150);
 
   /// After a call that found nobody listening.
-  private static final Duration ABSENCE = Duration.ofMillis(20);
+  private static final Duration ABSENCE = Duration.ofMillis(100);
 
   private static final String LEASE_TIMEOUT = "500ms";
   private static final int REFUSED = 454;

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,13 +41,16 @@ class TransportIT {
     api = server.api();
   }
 
-  @BeforeEach
-  void makeQueue() {
-    queue = server.queue().name();
+  /// Of this test alone. Most need none, so it is made when it is first asked for.
+  private String queue() {
+    if (queue.isEmpty()) {
+      queue = server.queue().name();
+    }
+    return queue;
   }
 
   private String named() {
-    return "{'queue_name':'" + queue + "'}";
+    return "{'queue_name':'" + queue() + "'}";
   }
 
   private static void assertRefusal(Answer answer, int code, String message) {
@@ -156,7 +158,7 @@ class TransportIT {
   /// Nothing is executed before it is known that its answer can be sent.
   @Test
   void decidesOnTheAnswersEncodingBeforeItExecutes() {
-    String item = "{'queue_name':'" + queue + "','request_timeout':'1m','items':[{}]}";
+    String item = "{'queue_name':'" + queue() + "','request_timeout':'1m','items':[{}]}";
 
     Answer answer = api.json(Call.QUEUE_PRODUCE.path(), item, "Accept", "text/plain");
 
@@ -193,7 +195,7 @@ class TransportIT {
 
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("Content-Type")).isEqualTo(JSON);
-    assertThat(answer.as(QueueInfo.getDefaultInstance()).getQueueName()).isEqualTo(queue);
+    assertThat(answer.as(QueueInfo.getDefaultInstance()).getQueueName()).isEqualTo(queue());
   }
 
   @ParameterizedTest
@@ -203,7 +205,7 @@ class TransportIT {
     Answer refusal = api.json(INFO, "{", "Accept", accept);
 
     assertThat(answer.header("Content-Type")).isEqualTo(PROTOBUF);
-    assertThat(answer.as(QueueInfo.getDefaultInstance()).getQueueName()).isEqualTo(queue);
+    assertThat(answer.as(QueueInfo.getDefaultInstance()).getQueueName()).isEqualTo(queue());
     assertThat(refusal.header("Content-Type")).isEqualTo(PROTOBUF);
     assertThat(refusal.reply().getCode()).isEqualTo(455);
   }
@@ -259,7 +261,7 @@ class TransportIT {
   @ParameterizedTest
   @ValueSource(strings = {"application/protobuf", "APPLICATION/PROTOBUF;a=b"})
   void readsProtobuf(String type) {
-    byte[] request = QueuesInfoRequest.newBuilder().setQueueName(queue).build().toByteArray();
+    byte[] request = QueuesInfoRequest.newBuilder().setQueueName(queue()).build().toByteArray();
 
     Answer answer = api.exchange("POST", INFO, request, "Content-Type", type);
 
@@ -382,7 +384,8 @@ class TransportIT {
   @ParameterizedTest
   @ValueSource(strings = {"+/+/YQ==", "-_-_YQ==", "+/+/YQ", "-_-_YQ"})
   void readsBase64OfBothAlphabets(String base64) {
-    String item = "{'queue_name':'" + queue + "','request_timeout':'1m','items':[{'bytes':'%s'}]}";
+    String item =
+        "{'queue_name':'" + queue() + "','request_timeout':'1m','items':[{'bytes':'%s'}]}";
 
     Answer produced = api.json(Call.QUEUE_PRODUCE.path(), item.formatted(base64));
     Answer listed = api.json(Call.STORAGE_ITEMS_LIST.path(), named());
@@ -394,7 +397,8 @@ class TransportIT {
   @ParameterizedTest
   @ValueSource(strings = {"a", "a===", "YQ=", "Y Q==", "é", "YQ==YQ=="})
   void refusesWhatIsNoBase64(String base64) {
-    String item = "{'queue_name':'" + queue + "','request_timeout':'1m','items':[{'bytes':'%s'}]}";
+    String item =
+        "{'queue_name':'" + queue() + "','request_timeout':'1m','items':[{'bytes':'%s'}]}";
 
     assertThat(api.json(Call.QUEUE_PRODUCE.path(), item.formatted(base64)).status()).isEqualTo(455);
   }
@@ -410,7 +414,7 @@ class TransportIT {
       })
   void readsTimestamps(String timestamp) {
     String item =
-        "{'queue_name':'" + queue + "','request_timeout':'1m','items':[{'enqueue_at':'%s'}]}";
+        "{'queue_name':'" + queue() + "','request_timeout':'1m','items':[{'enqueue_at':'%s'}]}";
 
     assertThat(api.json(Call.QUEUE_PRODUCE.path(), item.formatted(timestamp)).status())
         .isEqualTo(200);
@@ -439,7 +443,7 @@ class TransportIT {
       })
   void refusesWhatIsNoTimestamp(String timestamp) {
     String item =
-        "{'queue_name':'" + queue + "','request_timeout':'1m','items':[{'enqueue_at':'%s'}]}";
+        "{'queue_name':'" + queue() + "','request_timeout':'1m','items':[{'enqueue_at':'%s'}]}";
 
     assertThat(api.json(Call.QUEUE_PRODUCE.path(), item.formatted(timestamp)).status())
         .isEqualTo(455);
@@ -451,7 +455,7 @@ class TransportIT {
     byte[] nanos = {0x1a, 0x08, 0x22, 0x06, 0x10, -1, -1, -1, -1, 0x0f};
     byte[] name =
         io.querator.client.message.QueueProduceRequest.newBuilder()
-            .setQueueName(queue)
+            .setQueueName(queue())
             .setRequestTimeout("1m")
             .build()
             .toByteArray();
@@ -496,12 +500,13 @@ class TransportIT {
   /// Fields of a later version of the API, as Protobuf has it.
   @Test
   void ignoresUnknownFieldsInProtobuf() {
-    byte[] name = QueuesInfoRequest.newBuilder().setQueueName(queue).build().toByteArray();
+    byte[] name = QueuesInfoRequest.newBuilder().setQueueName(queue()).build().toByteArray();
     byte[] body = Arrays.copyOf(name, name.length + 2);
     body[name.length] = 0x78; // field 15, a number
     body[name.length + 1] = 0x05;
 
-    assertThat(post(INFO, body).as(QueueInfo.getDefaultInstance()).getQueueName()).isEqualTo(queue);
+    assertThat(post(INFO, body).as(QueueInfo.getDefaultInstance()).getQueueName())
+        .isEqualTo(queue());
   }
 
   @Test

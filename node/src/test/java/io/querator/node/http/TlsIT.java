@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.cli.trial.TrialCertificates;
 import io.querator.client.TlsFiles;
+import io.querator.node.TestCertificates;
 import io.querator.node.http.RawClient.Response;
-import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,8 +34,8 @@ final class TlsIT {
 
   @BeforeAll
   static void make() throws IOException, InterruptedException {
-    certificates = TrialCertificates.make(TestDirectories.create("certs"), List.of());
-    others = TrialCertificates.make(TestDirectories.create("certs"), List.of("node.example"));
+    certificates = TestCertificates.FIRST.copy();
+    others = TestCertificates.SECOND.copy();
   }
 
   private static SSLContext node() throws IOException {

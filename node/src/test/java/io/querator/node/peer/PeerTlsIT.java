@@ -9,6 +9,7 @@ import io.querator.client.BodyLimit;
 import io.querator.client.TlsFiles;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
+import io.querator.node.TestCertificates;
 import io.querator.node.http.CallHandlers;
 import io.querator.node.http.CallObserver;
 import io.querator.node.http.HttpApi;
@@ -16,11 +17,9 @@ import io.querator.node.http.HttpServer;
 import io.querator.node.http.HttpSettings;
 import io.querator.node.http.SiteRules;
 import io.querator.node.http.Tls;
-import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -80,8 +79,8 @@ final class PeerTlsIT {
 
   @Test
   void letsInWhoHasACertificateOfTheAuthority() throws IOException, InterruptedException {
-    TrialCertificates made = TrialCertificates.make(TestDirectories.create("certs"), List.of());
-    TrialCertificates foreign = TrialCertificates.make(TestDirectories.create("certs"), List.of());
+    TrialCertificates made = TestCertificates.FIRST.copy();
+    TrialCertificates foreign = TestCertificates.SECOND.copy();
     SSLContext own = context(node(made));
     SSLContext without = context(new TlsFiles(made.authority(), null, null));
     SSLContext ofOthers =
