@@ -478,8 +478,11 @@ class TransportIT {
     Answer protobuf = api.exchange("POST", call.path(), new byte[0], "Content-Type", PROTOBUF);
     Answer json = api.json(call.path(), "{}");
 
-    assertThat(protobuf.text()).isEqualTo(json.text());
-    assertThat(protobuf.status()).isNotEqualTo(455);
+    assertThat(protobuf.status()).isEqualTo(json.status()).isNotEqualTo(455);
+    // an overview has ages and rates, which change from one call to the next
+    if (!call.path().endsWith(".overview")) {
+      assertThat(protobuf.text()).isEqualTo(json.text());
+    }
   }
 
   @ParameterizedTest
