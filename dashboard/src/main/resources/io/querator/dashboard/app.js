@@ -39,8 +39,8 @@ const INTERVALS = [1, 2, 5, 15, 60, 0];
 const SECONDS_DEFAULT = 5;
 /** A page is read again after so many times what it took, so that what costs a node more is asked for less often. */
 const SPARING = 20;
-/** To look at so many queues once a second would cost a node a thousandth of a core. */
-const QUEUES_A_SECOND = 100;
+/** To look at so many queues once a second would cost a node about 0.05 % of a core. */
+const QUEUES_A_SECOND = 50;
 const SECONDS_MAX = 300;
 const STALE_MILLIS = 10_000;
 const TOLD_MILLIS = 6_000;
@@ -75,6 +75,7 @@ let reading = new AbortController();
 let next = 0;
 /** Empty: as often as costs a node next to nothing. */
 let chosen = localStorage.getItem('querator.interval') ?? '';
+/** How many queues the node goes through for this page. */
 let queueCount = 0;
 
 const cheap = () => Math.max(SECONDS_DEFAULT, Math.ceil(queueCount / QUEUES_A_SECOND));
@@ -155,7 +156,7 @@ async function load() {
     readAt = Date.now();
     took = performance.now() - begun;
     deadItems = found?.all?.dead ?? deadItems;
-    queueCount = found?.queues ?? queueCount;
+    queueCount = found?.queues ?? 0;
   } catch (thrown) {
     if (signal.aborted) {
       return;

@@ -12,7 +12,7 @@ import { begin } from './begin.js';
 /** @typedef {import('./types.js').Overview} Overview */
 /** @typedef {import('./types.js').QueueOverview} QueueOverview */
 
-const PAGE = 100;
+const PAGE = 50;
 
 /** @type {[string, string, string][]} sort, label, class */
 const COLUMNS = [
