@@ -79,7 +79,7 @@ def test_the_fields_are_those_of_openapi(calls, client, queue):
 
     client.call("queues.update", {"queue_name": queue, "lease_timeout": "4s"})
     items = [
-        NewItem(1, kind="slow", reference="r", headers={"a": "b"}),
+        NewItem(1, kind="slow", reference="r", headers={"a": "b"}, priority=1),
         NewItem(b"2", kind="retry", delay=0.001),
         NewItem(3, delay=datetime.now(timezone.utc)),
     ]

@@ -122,3 +122,12 @@ def test_ends_when_it_may_lease_but_not_complete():
     with pytest.raises(QueratorError, match="not allowed"), worker:
         until(lambda: worker.counts.lost)
     assert worker.counts.lost == 1
+
+
+def test_urgent_items_come_first(client, queue):
+    seen = []
+    for priority in (5, None, 1):
+        client.produce(queue, 0, priority=priority)
+    with Worker(queue, lambda item: seen.append(item.priority), client=client, concurrency=1):
+        until(lambda: len(seen) == 3)
+    assert seen == [1, 3, 5]

@@ -14,6 +14,8 @@ export interface ItemOptions {
   delayMs?: number;
   /** Hides the item until then, by the node's clock. */
   at?: Date;
+  /** From 1, which is leased first, to 5. Without it, 3. */
+  priority?: number;
 }
 
 /** An item to produce. */
@@ -47,6 +49,8 @@ export interface Item<T = unknown> {
   readonly reference: string;
   readonly encoding: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** From 1, which is leased first, to 5. */
+  readonly priority: number;
   /** 1 on the first delivery. */
   readonly attempts: number;
   /** How often the item was given back. */
@@ -69,7 +73,7 @@ export class Cancelled extends Error {
   }
 }
 
-export function writeItem({ payload, kind, reference, headers, delayMs, at }: NewItem): QueueProduceItem {
+export function writeItem({ payload, kind, reference, headers, delayMs, at, priority }: NewItem): QueueProduceItem {
   const delay = delayMs === undefined ? undefined : durationText("delayMs", delayMs);
   return {
     kind,
@@ -77,6 +81,7 @@ export function writeItem({ payload, kind, reference, headers, delayMs, at }: Ne
     headers: headers && { ...headers },
     delay,
     enqueue_at: at?.toISOString(),
+    priority,
     ...encode(payload),
   };
 }
@@ -115,6 +120,7 @@ export function readItem(queue: string, partition: number, leased: QueueLeaseIte
     reference: leased.reference ?? "",
     encoding: leased.encoding ?? "",
     headers: leased.headers ?? {},
+    priority: leased.priority ?? 3,
     attempts: leased.attempts ?? 1,
     releases: leased.releases ?? 0,
     error: leased.error ?? "",

@@ -23,6 +23,7 @@ export interface QueueProduceItem {
   utf8?: string;
   headers?: Record<string, string>;
   delay?: string;
+  priority?: number;
   enqueue_at?: string;
 }
 
@@ -42,6 +43,7 @@ export interface QueueLeaseItem {
   headers?: Record<string, string>;
   attempts?: number;
   releases?: number;
+  priority?: number;
   error?: string;
 }
 

@@ -18,6 +18,13 @@ nodeTest("gathers produces in order, and gives each caller its id", async ({ que
   );
 });
 
+nodeTest("urgent items come first", async ({ client, queue }) => {
+  await Promise.all([5, 1].map((priority) => client.produce(queue, 0, { priority })));
+  const request = { queue_name: queue, client_id: "test", batch_size: 1, request_timeout: "1m" };
+  const { items } = await client.call("queue.lease", request);
+  assert.equal(items[0].priority, 1);
+});
+
 nodeTest("a bad item fails its caller only", async ({ client, queue }) => {
   const results = await Promise.allSettled(
     ["a", "Not A Name", "c"].map((name) => client.produce(queue, 1, { headers: { [name]: "x" } })),

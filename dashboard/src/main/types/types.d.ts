@@ -58,6 +58,7 @@ export interface QueueInfo {
   partitions?: object[];
   retry_delay?: string;
   retry_delay_max?: string;
+  flow?: { patience?: string };
   retry_factor?: number;
 }
 
@@ -156,6 +157,7 @@ export interface StorageItem {
   attempts?: number;
   max_attempts?: number;
   releases?: number;
+  priority?: number;
   reference?: string;
   encoding?: string;
   kind?: string;

@@ -31,10 +31,13 @@ class AsyncClient(Configured):
         reference: str = "",
         headers: Mapping[str, str] | None = None,
         delay: Duration | datetime | None = None,
+        priority: int | None = None,
         idempotency_key: str | None = None,
     ) -> Produced:
         """Adds an item, as `Client.produce` does. If the task is cancelled, the item may still be stored."""
-        item = NewItem(payload, kind=kind, reference=reference, headers=headers, delay=delay)
+        item = NewItem(
+            payload, kind=kind, reference=reference, headers=headers, delay=delay, priority=priority
+        )
         return (await self.produce_all(queue, [item], idempotency_key=idempotency_key))[0]
 
     async def produce_all(

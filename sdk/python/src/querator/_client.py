@@ -39,6 +39,7 @@ class Client(Configured):
         reference: str = "",
         headers: Mapping[str, str] | None = None,
         delay: Duration | datetime | None = None,
+        priority: int | None = None,
         idempotency_key: str | None = None,
     ) -> Produced:
         """Adds an item, and returns when it is stored. `NewItem` explains the arguments.
@@ -47,7 +48,9 @@ class Client(Configured):
         order. The client's own repeats never add an item twice. To make your repeats safe as well, for 15
         minutes, give an `idempotency_key`; such an item takes a call of its own.
         """
-        item = NewItem(payload, kind=kind, reference=reference, headers=headers, delay=delay)
+        item = NewItem(
+            payload, kind=kind, reference=reference, headers=headers, delay=delay, priority=priority
+        )
         return self.produce_all(queue, [item], idempotency_key=idempotency_key)[0]
 
     def produce_all(

@@ -30,6 +30,8 @@ class NewItem:
     """Carried with the item. Names consist of `a-z`, `0-9` and `-`; 4 KiB in all."""
     delay: Duration | datetime | None = None
     """Hides the item for so long, or until a time, which must have a time zone."""
+    priority: int | None = None
+    """From 1, which is leased first, to 5. Without it, 3."""
 
 
 @dataclass(frozen=True)
@@ -76,6 +78,8 @@ class Item(Generic[T]):
     """How often the item was given back."""
     error: str
     """Why the previous attempt failed."""
+    priority: int = field(default=3, kw_only=True)
+    """From 1, which is leased first, to 5."""
     cancelled: CancelReason | None = None
     """`lease-lost`, `stopping` or `max-runtime` once the handler should stop. Its result is then ignored."""
     _wake: threading.Event = field(default_factory=threading.Event, repr=False)
@@ -110,6 +114,8 @@ def write_item(item: NewItem) -> dict[str, Any]:
         fields["reference"] = item.reference
     if item.headers:
         fields["headers"] = dict(item.headers)
+    if item.priority is not None:
+        fields["priority"] = item.priority
     if isinstance(item.delay, datetime):
         if item.delay.utcoffset() is None:
             raise ValueError("delay needs a time zone, as in datetime.now(timezone.utc)")
@@ -135,4 +141,5 @@ def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any
         attempts=fields.get("attempts", 1),
         releases=fields.get("releases", 0),
         error=fields.get("error", ""),
+        priority=fields.get("priority", 3),
     )

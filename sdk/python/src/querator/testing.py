@@ -107,6 +107,7 @@ def _recorded(fields: Mapping[str, Any]) -> NewItem:
         reference=fields.get("reference", ""),
         headers=fields.get("headers"),
         delay=round(parse(fields["delay"]), 3) if "delay" in fields else at,
+        priority=fields.get("priority"),
     )
 
 

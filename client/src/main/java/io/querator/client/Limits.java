@@ -106,5 +106,13 @@ public final class Limits {
   public static final BodyLimit UPDATE_BODY = BodyLimit.binary(512_000);
   public static final BodyLimit OTHER_BODY = BodyLimit.binary(256_000);
 
+  /// The priority that is leased first.
+  public static final int PRIORITY_FIRST = 1;
+
+  /// Of an item that names none.
+  public static final int PRIORITY_DEFAULT = 3;
+
+  public static final int PRIORITY_LAST = 5;
+
   private Limits() {}
 }

@@ -113,6 +113,8 @@ paths:
         - 400 delay is invalid; cannot be negative
         - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 headers and delay are invalid; a node of the cluster is too old
+        - 400 priority is invalid; must be between 1 and 5
+        - 400 priority is invalid; a node of the cluster is too old
         - 454 queue is paused; <note>
         - 454 queue is paused
         - 400 idempotency key is invalid; cannot be blank
@@ -958,6 +960,10 @@ paths:
         - 400 retry delay max is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 retry factor is invalid; must be between 1 and 1000
         - 400 retry delay max is invalid; cannot be less than the retry delay
+        - '400 patience is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 patience is invalid; cannot be negative
+        - 400 patience is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 patience is invalid; cannot be less than '1ms'
         - 400 reference field is invalid; cannot be greater than '2000' characters
         - 400 reference is invalid; cannot contain a NUL character
         - 400 max attempts is invalid; cannot be greater than 65536
@@ -968,6 +974,7 @@ paths:
         - 400 expire timeout is invalid; cannot be empty
         - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
         - 400 queue settings are invalid; a node of the cluster is too old
+        - 400 flow is invalid; a node of the cluster is too old
         - 400 invalid queue; namespace '<n>' has too many queues
         - 400 invalid queue; there are too many queues
         - 400 partitions is invalid; there are too many partitions
@@ -1040,6 +1047,10 @@ paths:
         - 400 retry delay max is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 retry factor is invalid; must be between 1 and 1000
         - 400 retry delay max is invalid; cannot be less than the retry delay
+        - '400 patience is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 patience is invalid; cannot be negative
+        - 400 patience is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 patience is invalid; cannot be less than '1ms'
         - 400 reference field is invalid; cannot be greater than '2000' characters
         - 400 reference is invalid; cannot contain a NUL character
         - 400 max attempts is invalid; cannot be greater than 65536
@@ -1050,6 +1061,7 @@ paths:
         - 400 expire timeout is invalid; cannot be empty
         - 400 lease timeout is too long; <l> cannot be greater than the expire timeout <e>
         - 400 queue settings are invalid; a node of the cluster is too old
+        - 400 flow is invalid; a node of the cluster is too old
         - 400 partitions is invalid; there are too many partitions
         - 453 service is shutting down
         - 454 internal error, try your request again
@@ -1392,6 +1404,8 @@ paths:
         - 400 reference is invalid; cannot contain a NUL character
         - 400 encoding is invalid; cannot contain a NUL character
         - 400 source_id is invalid; cannot contain a NUL character
+        - 400 priority is invalid; must be between 1 and 5
+        - 400 priority is invalid; a node of the cluster is too old
         - 400 lease_deadline is invalid; not within the years 1 to 9999
         - 400 expire_deadline is invalid; not within the years 1 to 9999
         - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
@@ -3100,6 +3114,15 @@ components:
           x-protobuf-name: delay
           x-protobuf-number: 101
           x-protobuf-type: string
+        priority:
+          description: From 1, which is leased first, to 5. Absent is 3.
+          type: integer
+          format: int32
+          minimum: 1
+          maximum: 5
+          x-protobuf-name: priority
+          x-protobuf-number: 120
+          x-protobuf-type: int32
     QueueLeaseRequest:
       type: object
       x-protobuf-message: querator.QueueLeaseRequest
@@ -3252,6 +3275,15 @@ components:
           format: int32
           x-protobuf-name: releases
           x-protobuf-number: 105
+          x-protobuf-type: int32
+        priority:
+          description: As its producer gave it. Absent is 3.
+          type: integer
+          format: int32
+          minimum: 1
+          maximum: 5
+          x-protobuf-name: priority
+          x-protobuf-number: 120
           x-protobuf-type: int32
     QueueCompleteRequest:
       type: object
@@ -4619,6 +4651,24 @@ components:
           x-protobuf-name: paused
           x-protobuf-number: 104
           x-protobuf-type: querator.QueuePaused
+        flow:
+          $ref: '#/components/schemas/QueueFlow'
+          x-protobuf-name: flow
+          x-protobuf-number: 120
+          x-protobuf-type: querator.QueueFlow
+    QueueFlow:
+      description: What decides which item is next. An update that gives it replaces all of it; one that does not leaves it.
+      type: object
+      x-protobuf-message: querator.QueueFlow
+      additionalProperties: false
+      properties:
+        patience:
+          description: Items that have waited longer get every eighth delivery, although others have a higher priority. From 1ms to 8760h. Absent is `5m`.
+          type: string
+          format: go-duration
+          x-protobuf-name: patience
+          x-protobuf-number: 5
+          x-protobuf-type: string
     QueuePaused:
       type: object
       description: See queue.pause.
@@ -5511,6 +5561,15 @@ components:
           x-protobuf-name: deadAt
           x-protobuf-number: 112
           x-protobuf-type: google.protobuf.Timestamp
+        priority:
+          description: From 1, which is leased first, to 5. Absent is 3. An import takes it, too.
+          type: integer
+          format: int32
+          minimum: 1
+          maximum: 5
+          x-protobuf-name: priority
+          x-protobuf-number: 120
+          x-protobuf-type: int32
     Quota:
       type: object
       description: |

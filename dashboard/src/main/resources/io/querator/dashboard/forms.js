@@ -100,14 +100,15 @@ export function settings(info) {
 
 /** @param {string} queue */
 export function produce(queue) {
-  const values = { kind: '', reference: '', delay: '', utf8: '' };
-  const request = () => ({ queue_name: queue, request_timeout: '1m', items: [given(values)] });
+  const values = { kind: '', reference: '', delay: '', priority: '', utf8: '' };
+  const request = () => ({ queue_name: queue, request_timeout: '1m', items: [given(values, 'priority')] });
   ask({
     title: `Produce an item into ${queue}`,
     body: () => html`
       ${field('kind', 'Kind', text(values, 'kind', { placeholder: 'welcome-email' }))}
       ${field('reference', 'Reference', text(values, 'reference', { placeholder: 'user-123' }))}
       ${field('delay', 'Delay', text(values, 'delay', { placeholder: 'none' }), 'such as 10m')}
+      ${field('priority', 'Priority', text(values, 'priority', { placeholder: '3' }), '1 is leased first, 5 last')}
       ${field('utf8', 'Payload', html`<textarea id="utf8" rows="6" spellcheck="false" .value=${values.utf8} @input=${keep(values, 'utf8')}></textarea>`)}`,
     button: () => 'Produce',
     request: () => ['queue.produce', request()],

@@ -60,7 +60,7 @@ export function items({ path, query }, shell) {
   const row = one => html`<tr>
     ${mayDelete ? html`<td class="pick">${tick([one], `Select ${one.item.id}`)}</td>` : nothing}
     <td class="row mono"><a href=${link(['item', queue, one.item.id])}>${one.item.id}</a></td>
-    <td class="row"><span class="cut"><b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference}</bdi></span></td>
+    <td class="row"><span class="cut"><b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
     ${state === 'leased' ? html`<td class="row" data-l="Leased by"><span class="cut" title=${one.client_id ?? ''}><bdi>${one.client_id || 'an import'}</bdi></span></td>` : nothing}
     <td class="n half" data-l=${label}>${time(moment(/** @type {any} */ (one.item)[field]))}</td>
     <td class="n" data-l="Attempts">${one.item.attempts ?? 0}</td>

@@ -85,6 +85,7 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
     <dt>Items expire</dt><dd>after ${duration(info.expire_timeout)}</dd>
     <dt>Attempts</dt><dd>${info.max_attempts ? `${number(info.max_attempts)}, then dead` : 'no limit'}</dd>
     <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : html`<b class="warn">nowhere: they vanish</b>`}</dd>
+    ${info.flow?.patience ? html`<dt>Patience</dt><dd>lower priorities get every eighth delivery after ${duration(info.flow.patience)}</dd>` : ''}
     ${info.retry_delay ? html`<dt>Retried</dt><dd>after up to ${duration(info.retry_delay)}${info.retry_factor ? `, times ${info.retry_factor} for each failure` : ''}</dd>` : nothing}
   </dl>
 </section>`;

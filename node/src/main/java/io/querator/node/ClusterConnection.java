@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 /// A node without seeds is a cluster of one, and takes the same way.
 final class ClusterConnection implements AutoCloseable {
   /// What this program can do, as far as other nodes must know.
-  static final int FEATURE_LEVEL = Integer.getInteger("querator.feature-level", 4);
+  static final int FEATURE_LEVEL = Integer.getInteger("querator.feature-level", 5);
 
   private static final HostPort LOOPBACK = new HostPort("127.0.0.1", 0);
 
@@ -179,7 +179,12 @@ final class ClusterConnection implements AutoCloseable {
   private void learn(QueuePeers.Ready ready) {
     NodeService serving = service;
     if (serving != null) {
-      serving.learn(ready.queue(), ready.partition(), ready.waiting(), ready.headPlacedAt());
+      serving.learn(
+          ready.queue(),
+          ready.partition(),
+          ready.waiting(),
+          ready.headPlacedAt(),
+          ready.priority());
     }
   }
 

@@ -3,12 +3,13 @@ package io.querator.queue;
 import io.querator.queue.Command.ImportItem;
 import io.querator.queue.Command.NewItem;
 import io.querator.storage.ItemContent;
+import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
-import io.querator.storage.Position;
 import io.querator.storage.StoredItem;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,11 @@ final class Arrivals {
   private final ItemMoves moves;
   private final PartitionMemory memory;
   private final Map<KeyHash, KeyEntry> stored;
+
+  /// Of the last item: those of a request mostly have the same.
+  private byte @Nullable [] lastExtra;
+
+  private long lastStrand = ItemHead.READY;
 
   /// @param stored those of the keys in the turn's commands that are stored
   Arrivals(ItemMoves moves, Map<KeyHash, KeyEntry> stored) {
@@ -53,7 +59,7 @@ final class Arrivals {
     for (NewItem item : items) {
       long position = insert(item, createdAt);
       first = first == 0 ? position : first;
-      scheduled += Position.isReady(position) ? 0 : 1;
+      scheduled += isScheduled(item) ? 1 : 0;
       if (produce.wantsIds()) {
         ids.add(ItemId.of(memory.key(), placedAt, position));
       }
@@ -70,14 +76,27 @@ final class Arrivals {
     return Lookup.minute(moves.now);
   }
 
+  private boolean isScheduled(NewItem item) {
+    return item.enqueueAt() > moves.now + ItemMoves.IMMEDIATE_MICROS;
+  }
+
+  private Line lineFor(ItemContent content) {
+    if (!Arrays.equals(content.extra(), lastExtra)) {
+      lastExtra = content.extra();
+      lastStrand = ItemExtra.strand(lastExtra);
+    }
+    return memory.lineFor(lastStrand);
+  }
+
   private long insert(NewItem item, long createdAt) {
     long expireMicros = moves.settings.expireMicros();
-    return item.enqueueAt() > moves.now + ItemMoves.IMMEDIATE_MICROS
+    return isScheduled(item)
         ? insertScheduled(item, createdAt, item.enqueueAt() + expireMicros)
-        : insertReady(item.content(), createdAt, createdAt + expireMicros, "");
+        : insertQueued(item.content(), createdAt, createdAt + expireMicros, "");
   }
 
   private long insertScheduled(NewItem item, long createdAt, long expireAt) {
+    lineFor(item.content()); // so that its priority is looked up when it is due
     long position = memory.nextNotReady();
     long placedAt = memory.placedAt(moves.now);
     ItemHead head =
@@ -88,22 +107,23 @@ final class Arrivals {
     return position;
   }
 
-  private long insertReady(ItemContent content, long createdAt, long expireAt, String sourceId) {
-    long before = memory.tail();
-    long position = memory.nextReady();
+  private long insertQueued(ItemContent content, long createdAt, long expireAt, String sourceId) {
+    Line line = lineFor(content);
+    long before = line.tail();
+    long position = line.nextPosition();
     long placedAt = memory.placedAt(moves.now);
-    insertReady(
-        new ItemHead(position, placedAt, createdAt, expireAt, ItemHead.READY, 0, 0, sourceId),
+    insertQueued(
+        new ItemHead(position, placedAt, createdAt, expireAt, line.dueAt, 0, 0, sourceId),
         content,
         before);
     return position;
   }
 
   /// @param before the tail before `head` got its place there
-  private void insertReady(ItemHead head, ItemContent content, long before) {
+  private void insertQueued(ItemHead head, ItemContent content, long before) {
     StoredItem item = new StoredItem(head, content);
     moves.changes.insert(item);
-    memory.append(item, before);
+    memory.lines.of(head.dueAt()).append(item, before);
     memory.counts.add(head);
   }
 
@@ -135,25 +155,26 @@ final class Arrivals {
   }
 
   private ItemHead imported(ImportItem item, long createdAt) {
-    long before = memory.tail();
+    Line line = lineFor(item.content());
+    long before = line.tail();
     ItemHead head =
         new ItemHead(
-            memory.nextReady(),
+            line.nextPosition(),
             memory.placedAt(moves.now),
             createdAt,
             item.expireAt() == ImportItem.NOT_GIVEN
                 ? createdAt + moves.settings.expireMicros()
                 : item.expireAt(),
-            ItemHead.READY,
+            line.dueAt,
             item.attempts(),
             item.maxAttempts(),
             item.sourceId());
     if (item.leaseDeadline() > moves.now) {
       moves.changes.insert(new StoredItem(head, item.content()));
-      memory.appendLeased(head.position(), before);
+      line.appendLeased(head.position(), before);
       memory.counts.add(head);
     } else {
-      insertReady(head, item.content(), before);
+      insertQueued(head, item.content(), before);
     }
     return head;
   }
@@ -166,7 +187,7 @@ final class Arrivals {
       if (known(key) == null
           && known(item.lateKey()) == null
           && known(ItemMoves.sourceKey(item.sourceId())) == null) {
-        long position = insertReady(item.content(), moves.now, expireAt, item.sourceId());
+        long position = insertQueued(item.content(), moves.now, expireAt, item.sourceId());
         moves.changes.addKey(new KeyEntry(key, KeyEntry.KEPT, key, position, 1));
         moves.changes.addKey(new KeyEntry(item.lateKey(), minute(), key, position, 1));
         moves.rememberSource(item.sourceId(), position);

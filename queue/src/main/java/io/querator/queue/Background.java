@@ -1,8 +1,6 @@
 package io.querator.queue;
 
 import io.querator.queue.Message.Work;
-import io.querator.storage.Counting;
-import io.querator.storage.Counting.Counts;
 import io.querator.storage.Due;
 import io.querator.storage.ItemHead;
 import io.querator.storage.OpenResult.Opened;
@@ -11,7 +9,6 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StorageException;
 import io.querator.storage.StoredItem;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -21,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +25,6 @@ import org.slf4j.LoggerFactory;
 /// partition loop. The work runs on other threads, without access to the loop's state, and sends
 /// its result back as a [Message].
 final class Background {
-  /// How often rows beyond the window are searched for expired ones.
-  private static final long EXPIRY_SCAN_MICROS = 10_000_000;
-
   private static final long RETRY_MICROS = 500_000;
   private static final long DEAD_RETRY_MICROS = 1_000_000;
 
@@ -50,7 +43,7 @@ final class Background {
   private boolean deliverAgain;
 
   private final ArrayDeque<PositionRange> garbage = new ArrayDeque<>();
-  private long expiryCursor;
+  private final ExpiryScans expiry = new ExpiryScans();
 
   Background(PartitionStore store, PartitionContext context, Mailbox mailbox) {
     this.store = store;
@@ -66,14 +59,15 @@ final class Background {
     notBefore.clear();
     deliverAgain = false;
     garbage.clear();
-    expiryCursor = 0;
+    expiry.clear();
     collectGarbage(memory, garbageAt);
   }
 
   /// Rows below the low-water mark are to be removed, from `notBefore` on.
   void collectGarbage(PartitionMemory memory, long at) {
-    long ready = memory.lowWater().ready();
-    long notReady = memory.lowWater().notReady();
+    Marks marks = memory.marks();
+    long ready = marks.ready();
+    long notReady = Math.max(marks.strands(), marks.notQueued());
     garbage.clear();
     if (ready > 0) {
       garbage.add(new PositionRange(0, ready - 1));
@@ -102,9 +96,8 @@ final class Background {
     };
   }
 
-  void scannedExpired(long next, boolean more, long now) {
-    expiryCursor = next;
-    notBefore.put(Work.SCAN_EXPIRED, more ? now : now + EXPIRY_SCAN_MICROS);
+  void scannedExpired(Message.ExpiredFound found, long now) {
+    expiry.scanned(found, now);
   }
 
   void scannedGarbage(PositionRange rest) {
@@ -135,7 +128,7 @@ final class Background {
     for (Work work : Work.values()) {
       if (wanted(work, memory, settings)
           && !underWay.contains(work)
-          && notBefore.getOrDefault(work, Long.MIN_VALUE) <= now) {
+          && notBefore(work, memory) <= now) {
         begin(work, memory, settings, now);
       }
     }
@@ -146,17 +139,24 @@ final class Background {
     long next = Long.MAX_VALUE;
     for (Work work : Work.values()) {
       if (wanted(work, memory, settings) && !underWay.contains(work)) {
-        next = Math.min(next, notBefore.getOrDefault(work, Long.MIN_VALUE));
+        next = Math.min(next, notBefore(work, memory));
       }
     }
     return next;
   }
 
+  private long notBefore(Work work, PartitionMemory memory) {
+    long time = notBefore.getOrDefault(work, Long.MIN_VALUE);
+    return work == Work.SCAN_EXPIRED
+        ? Math.max(time, expiry.notBefore(expiry.next(memory.lines)))
+        : time;
+  }
+
   private boolean wanted(Work work, PartitionMemory memory, QueueSettings settings) {
     return switch (work) {
-      case REFILL -> memory.wantsRefill();
+      case REFILL -> memory.lines.toRefill() != null;
       case LOAD_DUE -> !memory.schedule.isComplete() && memory.schedule.size() == 0;
-      case SCAN_EXPIRED -> memory.hasBeyond();
+      case SCAN_EXPIRED -> memory.lines.hasBeyond();
       case SCAN_GARBAGE -> !garbage.isEmpty();
       case COUNT -> !memory.counts.isExact();
       case LOAD_DEAD -> memory.dead.isEmpty() && !memory.dead.isComplete();
@@ -173,9 +173,10 @@ final class Background {
       case REFILL -> refill(memory);
       case LOAD_DUE -> loadDue(memory);
       case SCAN_EXPIRED -> {
-        long from = Math.max(expiryCursor, memory.windowEnd() + 1);
-        PositionRange range = new PositionRange(from, memory.tail());
-        run(work, memory, () -> scanExpired(opened, range, chunk, now));
+        Line line = expiry.next(memory.lines);
+        PositionRange range = expiry.range(line);
+        LineRows rows = new LineRows(store, opened, line.dueAt);
+        run(work, memory, () -> ExpiryScans.scan(rows, range, chunk, now));
       }
       case SCAN_GARBAGE -> {
         PositionRange range = garbage.getFirst();
@@ -214,15 +215,19 @@ final class Background {
   }
 
   private void refill(PartitionMemory memory) {
-    Opened opened = memory.opened();
-    PositionRange range = memory.beginRefill();
-    PageLimit limit = memory.refillLimit();
+    Line line = memory.lines.toRefill();
+    if (line == null) {
+      return; // another partition has just taken the rest of the budget
+    }
+    LineRows stored = new LineRows(store, memory.opened(), line.dueAt);
+    PositionRange range = line.beginRefill();
+    PageLimit limit = line.refillLimit();
     run(
         Work.REFILL,
         memory,
         () -> {
-          List<StoredItem> rows = store.items(opened, range, limit);
-          return new Message.Refilled(range, rows, rows.isEmpty());
+          List<StoredItem> rows = stored.items(range, limit);
+          return new Message.Refilled(stored.dueAt(), range, rows, rows.isEmpty());
         });
   }
 
@@ -243,17 +248,6 @@ final class Background {
   /// Rows that wait to be delivered: all that are due when `first` is.
   private List<ItemHead> waiting(Opened opened, Due first, int chunk) {
     return store.due(opened, first, first.dueAt(), chunk);
-  }
-
-  private Message scanExpired(Opened opened, PositionRange range, int chunk, long now) {
-    if (range.isEmpty()) {
-      return new Message.ExpiredFound(List.of(), 0, false);
-    }
-    List<ItemHead> rows = store.heads(opened, range, chunk);
-    List<ItemHead> expired = rows.stream().filter(head -> head.expireAt() <= now).toList();
-    boolean end = rows.size() < chunk;
-    long next = end ? 0 : rows.getLast().position() + 1;
-    return new Message.ExpiredFound(expired, next, !end && !expired.isEmpty());
   }
 
   private Message scanGarbage(Opened opened, PositionRange range, int chunk) {
@@ -298,54 +292,12 @@ final class Background {
     return new DeadItem(item.head().sourceId(), item.content().with(item.extra().revived()));
   }
 
-  /// Takes the snapshots of the counts now, between two turns, so that what changes from here on
-  /// can be added to them.
   private void count(PartitionMemory memory, long now) {
-    ItemCounts counts = memory.counts;
-    Instant base = Instant.ofEpochMilli(counts.baseMillis());
-    Counting ready = null;
-    Counting notReady = null;
     try {
-      if (!counts.totalExact()) {
-        long lowest = memory.lowWater().ready();
-        ready = store.count(memory.opened(), new PositionRange(lowest, Long.MAX_VALUE), base);
-        counts.restartTotal();
-        memory.leases.forEach(head -> addBelow(counts, head, lowest));
-      }
-      if (!counts.scheduledExact()) {
-        PositionRange range = new PositionRange(memory.lowWater().notReady(), -1);
-        notReady = store.count(memory.opened(), range, base);
-        counts.restartScheduled();
-      }
+      run(Work.COUNT, memory, RowCounts.begin(store, memory)::await);
     } catch (StorageException e) {
       log.atDebug().addKeyValue("partition", memory.key()).setCause(e).log("no count yet");
-      close(ready);
       notBefore.put(Work.COUNT, now + RETRY_MICROS);
-      return;
-    }
-    Counting readyCount = ready;
-    Counting notReadyCount = notReady;
-    run(Work.COUNT, memory, () -> new Message.Counted(await(readyCount), await(notReadyCount)));
-  }
-
-  private static void addBelow(ItemCounts counts, ItemHead head, long lowest) {
-    if (head.position() < lowest) {
-      counts.add(head);
-    }
-  }
-
-  private static void close(@Nullable Counting counting) {
-    if (counting != null) {
-      counting.close();
-    }
-  }
-
-  private static Counts await(@Nullable Counting counting) {
-    if (counting == null) {
-      return new Counts(0, 0);
-    }
-    try (counting) {
-      return counting.await();
     }
   }
 

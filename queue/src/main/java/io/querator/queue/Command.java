@@ -6,7 +6,6 @@ import io.querator.storage.ItemContent;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
-import io.querator.storage.LowWater;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -243,7 +242,7 @@ public sealed interface Command<R> {
 
   /// Removes what waits.
   ///
-  /// @param ready the ready items
+  /// @param ready the ready items, of all priorities
   /// @param scheduled those that are not ready
   /// @param leased the leased items too, with `ready`
   record Clear(boolean ready, boolean scheduled, boolean leased) implements Command<Boolean> {}
@@ -353,12 +352,12 @@ public sealed interface Command<R> {
 
   /// What memory knows that rows do not tell.
   ///
-  /// @param lowWater below it, a row that is under no lease is gone
+  /// @param marks below them, a row that is under no lease is gone
   /// @param leases those of the positions that are leased
   /// @param releases by position, how often the item was released there, if ever
-  record Description(LowWater lowWater, List<LeaseState> leases, Map<Long, Integer> releases) {
+  record Description(Marks marks, List<LeaseState> leases, Map<Long, Integer> releases) {
     public Description {
-      requireNonNull(lowWater, "lowWater");
+      requireNonNull(marks, "marks");
       leases = List.copyOf(leases);
       releases = Map.copyOf(releases);
     }

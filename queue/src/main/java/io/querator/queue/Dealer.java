@@ -19,6 +19,7 @@ final class Dealer {
   private final PartitionMemory memory;
   private final PartitionLimits limits;
   private final int partition;
+  private final long overdueBefore;
   private final List<Hand> hands = new ArrayList<>();
 
   /// What one waiting call gets.
@@ -46,6 +47,7 @@ final class Dealer {
     this.memory = memory;
     this.limits = limits;
     this.partition = partition;
+    overdueBefore = turn.overdueBefore();
   }
 
   /// Takes waiters from the room and writes their leases into the turn.
@@ -53,7 +55,7 @@ final class Dealer {
   /// @param clock in microseconds since 1970. The turn may have read the store since it began, and
   ///   no lease begins before its call
   void deal(LongSupplier clock) {
-    int ready = Math.min(memory.window.size(), limits.turnItems());
+    int ready = Math.min(memory.lines.dealable(), limits.turnItems());
     if (ready == 0) {
       return;
     }
@@ -114,7 +116,8 @@ final class Dealer {
   /// Gives the next item to `hand` if it fits, else marks it full. An expired item waits for the
   /// next turn to bury it, and all behind it wait too.
   private boolean give(Hand hand) {
-    StoredItem next = memory.window.peek();
+    Line line = memory.lines.next(overdueBefore);
+    StoredItem next = line.window.peek();
     if (next == null
         || turn.isExpired(next.head())
         || (!hand.items.isEmpty()
@@ -122,8 +125,7 @@ final class Dealer {
       hand.full = true;
       return false;
     }
-    memory.window.poll();
-    memory.released(next);
+    memory.lines.take(line, next);
     hand.take(next);
     return true;
   }

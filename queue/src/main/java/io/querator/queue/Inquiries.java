@@ -53,9 +53,17 @@ final class Inquiries {
       int attempts = lease.head(position).attempts();
       return new Whereabouts.Leased(lease.client, since(lease), lease.deadline, attempts);
     }
-    StoredItem waiting = memory.window.get(position);
-    if (waiting != null && id.names(waiting.head())) {
-      return new Whereabouts.Waiting(memory.window.countBefore(position), true);
+    Map<Integer, Integer> known = new HashMap<>();
+    long higher = 0;
+    boolean exact = true;
+    for (Line line : memory.lines.all()) {
+      StoredItem waiting = line.window.get(position);
+      if (waiting != null && id.names(waiting.head())) {
+        return new Whereabouts.Waiting(higher + line.window.countBefore(position), higher, exact);
+      }
+      known.put(line.priority(), line.window.size());
+      higher += line.window.size();
+      exact &= !line.hasBeyond();
     }
     ItemHead scheduled = memory.schedule.get(position);
     if (scheduled != null && id.names(scheduled)) {
@@ -68,6 +76,6 @@ final class Inquiries {
     ItemHead dead = memory.dead.get(position);
     return dead != null && id.names(dead)
         ? new Whereabouts.Dying()
-        : new Whereabouts.NotInMemory(memory.window.size());
+        : new Whereabouts.NotInMemory(known);
   }
 }

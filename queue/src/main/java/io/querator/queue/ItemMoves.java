@@ -6,6 +6,7 @@ import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
 import io.querator.storage.Move;
+import io.querator.storage.Strand;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,31 +48,31 @@ final class ItemMoves {
     changes.lease(lease.stored(lease.deadline + memory.clockOffset));
   }
 
-  /// Ends the lease of the item at `position`, which then goes away or to another place.
-  void endHold(long position) {
-    Lease ended = release(position);
+  /// Ends the lease of an item, which then goes away or to another place.
+  void endHold(ItemHead head) {
+    Lease ended = release(head);
     if (ended != null && !changes.dropLease(ended.id)) {
       memory.endedLeases.add(ended.id, now);
     }
   }
 
-  /// Ends the lease of the item at `position`, which stays there.
-  void endHoldInPlace(long position) {
-    Lease ended = release(position);
+  /// Ends the lease of an item, which stays there.
+  void endHoldInPlace(ItemHead head) {
+    Lease ended = release(head);
     if (ended != null) {
       changes.endLease(ended.id);
     }
   }
 
   /// @return the lease if that was its last item, else null
-  private @Nullable Lease release(long position) {
-    if (position < memory.lowWater().ready() || position > memory.windowEnd()) {
+  private @Nullable Lease release(ItemHead head) {
+    if (memory.isCleared(head) || head.position() > memory.lines.of(head.dueAt()).windowEnd()) {
       memory.touchRange();
     }
-    return memory.leases.release(position);
+    return memory.leases.release(head.position());
   }
 
-  /// Gives a ready item that memory holds no longer a new place at the tail.
+  /// Gives a ready item that memory holds no longer a new place at the tail of its line.
   void requeue(ItemHead head, int attempts) {
     requeue(head, attempts, "");
   }
@@ -88,10 +89,11 @@ final class ItemMoves {
   }
 
   private void requeue(ItemHead head, int attempts, String error) {
-    long to = memory.nextReady();
-    memory.appendUnseen();
+    Line line = memory.lines.of(head.dueAt());
+    long to = line.nextPosition();
+    line.appendUnseen();
     ItemExtra noted = noted(head, error, Death.NONE);
-    changes.move(move(head, to, ItemHead.READY, attempts, null, null, noted));
+    changes.move(move(head, to, line.dueAt, attempts, null, null, noted));
   }
 
   private void postpone(ItemHead head, int attempts, long dueAt, String error) {
@@ -103,14 +105,14 @@ final class ItemMoves {
     memory.counts.addScheduled();
   }
 
-  /// Makes a scheduled item ready that has left the schedule.
+  /// Puts an item that has left the schedule at the tail of `line`.
   ///
   /// @param expireAt replaces the moment at which it expires, or null: it stays
-  void wake(ItemHead head, @Nullable Long expireAt) {
-    long to = memory.nextReady();
-    memory.appendUnseen();
+  void wake(ItemHead head, Line line, @Nullable Long expireAt) {
+    long to = line.nextPosition();
+    line.appendUnseen();
     ItemExtra noted = noted(head, "", Death.NONE);
-    changes.move(move(head, to, ItemHead.READY, head.attempts(), null, expireAt, noted));
+    changes.move(move(head, to, line.dueAt, head.attempts(), null, expireAt, noted));
     memory.counts.removeScheduled();
     memory.counts.add(head);
   }
@@ -145,7 +147,7 @@ final class ItemMoves {
 
   private ItemExtra noted(ItemHead head, String error, Death death) {
     int releases = memory.releases.remove(head.position(), changes);
-    return new ItemExtra(Map.of(), id(head), error, death, "", releases);
+    return new ItemExtra(Map.of(), id(head), error, death, "", releases, Strand.PRIORITY_NORMAL);
   }
 
   /// Sends a ready item that memory holds no longer to `queue`, as one that was not tried yet.

@@ -1,8 +1,11 @@
 package io.querator.queue;
 
 import io.querator.queue.Command.NewItem;
+import io.querator.storage.ItemExtra;
+import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.Position;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -69,11 +72,12 @@ final class KeyedPlaces {
     }
     int second = (entry.count() >>> COUNT_BITS + SCHEDULED_BITS) - (1 << SECOND_BITS - 1);
     long placedAt = ((long) entry.minute() * SECONDS_PER_MINUTE + second) * MICROS_PER_SECOND;
-    long next = entry.first() & Long.MAX_VALUE;
+    long next = Position.number(entry.first());
     List<ItemId> ids = new ArrayList<>(items.size());
     for (NewItem item : items) {
       boolean scheduled = which == TIMED && isTimed(item);
-      ids.add(ItemId.of(partition, placedAt, scheduled ? next | Long.MIN_VALUE : next));
+      boolean ready = !scheduled && ItemExtra.strand(item.content().extra()) == ItemHead.READY;
+      ids.add(ItemId.of(partition, placedAt, ready ? next : Position.notReady(next)));
       next++;
     }
     return ids;

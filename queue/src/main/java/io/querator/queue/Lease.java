@@ -1,8 +1,10 @@
 package io.querator.queue;
 
 import io.querator.storage.ItemHead;
+import io.querator.storage.Position;
 import io.querator.storage.StoredLease;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +32,24 @@ final class Lease {
   /// Null if none of the items has one.
   private final String @Nullable [] sourceIds;
 
+  /// Null if all of the items are ready rows.
+  private final long @Nullable [] dueAt;
+
   /// How many of the items are still held.
   int held;
 
-  /// @param heads in the order of their positions, with the attempts of this lease
-  Lease(long id, String client, long since, long deadline, List<ItemHead> heads) {
+  /// @param given with the attempts of this lease; the ready rows in the order of their positions
+  Lease(long id, String client, long since, long deadline, List<ItemHead> given) {
     this.id = id;
     this.client = client;
     this.since = since;
     this.deadline = deadline;
+    boolean strands = hasStrands(given);
+    List<ItemHead> heads =
+        strands
+            ? given.stream().sorted(Comparator.comparingLong(ItemHead::position)).toList()
+            : given;
+    dueAt = strands ? heads.stream().mapToLong(ItemHead::dueAt).toArray() : null;
     int n = heads.size();
     positions = new long[n];
     placedAt = new long[n];
@@ -59,6 +70,15 @@ final class Lease {
     held = n;
   }
 
+  private static boolean hasStrands(List<ItemHead> heads) {
+    for (ItemHead head : heads) {
+      if (head.dueAt() != ItemHead.READY) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   long[] positions() {
     return positions;
   }
@@ -67,14 +87,23 @@ final class Lease {
   ItemHead head(long position) {
     int i = Arrays.binarySearch(positions, position);
     String sourceId = sourceIds == null ? "" : sourceIds[i];
+    long due = dueAt == null ? ItemHead.READY : dueAt[i];
     return new ItemHead(
-        position, placedAt[i], createdAt[i], expireAt[i], ItemHead.READY, attempts[i], 0, sourceId);
+        position, placedAt[i], createdAt[i], expireAt[i], due, attempts[i], 0, sourceId);
   }
 
   /// What is to be kept of it.
   ///
   /// @param databaseDeadline the deadline by the database's clock
   StoredLease stored(long databaseDeadline) {
-    return new StoredLease(id, client, databaseDeadline, positions, attempts);
+    if (dueAt == null) {
+      return new StoredLease(id, client, databaseDeadline, positions, attempts);
+    }
+    long[] numbers = Arrays.stream(positions).map(Position::number).sorted().toArray();
+    int[] counted = new int[numbers.length];
+    for (int i = 0; i < positions.length; i++) {
+      counted[Arrays.binarySearch(numbers, Position.number(positions[i]))] = attempts[i];
+    }
+    return new StoredLease(id, client, databaseDeadline, numbers, counted);
   }
 }

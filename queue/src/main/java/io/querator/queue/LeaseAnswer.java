@@ -6,7 +6,7 @@ import java.util.List;
 
 /// What a lease call came to.
 public sealed interface LeaseAnswer {
-  /// Items of one partition, lowest ids first, at least one.
+  /// Items of one partition, in the order in which they were next, at least one.
   record Leased(int partition, List<LeasedItem> items) implements LeaseAnswer {
     public Leased {
       items = List.copyOf(items);

@@ -1,6 +1,7 @@
 package io.querator.queue;
 
 import io.querator.storage.ItemHead;
+import io.querator.storage.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -124,15 +125,15 @@ final class LeaseTable {
     end(lease);
   }
 
-  /// The lowest position that is leased, or [Long#MAX_VALUE]. Looks at every lease.
-  long firstPosition() {
+  /// The lowest ready position that is leased, or [Long#MAX_VALUE]. Looks at every lease.
+  long firstReadyPosition() {
     long first = Long.MAX_VALUE;
     for (Lease lease : byDeadline) {
       for (long position : lease.positions()) {
         if (position >= first) {
           break;
         }
-        if (byPosition.get(position) == lease) {
+        if (Position.isReady(position) && byPosition.get(position) == lease) {
           first = position;
         }
       }

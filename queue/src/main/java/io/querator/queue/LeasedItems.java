@@ -91,7 +91,7 @@ final class LeasedItems {
   private void complete(ItemId id) {
     ItemHead head = find(id);
     if (head != null) { // else it is lost, or named twice
-      moves.endHold(head.position());
+      moves.endHold(head);
       moves.removeReady(head);
       moves.totals.completed++;
     }
@@ -102,7 +102,7 @@ final class LeasedItems {
     if (head == null) {
       return;
     }
-    moves.endHold(head.position());
+    moves.endHold(head);
     moves.totals.retried++;
     if (item.dead()) {
       moves.bury(head, DropReason.RETRIED_AS_DEAD, item.error());
@@ -119,7 +119,7 @@ final class LeasedItems {
   private void release(ItemHead head, long delayMicros) {
     memory.releases.add(head.position(), moves.changes);
     if (delayMicros > 0) {
-      moves.endHold(head.position());
+      moves.endHold(head);
       moves.requeue(head, uncounted(head), moves.now + delayMicros, "");
     } else {
       putBack(head);
@@ -163,11 +163,11 @@ final class LeasedItems {
   /// since a lease does not touch its row. Only what was leased during a clear goes to the tail: a
   /// row in its old place would count as cleared.
   private void putBack(ItemHead head) {
-    moves.endHoldInPlace(head.position());
+    moves.endHoldInPlace(head);
     if (memory.isCleared(head)) {
       moves.requeue(head, uncounted(head));
     } else {
-      memory.returned(head.position());
+      memory.lines.of(head.dueAt()).returned(head.position());
     }
   }
 
@@ -235,7 +235,7 @@ final class LeasedItems {
         releases.put(position, released);
       }
     }
-    return new Command.Description(memory.lowWater(), states, releases);
+    return new Command.Description(memory.marks(), states, releases);
   }
 
   // Leases that no client was told of

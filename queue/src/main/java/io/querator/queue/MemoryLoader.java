@@ -5,9 +5,11 @@ import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.Position;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
+import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,7 +18,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /// Reads a partition's memory from its store: all leases, the head of the ready items, what is due
 /// next. Never all items.
@@ -54,10 +55,18 @@ final class MemoryLoader {
     List<StoredLease> stored = rows(() -> store.leases(opened));
     OptionalLong seal = Seal.among(stored);
     if (seal.isEmpty()) {
-      leases(stored);
+      List<StoredLease> leases = new ArrayList<>(stored);
+      boolean hasNotes = leases.removeIf(memory::loadNote);
+      // an older version deletes notes, but no rows
+      boolean hasStrandRows = notQueued();
+      if (hasNotes || hasStrandRows) {
+        memory.foundStrands();
+      }
+      leases(leases);
       releases();
-      window();
-      scheduled();
+      for (Line line : memory.lines.all()) {
+        window(line);
+      }
       count();
     }
     return seal;
@@ -69,8 +78,7 @@ final class MemoryLoader {
   }
 
   private void leases(List<StoredLease> stored) {
-    Map<Long, ItemHead> heads =
-        heads(stored.stream().flatMapToLong(l -> Arrays.stream(l.positions())));
+    Map<Long, ItemHead> heads = heads(stored.stream().flatMapToLong(this::positions));
     for (StoredLease lease : stored) {
       List<ItemHead> held = new ArrayList<>();
       for (int i = 0; i < lease.positions().length; i++) {
@@ -95,6 +103,14 @@ final class MemoryLoader {
     memory.untold.loaded(memory.leases.leases());
   }
 
+  /// Where the rows that a lease names may be.
+  private LongStream positions(StoredLease lease) {
+    LongStream ready = Arrays.stream(lease.positions());
+    return memory.lines.hasStrands()
+        ? LongStream.concat(ready, Arrays.stream(lease.positions()).map(Position::notReady))
+        : ready;
+  }
+
   private void releases() {
     KeyEntry last = Releases.first();
     List<KeyEntry> page;
@@ -103,11 +119,13 @@ final class MemoryLoader {
       page = rows(() -> store.keysAfter(opened, after, PartitionStore.KEYS_MAX));
       List<KeyEntry> releases = page.stream().filter(Releases::isKey).toList();
       Map<Long, ItemHead> heads = heads(releases.stream().mapToLong(KeyEntry::first));
-      releases.forEach(key -> memory.releases.load(key, heads.containsKey(key.first())));
+      releases.forEach(
+          key -> memory.releases.load(key, heads.containsKey(Position.number(key.first()))));
       last = page.isEmpty() ? last : page.getLast();
     } while (page.size() == PartitionStore.KEYS_MAX);
   }
 
+  /// By [Position#number].
   private Map<Long, ItemHead> heads(LongStream unsorted) {
     long[] positions = unsorted.sorted().toArray();
     Map<Long, ItemHead> heads = new HashMap<>();
@@ -115,54 +133,75 @@ final class MemoryLoader {
       int to = Math.min(positions.length, from + POSITIONS_MAX);
       store
           .heads(opened, Arrays.copyOfRange(positions, from, to))
-          .forEach(head -> heads.put(head.position(), head));
+          .forEach(head -> heads.put(Position.number(head.position()), head));
     }
     return heads;
   }
 
-  private void window() {
+  private void window(Line line) {
+    LineRows stored = new LineRows(store, opened, line.dueAt);
     boolean more = true;
-    while (more && memory.wantsRefill()) {
-      PositionRange range = memory.beginRefill();
-      List<StoredItem> rows = rows(() -> store.items(opened, range, memory.refillLimit()));
-      boolean room = memory.refill(rows, range.to(), rows.isEmpty());
+    while (more && line.wantsRefill()) {
+      PositionRange range = line.beginRefill();
+      List<StoredItem> rows = rows(() -> stored.items(range, line.refillLimit()));
+      boolean room = line.refill(rows, range.to(), rows.isEmpty());
       more = room && !rows.isEmpty();
     }
   }
 
-  private void scheduled() {
+  /// Reads what is scheduled, or on its way to other queues.
+  ///
+  /// @return whether there are rows in strands
+  private boolean notQueued() {
     // redriven and dead items come last: where there are few rows, one read finds them too
     List<ItemHead> rows =
         rows(() -> store.due(opened, Due.FIRST, ItemHead.NEVER, limits.scheduledItems()));
     boolean all = rows.size() < limits.scheduledItems();
     List<ItemHead> scheduled =
-        new ArrayList<>(rows.stream().filter(head -> head.dueAt() < ItemHead.REDRIVEN).toList());
+        new ArrayList<>(rows.stream().filter(ItemHead::isScheduled).toList());
     boolean allScheduled = all || scheduled.size() < rows.size();
     Due to = allScheduled ? Schedule.END : Schedule.due(scheduled.getLast());
     scheduled.removeIf(memory::isCleared);
     memory.schedule.load(scheduled, to);
-    List<ItemHead> known = all ? rows : null;
-    waiting(memory.redriven, Due.FIRST_REDRIVEN, known);
-    waiting(memory.dead, Due.FIRST_NEVER, known);
+    if (all) {
+      waiting(memory.redriven, dueAt(ItemHead.REDRIVEN, rows), true);
+      waiting(memory.dead, dueAt(ItemHead.NEVER, rows), true);
+      return hasStrands(rows);
+    }
+    // strands lie just before the redriven rows: where there are none, that costs no read
+    int chunk = limits.chunkItems();
+    List<ItemHead> redriven = store.due(opened, Due.FIRST_STRAND, ItemHead.REDRIVEN, chunk);
+    boolean strands = hasStrands(redriven);
+    if (strands) {
+      redriven = store.due(opened, Due.FIRST_REDRIVEN, ItemHead.REDRIVEN, chunk);
+    }
+    waiting(memory.redriven, redriven, redriven.size() < chunk);
+    List<ItemHead> dead = store.due(opened, Due.FIRST_NEVER, ItemHead.NEVER, chunk);
+    waiting(memory.dead, dead, dead.size() < chunk);
+    return strands;
   }
 
-  /// @param first before the items of `pipeline`, which are all due then
-  /// @param known all rows that are not ready; null: there are too many
-  private void waiting(DeadPipeline pipeline, Due first, @Nullable List<ItemHead> known) {
-    List<ItemHead> rows =
-        known == null
-            ? store.due(opened, first, first.dueAt(), limits.chunkItems())
-            : known.stream().filter(head -> head.dueAt() == first.dueAt()).toList();
-    boolean all = known != null || rows.size() < limits.chunkItems();
+  private static List<ItemHead> dueAt(long dueAt, List<ItemHead> rows) {
+    return rows.stream().filter(head -> head.dueAt() == dueAt).toList();
+  }
+
+  private static boolean hasStrands(List<ItemHead> rows) {
+    return rows.stream().anyMatch(head -> Strand.is(head.dueAt()));
+  }
+
+  /// @param all whether there are no further rows
+  private void waiting(DeadPipeline pipeline, List<ItemHead> rows, boolean all) {
     pipeline.load(rows.stream().filter(head -> !memory.isCleared(head)).toList(), all);
   }
 
   private void count() {
     ItemCounts counts = memory.counts;
-    if (!counts.totalExact() && !memory.hasBeyond()) {
+    if (!counts.totalExact() && !memory.lines.hasBeyond()) {
       counts.restartTotal();
       memory.leases.forEach(counts::add);
-      memory.window.forEach(item -> counts.add(item.head()));
+      for (Line line : memory.lines.all()) {
+        line.window.forEach(item -> counts.add(item.head()));
+      }
       counts.counted(0, 0);
     }
     if (!counts.scheduledExact()

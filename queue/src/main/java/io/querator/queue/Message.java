@@ -6,15 +6,17 @@ import io.querator.storage.ItemHead;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The result of a [Work], as the loop tells it to itself from another thread.
 sealed interface Message {
   Work work();
 
-  /// Rows that follow the ready window, in `range`.
+  /// Rows that follow the window of the line of `dueAt`, in `range`.
   ///
   /// @param complete whether the range has no further rows
-  record Refilled(PositionRange range, List<StoredItem> rows, boolean complete) implements Message {
+  record Refilled(long dueAt, PositionRange range, List<StoredItem> rows, boolean complete)
+      implements Message {
     @Override
     public Work work() {
       return Work.REFILL;
@@ -31,11 +33,11 @@ sealed interface Message {
     }
   }
 
-  /// Rows beyond the window that have expired.
+  /// Rows beyond the window of the line of `dueAt` that have expired.
   ///
   /// @param next where the next scan begins
   /// @param more whether that scan should begin at once
-  record ExpiredFound(List<ItemHead> rows, long next, boolean more) implements Message {
+  record ExpiredFound(long dueAt, List<ItemHead> rows, long next, boolean more) implements Message {
     @Override
     public Work work() {
       return Work.SCAN_EXPIRED;
@@ -52,8 +54,8 @@ sealed interface Message {
     }
   }
 
-  /// The exact counts of what was stored when the memory was read.
-  record Counted(Counts ready, Counts notReady) implements Message {
+  /// The exact counts of what was stored when the memory was read; null: not counted.
+  record Counted(@Nullable Counts queued, @Nullable Counts notQueued) implements Message {
     @Override
     public Work work() {
       return Work.COUNT;

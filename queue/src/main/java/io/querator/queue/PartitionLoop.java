@@ -141,7 +141,7 @@ final class PartitionLoop {
     if (current.hasUntold() || removesDead) {
       return Long.MIN_VALUE;
     }
-    long next = Math.min(memory.window.expiresNotBefore(), memory.schedule.firstDue());
+    long next = Math.min(memory.lines.expiresNotBefore(), memory.schedule.firstDue());
     long deadline = memory.leases.firstDeadline();
     if (deadline != Long.MAX_VALUE) {
       next = Math.min(next, deadline + LEASE_TIMER_MICROS);

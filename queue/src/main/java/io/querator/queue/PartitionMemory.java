@@ -3,26 +3,21 @@ package io.querator.queue;
 import io.querator.storage.ItemHead;
 import io.querator.storage.LowWater;
 import io.querator.storage.OpenResult.Opened;
-import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.Position;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.LongPredicate;
+import io.querator.storage.StoredLease;
+import io.querator.storage.Strand;
 
 /// All that a loop remembers of its partition. Owned by the partition loop.
 ///
 /// It can be thrown away at any time and read again with [MemoryLoader]: it holds nothing that is
 /// not durable, but for what a turn under way has decided.
 final class PartitionMemory {
-  /// What a window may hold whatever the budget says.
-  private static final long WINDOW_BYTES_MIN = 16 << 10;
-
   final long generation;
   final ItemCounts counts;
-  final ReadyWindow window = new ReadyWindow();
+  final Lines lines;
   final LeaseTable leases;
   final Schedule schedule;
   final DeadPipeline dead;
@@ -45,24 +40,14 @@ final class PartitionMemory {
   private long lastPlacedAt;
   private LowWater lowWater;
 
-  /// Every ready row up to this that is not leased is in the window, but for [#returned].
-  private long windowEnd;
+  /// Where there are strands, these two take the place of the low-water mark of not-ready rows.
+  private final MarkNote strandsMark = new MarkNote(MarkNote.STRANDS);
 
-  /// Rows that have come back to their places in the turn under way.
-  private final List<Long> returned = new ArrayList<>();
-
-  /// The highest ready position ever given.
-  private long tail;
+  private final MarkNote notQueuedMark = new MarkNote(MarkNote.NOT_QUEUED);
 
   /// Raised when rows that memory does not hold were touched: what was read of them before is out
   /// of date.
   private long rangeGeneration;
-
-  /// Items added at the tail while a refill is under way.
-  private final List<StoredItem> sinceRefill = new ArrayList<>();
-
-  private long sinceRefillBytes;
-  private boolean sinceRefillComplete;
 
   PartitionMemory(
       PartitionKey key,
@@ -90,8 +75,8 @@ final class PartitionMemory {
     dead = new DeadPipeline(limits.scheduledItems());
     redriven = new DeadPipeline(limits.scheduledItems());
     lowWater = opened.lowWater();
-    windowEnd = lowWater.ready() - 1;
-    tail = positions.last();
+    PositionRange stored = new PositionRange(lowWater.ready(), positions.last());
+    lines = new Lines(new Line(this, limits, budget, ItemHead.READY, stored));
   }
 
   /// The partition's identity.
@@ -111,8 +96,7 @@ final class PartitionMemory {
   // Positions and places
 
   long nextReady() {
-    tail = positions.ready();
-    return tail;
+    return positions.ready();
   }
 
   long nextNotReady() {
@@ -130,23 +114,9 @@ final class PartitionMemory {
     return lastPlacedAt;
   }
 
-  // The ready window
-
-  LowWater lowWater() {
-    return lowWater;
-  }
-
-  long tail() {
-    return tail;
-  }
-
-  long windowEnd() {
-    return windowEnd;
-  }
-
-  /// Whether rows may follow the window.
-  boolean hasBeyond() {
-    return windowEnd < tail;
+  /// A row was read, which no later one is said to be placed before.
+  void seen(ItemHead head) {
+    lastPlacedAt = Math.max(lastPlacedAt, head.placedAt());
   }
 
   long rangeGeneration() {
@@ -157,212 +127,109 @@ final class PartitionMemory {
     rangeGeneration++;
   }
 
-  /// Adds an item that this turn puts at the tail; `before` is the tail before it.
-  void append(StoredItem item, long before) {
-    if (windowEnd == before && admit(item)) {
-      window.add(item);
-      windowEnd = item.position();
-      return;
+  // Strands
+
+  /// The line for an item that is to wait at `dueAt`, now or when it is due. From the first that is
+  /// not [ItemHead#READY] on, the partition has strands.
+  Line lineFor(long dueAt) {
+    if (dueAt != ItemHead.READY && !lines.hasStrands()) {
+      addStrands(Position.notReady(positions.last()) + 1);
     }
-    long bytes = item.content().sizeBytes();
-    if (sinceRefillComplete
-        && sinceRefill.size() < limits.refillItems()
-        && sinceRefillBytes + bytes <= limits.refillSize().bytes()) {
-      sinceRefill.add(item);
-      sinceRefillBytes += bytes;
-    } else {
-      sinceRefillComplete = false;
-    }
+    return lines.of(dueAt);
   }
 
-  /// A row without content came to the tail: only a refill can bring it into the window.
-  void appendUnseen() {
-    sinceRefillComplete = false;
+  /// What is stored says that the partition has strands.
+  void foundStrands() {
+    // no row is at the mark itself
+    addStrands(marks().strands() + 1);
   }
 
-  /// A leased row came to the tail, which the window passes over.
-  void appendLeased(long position, long before) {
-    if (windowEnd == before) {
-      windowEnd = position;
+  /// @param from no live row of a strand is below
+  private void addStrands(long from) {
+    PositionRange stored = new PositionRange(from, Position.notReady(positions.last()));
+    lines.add(
+        Strand.ALL.stream().map(dueAt -> new Line(this, limits, budget, dueAt, stored)).toList());
+    if (!strandsMark.exists()) {
+      strandsMark.set(Long.MIN_VALUE); // by which the next owner knows
     }
   }
 
-  private boolean admit(StoredItem item) {
-    long bytes = item.content().sizeBytes();
-    if (window.isEmpty() || window.bytes() + bytes <= WINDOW_BYTES_MIN) {
-      budget.force(bytes);
-      return true;
-    }
-    return window.size() < limits.windowItems()
-        && window.bytes() + bytes <= limits.windowSize().bytes()
-        && budget.take(bytes);
-  }
-
-  /// Gives back the bytes of an item that left the window.
-  void released(StoredItem item) {
-    budget.release(item.content().sizeBytes());
-  }
-
-  boolean wantsRefill() {
-    long room =
-        Math.max(
-            WINDOW_BYTES_MIN,
-            Math.min(limits.windowSize().bytes(), window.bytes() + budget.freeBytes()));
-    return hasBeyond() && window.size() <= limits.windowItems() / 2 && window.bytes() <= room / 2;
-  }
-
-  PageLimit refillLimit() {
-    long bytes = Math.clamp(budget.freeBytes(), WINDOW_BYTES_MIN, limits.refillSize().bytes());
-    return new PageLimit(limits.refillItems(), bytes);
-  }
-
-  /// What the next refill reads; until its rows come, new items are remembered.
-  PositionRange beginRefill() {
-    sinceRefill.clear();
-    sinceRefillBytes = 0;
-    sinceRefillComplete = true;
-    return beyond();
-  }
-
-  /// Takes in the rows that follow the window.
+  /// Takes in what is stored as a lease, if it is a note.
   ///
-  /// @param to the end of the range that was read
-  /// @param complete whether it has no further rows
-  /// @return whether there was room for all of them
-  boolean refill(List<StoredItem> rows, long to, boolean complete) {
-    boolean all = addAll(rows);
-    if (all && complete) {
-      windowEnd = Math.max(windowEnd, to);
-      if (sinceRefillComplete && addAll(sinceRefill)) {
-        windowEnd = tail;
-      }
-    }
-    sinceRefill.clear();
-    sinceRefillBytes = 0;
-    sinceRefillComplete = false;
-    return all;
+  /// @return whether it is one
+  boolean loadNote(StoredLease lease) {
+    return strandsMark.load(lease) || notQueuedMark.load(lease);
   }
 
-  /// What follows the window now.
-  PositionRange beyond() {
-    return new PositionRange(windowEnd + 1, tail);
-  }
-
-  /// Takes in rows that follow the window, read during a turn.
-  ///
-  /// @param rows the first rows of [#beyond]; none: there are none
-  /// @param isThere whether the turn has left a row where it was
-  /// @return whether there may be more, and room for them
-  boolean readOn(List<StoredItem> rows, LongPredicate isThere) {
-    if (rows.isEmpty()) {
-      windowEnd = tail;
-      return false;
-    }
-    boolean all = addAll(rows.stream().filter(row -> isThere.test(row.position())).toList());
-    if (all) {
-      windowEnd = Math.max(windowEnd, rows.getLast().position());
-    }
-    return all && hasBeyond();
-  }
-
-  /// The row at `position` is ready again, in its old place. The turn brings it back into the
-  /// window before it deals.
-  void returned(long position) {
-    if (position <= windowEnd) {
-      returned.add(position);
-    }
-  }
-
-  /// The positions of the rows that are missing in the window, rising.
-  long[] takeReturned() {
-    long[] taken = returned.stream().mapToLong(Long::longValue).sorted().toArray();
-    returned.clear();
-    return taken;
-  }
-
-  /// Brings such rows back into the window, as far as there is room for them.
-  void bringBack(List<StoredItem> rows) {
-    for (StoredItem row : rows) {
-      if (!admit(row)) {
-        endWindowBefore(row.position());
-        return;
-      }
-      window.addBack(row);
-    }
-  }
-
-  /// A refill reads on from `position`.
-  void endWindowBefore(long position) {
-    long before = window.bytes();
-    window.removeFrom(position);
-    budget.release(before - window.bytes());
-    windowEnd = position - 1;
-    sinceRefillComplete = false;
-    touchRange();
-  }
-
-  /// Adds rows as long as there is room.
-  private boolean addAll(List<StoredItem> rows) {
-    for (StoredItem row : rows) {
-      long position = row.position();
-      if (position <= windowEnd) {
-        continue;
-      }
-      if (position >= lowWater.ready() && !leases.holds(position)) {
-        if (!admit(row)) {
-          return false;
-        }
-        window.add(row);
-      }
-      windowEnd = position;
-      lastPlacedAt = Math.max(lastPlacedAt, row.head().placedAt());
-    }
-    return true;
+  /// Writes the notes that have changed. At the end of a turn, since a note takes a number, and the
+  /// items of a produce have numbers without a gap.
+  void writeNotes(Changes changes) {
+    strandsMark.write(changes, positions);
+    notQueuedMark.write(changes, positions);
   }
 
   // Clear
 
-  /// Everything ready that is stored now and under no lease is gone.
-  void clearReady() {
-    budget.release(window.bytes());
-    window.clear();
-    returned.clear();
-    lowWater = new LowWater(nextReady(), lowWater.notReady());
-    windowEnd = tail;
-    sinceRefillComplete = false;
+  LowWater lowWater() {
+    return lowWater;
+  }
+
+  Marks marks() {
+    return new Marks(
+        lowWater.ready(),
+        Math.max(lowWater.notReady(), strandsMark.mark()),
+        Math.max(lowWater.notReady(), notQueuedMark.mark()),
+        lines.hasStrands());
+  }
+
+  /// Everything that is ready or in a strand now, and under no lease, is gone.
+  void clearQueued() {
+    lowWater = new LowWater(lines.ready.nextPosition(), lowWater.notReady());
+    if (lines.hasStrands()) {
+      strandsMark.set(nextNotReady());
+    }
+    clearLines();
     counts.clearReady(leases.items(), leases.createdSumMillis());
     touchRange();
   }
 
-  /// Everything that is not ready now is gone.
-  void clearNotReady() {
+  /// Everything else is gone.
+  void clearNotQueued() {
     schedule.clear();
     dead.clear();
     redriven.clear();
-    lowWater = new LowWater(lowWater.ready(), nextNotReady());
+    if (lines.hasStrands()) {
+      notQueuedMark.set(nextNotReady());
+    } else {
+      lowWater = new LowWater(lowWater.ready(), nextNotReady());
+    }
     counts.clearScheduled();
     touchRange();
   }
 
-  /// The mark up to which everything is gone. It stays below what is leased, since that may come
-  /// back to its place; only a clear passes over leased items.
+  /// The mark up to which all ready rows are gone. It stays below what is leased, since that may
+  /// come back to its place; only a clear passes over leased items.
   LowWater raiseLowWater() {
-    StoredItem first = window.peek();
-    long ready = Math.min(leases.firstPosition(), first == null ? windowEnd + 1 : first.position());
+    StoredItem first = lines.ready.window.peek();
+    long waiting = first == null ? lines.ready.windowEnd() + 1 : first.position();
+    long ready = Math.min(leases.firstReadyPosition(), waiting);
     lowWater = new LowWater(Math.max(lowWater.ready(), ready), lowWater.notReady());
     return lowWater;
   }
 
   boolean isCleared(ItemHead head) {
-    return Position.isReady(head.position())
-        ? head.position() < lowWater.ready()
-        : head.position() < lowWater.notReady();
+    return marks().isCleared(head);
   }
 
   /// Gives all budgets back.
   void discard() {
-    budget.release(window.bytes());
-    window.clear();
+    clearLines();
     leases.clear();
+  }
+
+  private void clearLines() {
+    for (Line line : lines.all()) {
+      line.clear();
+    }
   }
 }

@@ -2,6 +2,8 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.storage.Strand;
+
 /// The numbers of a partition after a turn. Times are microseconds since 1970.
 ///
 /// @param total ready and leased items
@@ -15,9 +17,11 @@ import static java.util.Objects.requireNonNull;
 /// @param baseMillis milliseconds since 1970
 /// @param ready items in memory that can be leased at once; 0 in a queue that is paused
 /// @param more whether ready items beyond these may be stored
-/// @param headPlacedAt when the first ready item took its place, [Long#MAX_VALUE] if there is none
-///   in memory
-/// @param clockOffset the clock by which that is meant, the database's, minus this node's
+/// @param headPlacedAt when the ready item that has waited longest took its place, [Long#MAX_VALUE]
+///   if there is none in memory
+/// @param priority the first of which items wait
+/// @param nextPlacedAt as `headPlacedAt`, of the item that is next by priority
+/// @param clockOffset the clock by which these are meant, the database's, minus this node's
 public record PartitionStats(
     Status status,
     long epoch,
@@ -31,6 +35,8 @@ public record PartitionStats(
     int ready,
     boolean more,
     long headPlacedAt,
+    int priority,
+    long nextPlacedAt,
     long clockOffset,
     long produced,
     long leases,
@@ -56,7 +62,29 @@ public record PartitionStats(
 
   static PartitionStats of(Status status) {
     return new PartitionStats(
-        status, 0, 0, 0, 0, false, 0, 0, 0, 0, false, Long.MAX_VALUE, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+        status,
+        0,
+        0,
+        0,
+        0,
+        false,
+        0,
+        0,
+        0,
+        0,
+        false,
+        Long.MAX_VALUE,
+        Strand.PRIORITY_NORMAL,
+        Long.MAX_VALUE,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0);
   }
 
   /// Items that wait to be leased: what a choice between partitions goes by.

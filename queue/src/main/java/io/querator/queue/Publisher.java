@@ -2,7 +2,6 @@ package io.querator.queue;
 
 import io.querator.queue.PartitionStats.Status;
 import io.querator.storage.PartitionKey;
-import io.querator.storage.StoredItem;
 import org.jspecify.annotations.Nullable;
 
 /// Tells other threads how a partition is after each turn. Owned by the partition loop; only
@@ -39,6 +38,7 @@ final class Publisher {
   void publish(Status status, @Nullable PartitionMemory memory, Totals totals, boolean paused) {
     schedule = memory == null ? null : memory.schedule;
     stats = memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused);
+    room.sawPriority(stats.priority());
     room.changed();
     if (memory != null && !paused) {
       lookAgain(memory);
@@ -48,7 +48,7 @@ final class Publisher {
   private static PartitionStats stats(
       Status status, PartitionMemory memory, Totals totals, boolean paused) {
     ItemCounts counts = memory.counts;
-    StoredItem head = memory.window.peek();
+    Line next = memory.lines.firstWithItems();
     return new PartitionStats(
         status,
         memory.opened().epoch().value(),
@@ -59,9 +59,11 @@ final class Publisher {
         counts.createdSumMillis(),
         memory.leases.deadlineSumMillis(),
         counts.baseMillis(),
-        paused ? 0 : memory.window.size(),
-        !paused && memory.hasBeyond(),
-        head == null ? Long.MAX_VALUE : head.head().placedAt(),
+        paused ? 0 : memory.lines.size(),
+        !paused && memory.lines.hasBeyond(),
+        memory.lines.oldestPlacedAt(),
+        memory.lines.firstPriority(),
+        next.headPlacedAt(),
         memory.clockOffset,
         totals.produced,
         totals.leased,
@@ -77,7 +79,7 @@ final class Publisher {
   /// the published numbers, and may have come after the turn looked into the room but before its
   /// numbers were there. If no call waits here, one may on another node.
   private void lookAgain(PartitionMemory memory) {
-    if (memory.window.isEmpty()) {
+    if (memory.lines.size() == 0) {
       return;
     }
     if (room.hasWaiterFor(key)) {

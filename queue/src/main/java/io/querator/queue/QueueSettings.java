@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.RetryRule;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -22,7 +23,8 @@ public record QueueSettings(
     int maxAttempts,
     String deadQueue,
     RetryRule retries,
-    boolean paused) {
+    boolean paused,
+    Flow flow) {
   /// By which the delay of a retry grows where the queue has a delay and no factor.
   private static final double FACTOR = 2;
 
@@ -30,7 +32,7 @@ public record QueueSettings(
   /// their consumers want.
   public QueueSettings(
       Duration leaseTimeout, Duration expireTimeout, int maxAttempts, String deadQueue) {
-    this("", leaseTimeout, expireTimeout, maxAttempts, deadQueue, RetryRule.NONE, false);
+    this("", leaseTimeout, expireTimeout, maxAttempts, deadQueue, RetryRule.NONE, false, Flow.NONE);
   }
 
   public QueueSettings {
@@ -39,6 +41,7 @@ public record QueueSettings(
     requireNonNull(expireTimeout, "expireTimeout");
     requireNonNull(deadQueue, "deadQueue");
     requireNonNull(retries, "retries");
+    requireNonNull(flow, "flow");
   }
 
   /// Whether an item that has been leased so often may not be tried again.

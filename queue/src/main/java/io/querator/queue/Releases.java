@@ -30,7 +30,7 @@ final class Releases {
     return key(0, 0);
   }
 
-  /// What remembers that the item at `position`, a ready one, was released `count` times.
+  /// What remembers that the item at `position` was released `count` times.
   static KeyEntry key(long position, int count) {
     KeyHash hash = new KeyHash(PREFIX | position >>> 32, position << 32 | count);
     return new KeyEntry(hash, KeyEntry.KEPT, hash, position, count);

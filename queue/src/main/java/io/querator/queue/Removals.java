@@ -1,7 +1,6 @@
 package io.querator.queue;
 
 import io.querator.storage.ItemHead;
-import io.querator.storage.Position;
 import io.querator.storage.StoredItem;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +25,10 @@ final class Removals {
         memory.leases.leases().forEach(lease -> moves.changes.endLease(lease.id));
         memory.leases.clear();
       }
-      memory.clearReady();
+      memory.clearQueued();
     }
     if (clear.scheduled()) {
-      memory.clearNotReady();
+      memory.clearNotQueued();
     }
     moves.changes.lowWater(memory.lowWater());
     return true;
@@ -60,19 +59,17 @@ final class Removals {
   /// The item `id`, if it is ready; or null.
   private @Nullable ItemHead ready(ItemId id) {
     long position = id.position();
-    boolean may =
-        id.partition().equals(memory.key())
-            && Position.isReady(position)
-            && !memory.leases.holds(position);
+    boolean may = id.partition().equals(memory.key()) && !memory.leases.holds(position);
+
     ItemHead head = may ? unleased(position) : null;
-    return head != null && id.names(head) ? head : null;
+    return head != null && head.isQueued() && id.names(head) ? head : null;
   }
 
   private void delete(ItemId id) {
     long position = id.position();
     ItemHead leased = memory.leases.find(id);
     if (leased != null) {
-      moves.endHold(position);
+      moves.endHold(leased);
       moves.removeReady(leased);
       return;
     }
@@ -80,7 +77,7 @@ final class Removals {
     if (head == null || !id.names(head)) {
       return;
     }
-    if (Position.isReady(position)) {
+    if (head.isQueued()) {
       deleteReady(head);
     } else {
       deleteNotReady(head);
@@ -93,11 +90,12 @@ final class Removals {
   }
 
   private void takeFromWindow(ItemHead head) {
-    StoredItem item = memory.window.remove(head.position());
+    Line line = memory.lines.of(head.dueAt());
+    StoredItem item = line.window.remove(head.position());
     if (item == null) {
       memory.touchRange();
     } else {
-      memory.released(item);
+      line.released(item);
     }
   }
 
@@ -109,7 +107,7 @@ final class Removals {
       memory.touchRange();
     }
     moves.removeNotReady(head);
-    if (head.dueAt() < ItemHead.REDRIVEN) {
+    if (head.isScheduled()) {
       moves.forgetSource(head);
     }
   }

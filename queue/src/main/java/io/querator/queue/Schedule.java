@@ -2,11 +2,13 @@ package io.querator.queue;
 
 import io.querator.storage.Due;
 import io.querator.storage.ItemHead;
+import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The scheduled items that are due first. Owned by the partition loop; any thread may count them.
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// gone.
 final class Schedule {
   /// After every scheduled item.
-  static final Due END = new Due(ItemHead.REDRIVEN - 1, Long.MAX_VALUE);
+  static final Due END = new Due(Strand.MIN - 1, Long.MAX_VALUE);
 
   private final int itemsMax;
 
@@ -96,6 +98,11 @@ final class Schedule {
   @Nullable ItemHead get(long position) {
     Due due = byPosition.get(position);
     return due == null ? null : byDue.get(due);
+  }
+
+  /// What [#takeDue] would take.
+  Stream<ItemHead> peekDue(long now, int max) {
+    return byDue.values().stream().takeWhile(head -> head.dueAt() <= now).limit(max);
   }
 
   /// Takes out up to `max` items that are due by `now`.

@@ -5,6 +5,8 @@ import io.querator.storage.KeyHash;
 import io.querator.storage.StoredItem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// What a turn does without a command: it ends leases that ran out, buries expired items, wakes
 /// scheduled ones, and cleans up. Owned by the partition loop; lives for one turn.
@@ -25,13 +27,25 @@ final class TimePassing {
     this.rowsMax = rowsMax;
   }
 
+  /// The positions of the rows that [#run] may wake, rising.
+  long[] waking() {
+    return Stream.concat(refused.stream(), memory.schedule.peekDue(moves.now, rowsLeft()))
+        .mapToLong(ItemHead::position)
+        .sorted()
+        .toArray();
+  }
+
   /// Ends leases, buries what has expired, wakes what is due.
-  void run() {
+  ///
+  /// @param strands by position, where the rows of [#waking] go; absent: among the ready rows
+  void run(Map<Long, Long> strands) {
     memory.releases.removeStray(rowsLeft(), moves.changes);
     expireLeases();
-    expireWindow();
-    refused.forEach(this::wake);
-    wakeDue();
+    for (Line line : memory.lines.all()) {
+      expireWindow(line);
+    }
+    refused.forEach(head -> wake(head, strands));
+    memory.schedule.takeDue(moves.now, rowsLeft()).forEach(head -> wake(head, strands));
   }
 
   /// Whether items have become ready since it was their time.
@@ -50,7 +64,7 @@ final class TimePassing {
     }
     for (ItemHead head : memory.leases.expired(ended, rowsLeft())) {
       moves.totals.leasesExpired++;
-      moves.endHold(head.position());
+      moves.endHold(head);
       boolean exhausted = moves.settings.isExhausted(head.attempts());
       if (exhausted || head.expireAt() <= moves.now) {
         moves.bury(head, exhausted ? DropReason.ATTEMPTS_EXHAUSTED : DropReason.EXPIRED);
@@ -61,33 +75,30 @@ final class TimePassing {
     }
   }
 
-  private void expireWindow() {
+  private void expireWindow(Line line) {
     if (rowsLeft() == 0) {
       return;
     }
-    for (StoredItem item : memory.window.takeExpired(moves.now, rowsLeft())) {
-      memory.released(item);
+    for (StoredItem item : line.window.takeExpired(moves.now, rowsLeft())) {
+      line.released(item);
       moves.totals.expired++;
       moves.bury(item.head(), DropReason.EXPIRED);
     }
   }
 
-  private void wakeDue() {
-    memory.schedule.takeDue(moves.now, rowsLeft()).forEach(this::wake);
-  }
-
   /// An item that has expired while it was not ready gets its whole time again, so that it can be
   /// leased at all.
-  private void wake(ItemHead head) {
+  private void wake(ItemHead head, Map<Long, Long> strands) {
     woken = true;
     long now = moves.now;
-    moves.wake(head, head.expireAt() <= now ? now + moves.settings.expireMicros() : null);
+    Line line = memory.lines.of(strands.getOrDefault(head.position(), ItemHead.READY));
+    moves.wake(head, line, head.expireAt() <= now ? now + moves.settings.expireMicros() : null);
   }
 
   /// Buries ready rows that were found expired beyond the window.
   void expireBeyond(List<ItemHead> found) {
     for (ItemHead head : found) {
-      boolean beyond = head.position() > memory.windowEnd();
+      boolean beyond = head.position() > memory.lines.of(head.dueAt()).windowEnd();
       if (beyond && !memory.leases.holds(head.position()) && !memory.isCleared(head)) {
         moves.totals.expired++;
         memory.touchRange();
@@ -96,10 +107,10 @@ final class TimePassing {
     }
   }
 
-  /// Deletes rows below the low-water mark that are not leased.
+  /// Deletes those rows that are below their mark and not leased.
   void removeGarbage(List<ItemHead> found) {
     for (ItemHead head : found) {
-      if (!memory.leases.holds(head.position())) {
+      if (memory.isCleared(head) && !memory.leases.holds(head.position())) {
         moves.changes.remove(head.position());
         moves.forgetKeys(head);
       }

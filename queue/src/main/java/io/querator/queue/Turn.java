@@ -85,9 +85,10 @@ final class Turn {
     memory().endedLeases.delete(changes());
   }
 
-  void letTimePass() {
+  /// @param strands see [TimePassing#run]
+  void letTimePass(Map<Long, Long> strands) {
     takeBackUntold();
-    time.run();
+    time.run(strands);
   }
 
   /// Decides the command and keeps its reply back.
@@ -144,5 +145,10 @@ final class Turn {
   /// Of a lease that is dealt at `dealtAt`.
   long leaseDeadline(long dealtAt) {
     return dealtAt + moves.settings.leaseMicros();
+  }
+
+  /// An item that took its place before has waited longer than the queue's patience.
+  long overdueBefore() {
+    return moves.now + memory().clockOffset - settings().flow().patienceMicros();
   }
 }

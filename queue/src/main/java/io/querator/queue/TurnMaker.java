@@ -1,8 +1,12 @@
 package io.querator.queue;
 
+import io.querator.storage.ItemExtra;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StoredItem;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /// Fills a turn in the order that holds for all turns: what was read meanwhile, the passing of
@@ -10,6 +14,9 @@ import java.util.function.LongSupplier;
 final class TurnMaker {
   /// How many rows are read by their positions, without knowing how large they are.
   private static final int RETURNED_MAX = 16;
+
+  /// Of how many rows the extra is read at a time: each may have some kilobytes.
+  private static final int EXTRAS_MAX = 1_000;
 
   private final PartitionStore store;
   private final PartitionLimits limits;
@@ -41,10 +48,13 @@ final class TurnMaker {
       List<Message.Sent> messages,
       List<Submission<?>> commands,
       long now) {
+    for (Line line : turn.memory().lines.all()) {
+      line.beginTurn();
+    }
     boolean outdated = upkeep.accept(messages, turn, now);
     boolean mayNotWait = beginWaiting(commands, turn.memory());
     readOn(turn, outdated || mayNotWait);
-    turn.letTimePass();
+    turn.letTimePass(strandsOfWaking(turn));
     for (Submission<?> command : commands) {
       turn.decide(command);
       upkeep.decided(command.command, turn.memory(), now);
@@ -52,11 +62,14 @@ final class TurnMaker {
     if (turn.settings().deadQueue().isEmpty() && !turn.memory().dead.isEmpty()) {
       turn.time().removeDead(limits.turnItems());
     }
-    bringBack(turn);
+    for (Line line : turn.memory().lines.all()) {
+      bringBack(turn, line);
+    }
     if (!turn.settings().paused() && !waitsForWoken(turn)) {
       dealer.deal(clock);
     }
     turn.memory().endedLeases.deleteIfDue(turn.changes(), now);
+    turn.memory().writeNotes(turn.changes());
     upkeep.markLowWater(turn, now);
   }
 
@@ -74,39 +87,66 @@ final class TurnMaker {
     return any;
   }
 
+  /// By position, where the rows go that this turn may wake. Only their extra tells.
+  private Map<Long, Long> strandsOfWaking(Turn turn) {
+    if (!turn.memory().lines.hasStrands()) {
+      return Map.of();
+    }
+    long[] waking = turn.time().waking();
+    Map<Long, Long> strands = new HashMap<>();
+    for (int from = 0; from < waking.length; from += EXTRAS_MAX) {
+      long[] page = Arrays.copyOfRange(waking, from, Math.min(waking.length, from + EXTRAS_MAX));
+      store
+          .extras(turn.memory().opened(), page)
+          .forEach((position, extra) -> strands.put(position, ItemExtra.strand(extra)));
+    }
+    return strands;
+  }
+
   /// Completes the window with what has come back to its place. If that is much, the window ends
   /// before it, and is filled anew from there.
-  private void bringBack(Turn turn) {
+  private void bringBack(Turn turn, Line line) {
     PartitionMemory memory = turn.memory();
-    long[] positions = memory.takeReturned();
+    long[] positions = line.takeReturned();
     if (positions.length > RETURNED_MAX) {
-      memory.endWindowBefore(positions[0]);
+      line.endWindowBefore(positions[0]);
     } else if (positions.length > 0) {
       List<StoredItem> rows = store.items(memory.opened(), positions);
-      memory.bringBack(rows.stream().filter(row -> !turn.changes().takes(row.position())).toList());
+      line.bringBack(rows.stream().filter(row -> !turn.changes().takes(row.position())).toList());
     }
   }
 
   /// Reads what follows the window if lease calls want more than it holds: a call gets all that was
   /// ready before it. Retried items and the like come to the tail without their content, and a
-  /// background read may not be back yet. An empty window is left to the background, unless
-  /// `atOnce`: a call may not want to wait, or what the background has read is out of date, as it
-  /// may be again and again while consumers complete what lies behind the window.
+  /// background read may not be back yet. Where all windows are empty, it is left to the
+  /// background, unless `atOnce`: a call may not want to wait, or what the background has read is
+  /// out of date, as it may be again and again while consumers complete what lies behind the
+  /// window.
   private void readOn(Turn turn, boolean atOnce) {
     if (turn.settings().paused()) {
       return;
     }
     PartitionMemory memory = turn.memory();
-    boolean more = atOnce || !memory.window.isEmpty();
-    while (more && memory.wantsRefill() && isShort(memory)) {
-      List<StoredItem> rows = store.items(memory.opened(), memory.beyond(), memory.refillLimit());
-      more = memory.readOn(rows, position -> !turn.changes().takes(position));
+    if (!atOnce && memory.lines.size() == 0) {
+      return;
+    }
+    for (Line line : memory.lines.all()) {
+      boolean more = true;
+      while (more && line.wantsRefill() && isShort(memory)) {
+        List<StoredItem> rows =
+            new LineRows(store, memory.opened(), line.dueAt)
+                .items(line.beyond(), line.refillLimit());
+        more = line.readOn(rows, position -> !turn.changes().takes(position));
+      }
+      if (line.hasBeyond()) {
+        return; // lower priorities wait for it
+      }
     }
   }
 
   /// Whether lease calls want more than a turn could deal from the window.
   private boolean isShort(PartitionMemory memory) {
-    int ready = memory.window.size();
+    int ready = memory.lines.dealable();
     return ready < limits.turnItems() && room.wantsMore(ready, memory.key());
   }
 

@@ -93,21 +93,25 @@ final class Upkeep {
   private void take(Message message, Turn turn, long now) {
     PartitionMemory memory = turn.memory();
     switch (message) {
-      case Message.Refilled(var range, var rows, var complete) ->
-          memory.refill(rows, range.to(), complete);
+      case Message.Refilled(var dueAt, var range, var rows, var complete) ->
+          memory.lines.of(dueAt).refill(rows, range.to(), complete);
       case Message.DueLoaded(var rows, var to) ->
           memory.schedule.load(notCleared(rows, memory), to);
-      case Message.ExpiredFound(var rows, var next, var more) -> {
-        turn.time().expireBeyond(rows);
-        background.scannedExpired(next, more, now);
+      case Message.ExpiredFound found -> {
+        turn.time().expireBeyond(found.rows());
+        background.scannedExpired(found, now);
       }
       case Message.GarbageFound(var rows, var rest) -> {
         turn.time().removeGarbage(rows);
         background.scannedGarbage(rest);
       }
-      case Message.Counted(var ready, var notReady) -> {
-        memory.counts.counted(ready.items(), ready.createdSumMillis());
-        memory.counts.countedScheduled(notReady.items());
+      case Message.Counted(var queued, var notQueued) -> {
+        if (queued != null) {
+          memory.counts.counted(queued.items(), queued.createdSumMillis());
+        }
+        if (notQueued != null) {
+          memory.counts.countedScheduled(notQueued.items());
+        }
       }
       case Message.DeadFound(var rows, var complete) ->
           memory.dead.load(notCleared(rows, memory), complete);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.Outcome.Reason;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ public final class WaitingRoom {
   private int promised;
 
   private volatile int size;
+  private volatile boolean hasPriorities;
   private final AtomicLong changes = new AtomicLong();
 
   /// A room of one partition.
@@ -74,6 +76,18 @@ public final class WaitingRoom {
       return waiting.keySet().stream().limit(max).map(Waiter::clientId).toList();
     } finally {
       lock.unlock();
+    }
+  }
+
+  /// Whether the queue is known to have had items with a priority.
+  public boolean hasPriorities() {
+    return hasPriorities;
+  }
+
+  /// A partition of the queue, on any node, has items of `priority` first.
+  public void sawPriority(int priority) {
+    if (priority != Strand.PRIORITY_NORMAL) {
+      hasPriorities = true;
     }
   }
 

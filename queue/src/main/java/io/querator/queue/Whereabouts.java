@@ -1,12 +1,17 @@
 package io.querator.queue;
 
+import io.querator.storage.Strand;
+import java.util.Map;
+import java.util.stream.IntStream;
+
 /// Where an item is. Times are microseconds since 1970.
 public sealed interface Whereabouts {
   /// It waits to be leased.
   ///
   /// @param before how many items are dealt before it
+  /// @param higher how many of these have a higher priority
   /// @param exact false: there are more
-  record Waiting(long before, boolean exact) implements Whereabouts {}
+  record Waiting(long before, long higher, boolean exact) implements Whereabouts {}
 
   /// A client holds it.
   ///
@@ -25,6 +30,19 @@ public sealed interface Whereabouts {
   /// It is none of these as far as memory goes: if its row is there, it waits, or is scheduled for
   /// later than what memory holds.
   ///
-  /// @param before how many items are dealt before it, at least
-  record NotInMemory(long before) implements Whereabouts {}
+  /// @param known by priority, how many items that wait are in memory
+  record NotInMemory(Map<Integer, Integer> known) implements Whereabouts {
+    public NotInMemory {
+      known = Map.copyOf(known);
+    }
+
+    /// Where it is if it waits with `priority`.
+    public Waiting waiting(int priority) {
+      long higher =
+          IntStream.range(Strand.PRIORITY_FIRST, priority)
+              .map(other -> known.getOrDefault(other, 0))
+              .sum();
+      return new Waiting(higher + known.getOrDefault(priority, 0), higher, false);
+    }
+  }
 }

@@ -17,6 +17,7 @@ import io.querator.storage.ItemContent;
 import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemExtra.Death;
 import io.querator.storage.Position;
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.RetryRule;
 import io.querator.storage.StorageException;
 import io.querator.storage.TurnToken;
@@ -39,7 +40,8 @@ final class GivenBackTest {
 
   private static LoopHarness partition(int maxAttempts, RetryRule retries) {
     QueueSettings settings =
-        new QueueSettings("mail", LoopHarness.LEASE, HOUR, maxAttempts, "dead", retries, false);
+        new QueueSettings(
+            "mail", LoopHarness.LEASE, HOUR, maxAttempts, "dead", retries, false, Flow.NONE);
     return new LoopHarness(settings, PartitionLimits.DEFAULT, 100);
   }
 
@@ -328,7 +330,7 @@ final class GivenBackTest {
   void aPausedQueueLeasesNothingUntilItGoesOn() {
     QueueSettings open = new QueueSettings(LoopHarness.LEASE, HOUR, 0, "");
     QueueSettings paused =
-        new QueueSettings("", LoopHarness.LEASE, HOUR, 0, "", RetryRule.NONE, true);
+        new QueueSettings("", LoopHarness.LEASE, HOUR, 0, "", RetryRule.NONE, true, Flow.NONE);
     LoopHarness partition = LoopHarness.simple();
     partition.call(new Command.Configure(paused));
     partition.produce("a");

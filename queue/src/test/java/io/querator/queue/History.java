@@ -15,12 +15,15 @@ import io.querator.storage.Epoch;
 import io.querator.storage.Faults;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.ItemContent;
+import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyHash;
 import io.querator.storage.LowWater;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.RetryRule;
+import io.querator.storage.Strand;
 import io.querator.storage.memory.MemoryPartitionStore;
 import io.querator.storage.setting.ByteSize;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +50,7 @@ final class History {
   static final Duration LEASE = Duration.ofSeconds(10);
   static final Duration EXPIRE = Duration.ofSeconds(60);
   static final Duration RETRY_MAX = Duration.ofSeconds(5);
+  static final Duration PATIENCE = Duration.ofSeconds(8);
   private static final long DEADLINE_MICROS = 30_000_000;
   private static final int KEYS = 6;
 
@@ -69,6 +73,12 @@ final class History {
   private long version;
   private int payloads;
   private int clients;
+
+  /// After so many items they have priorities: at once, later, or never.
+  private final int plainItems;
+
+  /// Of all items. A long one fills windows, which take some kilobytes whatever their limits.
+  private final String reference;
 
   /// Whether a clear has been answered in the step under way.
   private boolean cleared;
@@ -135,6 +145,8 @@ final class History {
 
   History(long seed) {
     random = new SplittableRandom(seed);
+    plainItems = List.of(0, random.nextInt(200), Integer.MAX_VALUE).get(random.nextInt(3));
+    reference = random.nextInt(4) == 0 ? "x".repeat(1_000) : "";
     double rate = random.nextInt(3) == 0 ? 0 : random.nextDouble(0.15);
     faults = new SwitchedFaults(Faults.seeded(random.split(), rate));
     store =
@@ -187,7 +199,8 @@ final class History {
         random.nextInt(4) == 0 ? "" : DEAD_QUEUE,
         new RetryRule(
             Duration.ofSeconds(random.nextInt(3)), RETRY_MAX, 1.5, random.nextInt(3) == 0),
-        faults.on && random.nextInt(8) == 0);
+        faults.on && random.nextInt(8) == 0,
+        new Flow(PATIENCE));
   }
 
   private Side side(PartitionKey key) {
@@ -415,11 +428,13 @@ final class History {
 
   private ItemContent content(String payload, boolean poison) {
     byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
-    return new ItemContent("kind", poison ? POISON : "", "", bytes);
+    return new ItemContent("kind", poison ? POISON : reference, "", bytes)
+        .with(ItemExtra.NONE.withPriority(Model.priority(payload)));
   }
 
   private String payload() {
-    return "p" + ++payloads;
+    int priority = payloads < plainItems ? Strand.PRIORITY_NORMAL : random.nextInt(1, 6);
+    return "p" + ++payloads + "/" + priority;
   }
 
   private void produce(int count, boolean poison) {

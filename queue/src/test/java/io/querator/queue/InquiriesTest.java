@@ -11,8 +11,10 @@ import io.querator.queue.Outcome.Done;
 import io.querator.queue.Whereabouts.Leased;
 import io.querator.queue.Whereabouts.NotInMemory;
 import io.querator.queue.Whereabouts.Waiting;
+import io.querator.storage.Strand;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class InquiriesTest {
@@ -72,8 +74,9 @@ final class InquiriesTest {
     partition.settle();
     ask(new Complete(ids.subList(3, 4)));
 
-    assertThat(ask(new Locate(ids.get(2)))).isEqualTo(new Waiting(2, true));
-    assertThat(ask(new Locate(ids.get(3)))).isEqualTo(new NotInMemory(3));
+    assertThat(ask(new Locate(ids.get(2)))).isEqualTo(new Waiting(2, 0, true));
+    assertThat(ask(new Locate(ids.get(3))))
+        .isEqualTo(new NotInMemory(Map.of(Strand.PRIORITY_NORMAL, 3)));
   }
 
   @Test

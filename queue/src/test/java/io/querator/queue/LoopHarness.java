@@ -12,12 +12,14 @@ import io.querator.storage.Faults;
 import io.querator.storage.Faults.CommitFault;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.ItemContent;
+import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
 import io.querator.storage.LowWater;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.PositionRange;
 import io.querator.storage.StoredLease;
 import io.querator.storage.memory.MemoryPartitionStore;
 import io.querator.storage.setting.ByteSize;
@@ -141,6 +143,10 @@ final class LoopHarness {
 
   List<StoredLease> storedLeases() {
     return store.leases(reader());
+  }
+
+  List<ItemHead> storedRows() {
+    return store.heads(reader(), new PositionRange(Long.MIN_VALUE, Long.MAX_VALUE), 10_000);
   }
 
   private static Opened reader() {

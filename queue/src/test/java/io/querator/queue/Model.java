@@ -10,6 +10,7 @@ import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
 import io.querator.storage.LowWater;
+import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionKey;
@@ -18,6 +19,7 @@ import io.querator.storage.Position;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
+import io.querator.storage.Strand;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -49,7 +51,7 @@ final class Model {
   private final Map<PartitionKey, Map<String, Row>> rows = new HashMap<>();
   private final Map<PartitionKey, Set<String>> gone = new HashMap<>();
   private final Map<PartitionKey, Set<String>> seen = new HashMap<>();
-  private final Map<PartitionKey, Long> highestLeased = new HashMap<>();
+  private final Map<Lane, Long> highestLeased = new HashMap<>();
   private final Map<String, String> origins = new HashMap<>();
   private final Map<ItemId, String> ids = new HashMap<>();
   private final Map<String, LeasedItem> lastLease = new HashMap<>();
@@ -121,6 +123,13 @@ final class Model {
   private record Row(
       Kind kind, ItemHead head, long deadline, int attempts, long lease, String client) {}
 
+  /// The items of a partition that wait with one priority.
+  private record Lane(PartitionKey partition, int priority) {
+    static Lane of(LeasedItem item) {
+      return new Lane(item.id().partition(), waitsWith(item.content()));
+    }
+  }
+
   private record Keyed(KeyHash request, String name, long at, boolean certain) {}
 
   Model(
@@ -134,6 +143,16 @@ final class Model {
 
   static String name(ItemContent content) {
     return new String(content.payload(), StandardCharsets.UTF_8);
+  }
+
+  /// Which its producer gave the item of this name.
+  static int priority(String name) {
+    return name.charAt(name.length() - 1) - '0';
+  }
+
+  private static int waitsWith(ItemContent content) {
+    boolean dead = !ItemExtra.decode(content.extra()).death().equals(ItemExtra.Death.NONE);
+    return dead ? Strand.PRIORITY_NORMAL : priority(name(content));
   }
 
   // What is told
@@ -219,7 +238,9 @@ final class Model {
 
   void leased(List<LeasedItem> items) {
     newAnswers.addAll(items);
-    assertThat(items).extracting(LeasedItem::id).isSorted();
+    items.stream()
+        .collect(Collectors.groupingBy(Lane::of))
+        .forEach((_, ofLane) -> assertThat(ofLane).extracting(LeasedItem::id).isSorted());
     for (LeasedItem item : items) {
       PartitionKey key = item.id().partition();
       String name = name(item.content());
@@ -389,7 +410,14 @@ final class Model {
   private Map<String, Row> look(PartitionKey key, LowWater lowWater) {
     Map<Long, StoredLease> leases = new HashMap<>();
     Map<Long, Integer> attempts = new HashMap<>();
+    Map<Integer, Long> marks = new HashMap<>();
     for (StoredLease lease : store.leases(anyone(key))) {
+      if (lease.positions().length == 2 && lease.positions()[1] == lease.id()) {
+        assertThat(marks.put(lease.attempts()[1], lease.positions()[0]))
+            .as("a second note")
+            .isNull();
+        continue;
+      }
       places.held(key, lease);
       for (int i = 0; i < lease.positions().length; i++) {
         leases.put(lease.positions()[i], lease);
@@ -399,26 +427,27 @@ final class Model {
     Map<String, Row> found = new HashMap<>();
     for (StoredItem item : read(key)) {
       long position = item.position();
-      StoredLease lease = leases.get(position);
+      long number = Position.number(position);
+      StoredLease lease = leases.get(number);
+      long noted = marks.getOrDefault(Strand.is(item.head().dueAt()) ? 2 : 3, 0L);
       boolean garbage =
           lease == null
-              && position < (Position.isReady(position) ? lowWater.ready() : lowWater.notReady());
+              && (Position.isReady(position)
+                  ? position < lowWater.ready()
+                  : position < lowWater.notReady() || number < noted);
       if (garbage) {
         continue;
       }
       Kind kind =
           lease != null
               ? Kind.LEASED
-              : Position.isReady(position) ? Kind.READY : waiting(item.head().dueAt());
+              : item.head().isQueued() ? Kind.READY : waiting(item.head().dueAt());
       String name = name(item.content());
       ItemId id = ItemId.of(key, item.head());
-      ids.put(id, name);
+      if (ids.put(id, name) == null || row(key, name).head().position() != position) {
+        placed(id, item);
+      }
       assertThat(deleted).as("what was deleted").doesNotContain(id);
-      String origin = ItemExtra.decode(item.content().extra()).origin();
-      String first = origin.isEmpty() ? id.toString() : origin;
-      assertThat(origins.computeIfAbsent(name, _ -> first))
-          .as("origin of " + name)
-          .isEqualTo(first);
       Row row =
           lease == null
               ? new Row(kind, item.head(), 0, item.head().attempts(), 0, "")
@@ -426,7 +455,7 @@ final class Model {
                   kind,
                   item.head(),
                   lease.deadline(),
-                  attempts.getOrDefault(position, 0),
+                  attempts.getOrDefault(number, 0),
                   lease.id(),
                   lease.client());
       if (found.put(name, row) != null) {
@@ -434,6 +463,20 @@ final class Model {
       }
     }
     return found;
+  }
+
+  /// Judges a row that is seen for the first time: rows never change.
+  private void placed(ItemId id, StoredItem item) {
+    String name = name(item.content());
+    ItemExtra extra = item.extra();
+    String first = extra.origin().isEmpty() ? id.toString() : extra.origin();
+    assertThat(origins.computeIfAbsent(name, _ -> first)).as("origin of " + name).isEqualTo(first);
+    assertThat(extra.priority()).as("priority of " + name).isEqualTo(priority(name));
+    if (item.head().isQueued()) {
+      assertThat(item.head().dueAt())
+          .as("strand of " + name)
+          .isEqualTo(Strand.of(waitsWith(item.content())));
+    }
   }
 
   private static Kind waiting(long dueAt) {
@@ -475,7 +518,13 @@ final class Model {
     }
     before.forEach((name, was) -> place(key, name, was, row(after, name)));
     certainties(key, after);
-    order(key, after);
+    newAnswers.stream()
+        .filter(item -> item.id().partition().equals(key))
+        .collect(Collectors.groupingBy(Lane::of))
+        .forEach((lane, items) -> {
+          order(lane, items, after);
+          priorities(lane, items, after);
+        });
     counters(after, stats);
     rows.put(key, after);
     places.looked(key, store.leases(anyone(key)));
@@ -742,32 +791,30 @@ final class Model {
   }
 
   /// Lowest first, never backwards, nothing expired.
-  private void order(PartitionKey key, Map<String, Row> after) {
+  private void order(Lane lane, List<LeasedItem> items, Map<String, Row> after) {
+    PartitionKey key = lane.partition();
     long highest = Long.MIN_VALUE;
-    for (LeasedItem item : newAnswers) {
-      if (item.id().partition().equals(key)) {
-        if (!places.cameBack(key, item.id().position())) {
-          assertThat(item.id().position())
-              .as("positions rise across lease answers")
-              .isGreaterThan(highestLeased.getOrDefault(key, Long.MIN_VALUE));
-        }
-        highest = Math.max(highest, item.id().position());
-        Row row = after.get(name(item.content()));
-        if (row != null && row.kind() == Kind.LEASED) {
-          long leasedAt = item.deadline() - History.LEASE.toNanos() / 1_000;
-          assertThat(row.head().expireAt()).as("expired items").isGreaterThan(leasedAt);
-        }
+    for (LeasedItem item : items) {
+      if (!places.cameBack(key, item.id().position())) {
+        assertThat(item.id().position())
+            .as("positions rise across lease answers")
+            .isGreaterThan(highestLeased.getOrDefault(lane, Long.MIN_VALUE));
+      }
+      highest = Math.max(highest, item.id().position());
+      Row row = after.get(name(item.content()));
+      if (row != null && row.kind() == Kind.LEASED) {
+        long leasedAt = item.deadline() - History.LEASE.toNanos() / 1_000;
+        assertThat(row.head().expireAt()).as("expired items").isGreaterThan(leasedAt);
       }
     }
-    if (highest == Long.MIN_VALUE) {
-      return;
-    }
-    highestLeased.merge(key, highest, Math::max);
+
+    highestLeased.merge(lane, highest, Math::max);
     long now = clock.micros();
     for (Map.Entry<String, Row> entry : after.entrySet()) {
       Row row = entry.getValue();
       boolean passedOver =
           row.kind() == Kind.READY
+              && row.head().dueAt() == Strand.of(lane.priority())
               && row.head().position() < highest
               && !places.wasHeld(key, row.head().position())
               && row.head().expireAt() > now;
@@ -775,6 +822,29 @@ final class Model {
         throw new AssertionError("passed over: " + entry);
       }
     }
+  }
+
+  /// Only what is overdue is leased while an item of higher priority waits all the time.
+  private void priorities(Lane lane, List<LeasedItem> items, Map<String, Row> after) {
+    PartitionKey key = lane.partition();
+    long now = clock.micros();
+    boolean overdue =
+        items.stream()
+            .map(item -> row(after, name(item.content())))
+            .allMatch(row ->
+                row.kind() != Kind.LEASED
+                    || row.head().placedAt() < now - Micros.of(History.PATIENCE));
+    after.forEach((name, row) -> {
+      if (!overdue
+          && row.kind() == Kind.READY
+          && Strand.priority(row.head().dueAt()) < lane.priority()
+          && row.equals(row(key, name))
+          && !places.wasHeld(key, row.head().position())
+          && row.head().expireAt() > now) {
+        throw new AssertionError(
+            "%s is passed over for priority %d".formatted(name, lane.priority()));
+      }
+    });
   }
 
   private static void counters(Map<String, Row> after, PartitionStats stats) {

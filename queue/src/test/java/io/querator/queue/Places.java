@@ -1,6 +1,7 @@
 package io.querator.queue;
 
 import io.querator.storage.PartitionKey;
+import io.querator.storage.Position;
 import io.querator.storage.StoredLease;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +16,12 @@ final class Places {
   private final Set<Place> heldSinceLook = new HashSet<>();
   private final Map<PartitionKey, Long> clearedBelow = new HashMap<>();
 
-  private record Place(PartitionKey partition, long position) {}
+  private record Place(PartitionKey partition, long position) {
+    /// As leases name it.
+    Place {
+      position = Position.number(position);
+    }
+  }
 
   void held(PartitionKey key, StoredLease lease) {
     for (long position : lease.positions()) {
@@ -47,6 +53,6 @@ final class Places {
 
   /// Whether what is leased there was so during a clear, and cannot come back to its place.
   boolean isCleared(PartitionKey key, long position) {
-    return position < clearedBelow.getOrDefault(key, Long.MIN_VALUE);
+    return Position.number(position) < clearedBelow.getOrDefault(key, Long.MIN_VALUE);
   }
 }

@@ -2,10 +2,10 @@ package io.querator.service;
 
 import io.querator.client.Limits;
 import io.querator.queue.Command;
+import io.querator.queue.Marks;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
-import io.querator.storage.LowWater;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
@@ -126,7 +126,7 @@ final class Drains {
       return false;
     }
     pause(slot);
-    if (!isEmptyInStorage(partition, description.lowWater())) {
+    if (!isEmptyInStorage(partition, description.marks())) {
       return false;
     }
     List<PartitionRecord> forgotten = definitions.forget(queue.name(), Set.of(slot.key()));
@@ -150,11 +150,12 @@ final class Drains {
     ended.orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
-  private static boolean isEmptyInStorage(Partition partition, LowWater mark) {
+  private static boolean isEmptyInStorage(Partition partition, Marks marks) {
     PartitionStore store = partition.store();
     Opened opened = partition.opened();
-    return store.heads(opened, new PositionRange(mark.ready(), Long.MAX_VALUE), 1).isEmpty()
-        && store.heads(opened, new PositionRange(mark.notReady(), -1), 1).isEmpty();
+    PositionRange notReady = new PositionRange(Math.min(marks.strands(), marks.notQueued()), -1);
+    return store.heads(opened, new PositionRange(marks.ready(), Long.MAX_VALUE), 1).isEmpty()
+        && RowPages.first(store, opened, notReady, head -> !marks.isCleared(head)) == null;
   }
 
   private long deadline() {

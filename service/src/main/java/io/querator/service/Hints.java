@@ -136,18 +136,20 @@ final class Hints {
     log.atTrace().addKeyValue("node", node).addKeyValue("queue", queue).log("hints ended");
   }
 
-  /// A partition of the queue with something ready here; null if there is none.
+  /// A partition of the queue with something of the first priority that is ready here; null if
+  /// there is none.
   private @Nullable PartitionSlot readyHere(String queue) {
     ServedQueue served = queues.find(queue);
     if (served == null) {
       return null;
     }
+    PartitionSlot best = null;
     for (PartitionSlot slot : served.partitions()) {
-      if (slot.hasReady()) {
-        return slot;
+      if (slot.hasReady() && (best == null || slot.priority() < best.priority())) {
+        best = slot;
       }
     }
-    return null;
+    return best;
   }
 
   /// A queue is gone.

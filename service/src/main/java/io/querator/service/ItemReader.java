@@ -5,21 +5,23 @@ import io.querator.queue.Command.Description;
 import io.querator.queue.Command.LeaseState;
 import io.querator.queue.Command.Locate;
 import io.querator.queue.ItemId;
+import io.querator.queue.Marks;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
+import io.querator.queue.PartitionStats;
 import io.querator.queue.Whereabouts;
 import io.querator.storage.ItemHead;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
-import io.querator.storage.Position;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StorageException;
 import io.querator.storage.StoredItem;
+import io.querator.storage.Strand;
 import io.querator.storage.alarm.LimitedWait;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,15 +58,9 @@ public final class ItemReader {
   /// Which items are listed.
   public enum Kind {
     /// Queued and leased ones.
-    READY(PositionRange.READY),
+    READY,
     /// Those that are not ready yet.
-    SCHEDULED(PositionRange.NOT_READY);
-
-    private final PositionRange range;
-
-    Kind(PositionRange range) {
-      this.range = range;
-    }
+    SCHEDULED
   }
 
   /// Gives items in the order of their ids to `sink`, until it has had enough or there are no more.
@@ -82,6 +79,18 @@ public final class ItemReader {
       @Nullable ItemId pivot,
       long deadline,
       Predicate<ListedItem> sink) {
+    return listUpTo(Long.MAX_VALUE, queue, slot, kind, pivot, deadline, sink);
+  }
+
+  /// As [#list], without the items whose [io.querator.storage.Position#number] is above `last`.
+  public Outcome<Boolean> listUpTo(
+      long last,
+      ServedQueue queue,
+      PartitionSlot slot,
+      Kind kind,
+      @Nullable ItemId pivot,
+      long deadline,
+      Predicate<ListedItem> sink) {
     Outcome<Description> described = queue.call(slot, new Describe(new long[0]), deadline);
     Partition partition = slot.partition(deadline);
     if (!(described instanceof Done<Description>(var description)) || partition == null) {
@@ -89,21 +98,23 @@ public final class ItemReader {
     }
     PartitionStore store = partition.store();
     Opened opened = partition.opened();
-    long from =
-        pivot == null
-            ? kind.range.from()
-            : new PivotSearch(slot.key(), store, opened, kind.range).firstNotBefore(pivot);
-    RowPages pages = new RowPages(store, opened, kind.range, description.lowWater(), from);
+    ToLongFunction<PositionRange> from =
+        range ->
+            pivot == null
+                ? range.from()
+                : new PivotSearch(slot.key(), store, opened, range).firstNotBefore(pivot);
+    MergedPages pages =
+        new MergedPages(slot.key(), sources(partition, description.marks(), kind, from), last);
     try (ListBudget.Share memory = budget.open()) {
       while (true) {
-        if (!memory.resize(RowPages.BYTES, MEMORY_WAIT_MICROS)) {
+        if (!memory.resize(Math.max(RowPages.BYTES, pages.heldBytes()), MEMORY_WAIT_MICROS)) {
           return new NotExecuted<>(Reason.OVERLOADED);
         }
         List<StoredItem> rows = pages.next();
         if (rows.isEmpty()) {
           return new Done<>(true);
         }
-        if (!memory.resize(RowPages.bytes(rows), MEMORY_WAIT_MICROS)) {
+        if (!memory.resize(RowPages.bytes(rows) + pages.heldBytes(), MEMORY_WAIT_MICROS)) {
           return new NotExecuted<>(Reason.OVERLOADED);
         }
         Outcome<Description> page = queue.call(slot, new Describe(positions(rows)), deadline);
@@ -119,7 +130,7 @@ public final class ItemReader {
     }
   }
 
-  /// A position after which no item is leased now.
+  /// The number of a position after which no item is leased now.
   ///
   /// @throws StorageException if its storage is away
   public long lastLeased(PartitionSlot slot, long deadline) {
@@ -130,6 +141,25 @@ public final class ItemReader {
             .flatMapToLong(lease -> Arrays.stream(lease.positions()))
             .max()
             .orElse(Long.MIN_VALUE);
+  }
+
+  /// @param from gives the first position that is wanted of a range
+  private static List<RowPages.Source> sources(
+      Partition partition, Marks marks, Kind kind, ToLongFunction<PositionRange> from) {
+    RowPages pages = new RowPages(partition.store(), partition.opened(), marks);
+    if (kind == Kind.SCHEDULED) {
+      PartitionStats stats = partition.stats();
+      boolean onlyStrands = marks.hasStrands() && stats.exact() && stats.scheduled() == 0;
+      return onlyStrands
+          ? List.of()
+          : List.of(pages.notQueued(from.applyAsLong(PositionRange.NOT_READY)));
+    }
+    List<RowPages.Source> sources = new ArrayList<>();
+    sources.add(pages.ready(from.applyAsLong(PositionRange.READY)));
+    if (marks.hasStrands()) {
+      sources.addAll(pages.strands(from.applyAsLong(PositionRange.NOT_READY)));
+    }
+    return sources;
   }
 
   /// The item that has this id now, if there is one.
@@ -175,8 +205,10 @@ public final class ItemReader {
     Map<Long, LeaseState> leases = byPosition(now);
     long[] unleased =
         rows.stream()
-            .filter(row -> !leases.containsKey(row.position()) && isAbove(row.position(), now))
+            .filter(
+                row -> !leases.containsKey(row.position()) && !now.marks().isCleared(row.head()))
             .mapToLong(StoredItem::position)
+            .sorted()
             .toArray();
     Set<Long> there =
         store.heads(opened, unleased).stream().map(ItemHead::position).collect(Collectors.toSet());
@@ -197,12 +229,6 @@ public final class ItemReader {
     return leases;
   }
 
-  private static boolean isAbove(long position, Description description) {
-    return Position.isReady(position)
-        ? position >= description.lowWater().ready()
-        : position >= description.lowWater().notReady();
-  }
-
   /// Where an item of `slot` is.
   ///
   /// @return empty if it is not there; or why the partition could not be asked
@@ -216,7 +242,7 @@ public final class ItemReader {
           ? new NotExecuted<>(reason)
           : new NotExecuted<>(Reason.FAILING);
     }
-    if (!(where instanceof Whereabouts.NotInMemory(var before))) {
+    if (!(where instanceof Whereabouts.NotInMemory beyond)) {
       return new Done<>(Optional.of(where));
     }
     Outcome<Description> described = queue.call(slot, new Describe(new long[0]), deadline);
@@ -224,16 +250,16 @@ public final class ItemReader {
         partition.store().heads(partition.opened(), new long[] {id.position()}).stream()
             .filter(head -> ItemId.of(slot.key(), head).equals(id))
             .filter(head ->
-                described instanceof Done<Description>(var now) && isAbove(head.position(), now))
+                described instanceof Done<Description>(var now) && !now.marks().isCleared(head))
             .findFirst()
-            .map(head -> stored(head, before)));
+            .map(head -> stored(head, beyond)));
   }
 
-  private static Whereabouts stored(ItemHead head, long before) {
-    if (Position.isReady(head.position())) {
-      return new Whereabouts.Waiting(before, false);
+  private static Whereabouts stored(ItemHead head, Whereabouts.NotInMemory beyond) {
+    if (head.isQueued()) {
+      return beyond.waiting(Strand.priority(head.dueAt()));
     }
-    if (head.dueAt() < ItemHead.REDRIVEN) {
+    if (head.isScheduled()) {
       return new Whereabouts.Scheduled(head.dueAt());
     }
     return head.dueAt() == ItemHead.REDRIVEN ? new Whereabouts.Redriven() : new Whereabouts.Dying();
@@ -247,7 +273,7 @@ public final class ItemReader {
       ServedQueue queue, PartitionSlot slot, List<ItemId> ids, long deadline) {
     long[] positions =
         ids.stream()
-            .filter(id -> id.partition().equals(slot.key()) && Position.isReady(id.position()))
+            .filter(id -> id.partition().equals(slot.key()))
             .mapToLong(ItemId::position)
             .sorted()
             .distinct()
@@ -288,12 +314,12 @@ public final class ItemReader {
       Map<Long, LeaseState> leases,
       Description description) {
     ItemHead head = heads.get(id.position());
-    if (head == null || !ItemId.of(slot.key(), head).equals(id)) {
+    if (head == null || !head.isQueued() || !ItemId.of(slot.key(), head).equals(id)) {
       return ItemState.UNKNOWN;
     }
     if (leases.containsKey(id.position())) {
       return ItemState.LEASED;
     }
-    return isAbove(id.position(), description) ? ItemState.NOT_LEASED : ItemState.UNKNOWN;
+    return description.marks().isCleared(head) ? ItemState.UNKNOWN : ItemState.NOT_LEASED;
   }
 }

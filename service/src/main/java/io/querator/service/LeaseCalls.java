@@ -36,6 +36,9 @@ final class LeaseCalls {
   /// How long the partition that was chosen is waited for before the others are asked.
   private static final long FIRST_MICROS = 10_000;
 
+  /// The same in a queue with priorities, where the others may have less urgent items.
+  private static final long FIRST_RANKED_MICROS = 250_000;
+
   /// How long after its deadline a call waits for a lease that is being written.
   private static final long MARGIN_MICROS = 1_000_000;
 
@@ -131,8 +134,7 @@ final class LeaseCalls {
     }
     LeaseAnswer got = null;
     if (here != null) {
-      long wait = Math.min(FIRST_MICROS, remaining(deadline));
-      got = here.lease(() -> await(waiter.answer(), wait));
+      got = here.lease(() -> awaitFirst(waiter, here, deadline));
     } else if (first != null) {
       got = leaseElsewhere(waiter, first, deadline);
     }
@@ -141,6 +143,16 @@ final class LeaseCalls {
     }
     onDisconnect.accept(() -> room.abandon(waiter));
     return await(waiter, begun, deadline);
+  }
+
+  /// @return the answer of the partition that was chosen; null if the others are to be asked
+  private @Nullable LeaseAnswer awaitFirst(Waiter waiter, PartitionSlot slot, long deadline) {
+    long until = room.hasPriorities() ? Math.min(deadline, in(FIRST_RANKED_MICROS)) : 0;
+    LeaseAnswer got;
+    do {
+      got = await(waiter.answer(), Math.min(FIRST_MICROS, remaining(deadline)));
+    } while (got == null && remaining(until) > 0 && slot.hasReady());
+    return got;
   }
 
   /// Executes `command` in `slot`, whose waiter gets what its turn leases.
@@ -155,9 +167,11 @@ final class LeaseCalls {
         return new NextResult.Refused(new LeaseResult.Full());
       }
     }
-    if (waits && slots.get().size() > 1) {
+    boolean ranked = room.hasPriorities();
+    if ((waits || ranked) && slots.get().size() > 1) {
       otherNodes.peers().notifyLeasing(otherNodes.queue());
-      if (choice.movesOn(slots.get(), slot)) {
+      if ((waits && choice.movesOn(slots.get(), slot))
+          || (ranked && choice.givesWay(slots.get(), slot))) {
         room.leave(waiter, Reason.TIMEOUT);
       }
     }

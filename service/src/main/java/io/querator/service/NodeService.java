@@ -296,11 +296,14 @@ public final class NodeService implements AutoCloseable {
   ///
   /// @param waiting items
   /// @param headPlacedAt when the first of them took its place, [Long#MAX_VALUE] if there is none
-  public void learn(String queue, PartitionKey partition, long waiting, long headPlacedAt) {
+  /// @param priority of that one
+  public void learn(
+      String queue, PartitionKey partition, long waiting, long headPlacedAt, int priority) {
     ServedQueue served = queues.find(queue);
     PartitionSlot slot = served == null ? null : served.partition(partition);
-    if (slot != null) {
-      slot.remoteReady(new PartitionSlot.Ready(waiting, headPlacedAt));
+    if (served != null && slot != null) {
+      served.room().sawPriority(priority);
+      slot.remoteReady(new PartitionSlot.Ready(waiting, headPlacedAt, priority));
     }
   }
 

@@ -1,9 +1,13 @@
 package io.querator.service;
 
 import io.querator.service.PartitionSlot.Health;
+import io.querator.storage.Strand;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Which partition of a queue takes a produce or gives a lease, by the numbers that the partitions
@@ -17,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class PartitionChoice {
   /// One lease in so many takes the partition whose head has waited longest.
   private static final int OLDEST_EVERY = 8;
+
+  /// Which of these takes a partition of lower priority instead, if its head is overdue.
+  private static final int OVERDUE_TURN = OLDEST_EVERY / 2;
 
   /// Of so many calls that go on in the partition of their last items, one looks at the others.
   private static final int LOOK_AROUND_EVERY = 16;
@@ -33,6 +40,17 @@ final class PartitionChoice {
   private final AtomicLong produces = new AtomicLong();
   private final AtomicLong leases = new AtomicLong();
   private final AtomicLong stays = new AtomicLong();
+  private final LongSupplier overdueBefore;
+  private final AtomicLong rankedStays = new AtomicLong();
+
+  /// Whether a worker has left its partition so that the next lease takes an overdue one.
+  private final AtomicBoolean owesOverdue = new AtomicBoolean();
+
+  /// @param overdueBefore an item that took its place before has waited longer than the queue's
+  ///   patience
+  PartitionChoice(LongSupplier overdueBefore) {
+    this.overdueBefore = overdueBefore;
+  }
 
   /// For new items: of the healthiest active partitions, those of this node first, the one with the
   /// fewest waiting items; of equal ones that which was chosen longest ago.
@@ -96,9 +114,10 @@ final class PartitionChoice {
             slot.isActive() && !tried.contains(slot) && slot.healthForChoice() == Health.SERVING);
   }
 
-  /// For a lease, of the partitions with something ready, draining ones too: of those of this node
-  /// the one with the most waiting items, else of the others'; now and then, of all, the one whose
-  /// head has waited longest. Of equal ones that which was chosen longest ago.
+  /// For a lease, of the partitions with something ready of the first priority, draining ones too:
+  /// of those of this node the one with the most waiting items, else of the others'; now and then,
+  /// of all, the one whose head has waited longest. Of equal ones that which was chosen longest
+  /// ago.
   ///
   /// @return null if none has anything ready
   @Nullable PartitionSlot forLease(List<PartitionSlot> slots) {
@@ -107,15 +126,23 @@ final class PartitionChoice {
     PartitionSlot best = null;
     boolean bestHere = false;
     long bestRank = 0;
+    int bestPriority = Strand.PRIORITY_LAST;
+    boolean ranked = false;
     for (int i = 0; i < slots.size(); i++) {
       PartitionSlot slot = slots.get(i);
       boolean here = slot.hasReady();
       if (!here && !slot.isRemoteReady()) {
         continue;
       }
+      int priority = slot.priority();
+      ranked |= priority != Strand.PRIORITY_NORMAL;
+      if (priority > bestPriority) {
+        continue;
+      }
       long rank = oldest ? -slot.headPlacedAt() : slot.waiting();
       boolean better =
           best == null
+              || priority < bestPriority
               || (here != bestHere && !oldest
                   ? here
                   : rank > bestRank || (rank == bestRank && slot.lastLease() < best.lastLease()));
@@ -123,14 +150,22 @@ final class PartitionChoice {
         best = slot;
         bestHere = here;
         bestRank = rank;
+        bestPriority = priority;
       }
     }
-    if (!oldest) {
+    PartitionSlot overdue =
+        ranked && (owesOverdue.getAndSet(false) || number % OLDEST_EVERY == OVERDUE_TURN)
+            ? overdue(slots, bestPriority)
+            : null;
+    if (overdue != null) {
+      best = overdue;
+    } else if (!oldest) {
       PartitionSlot last = leased;
       if (last != null
           && mayJoin(last.leasing())
           && slots.contains(last)
           && last.hasReady()
+          && last.priority() == bestPriority
           && bestRank - last.waiting() <= APART_MAX) {
         best = last;
       }
@@ -142,6 +177,20 @@ final class PartitionChoice {
     return best;
   }
 
+  /// Of the partitions with a lower priority, the one whose head has waited longest; null unless
+  /// that is overdue.
+  private @Nullable PartitionSlot overdue(List<PartitionSlot> slots, int priority) {
+    long before = overdueBefore.getAsLong();
+    return slots.stream()
+        .filter(slot -> isReady(slot) && slot.priority() > priority && slot.headPlacedAt() < before)
+        .min(Comparator.comparingLong(PartitionSlot::headPlacedAt))
+        .orElse(null);
+  }
+
+  private static boolean isReady(PartitionSlot slot) {
+    return slot.hasReady() || slot.isRemoteReady();
+  }
+
   /// Whether a worker that would go on in `current` is to be given [#forLease] instead. New items
   /// go where few wait, so its partition may never run empty while the others grow old.
   boolean movesOn(List<PartitionSlot> slots, PartitionSlot current) {
@@ -149,8 +198,18 @@ final class PartitionChoice {
       return false;
     }
     long head = current.headPlacedAt();
-    return slots.stream()
-        .anyMatch(slot -> (slot.hasReady() || slot.isRemoteReady()) && slot.headPlacedAt() < head);
+    return slots.stream().anyMatch(slot -> isReady(slot) && slot.headPlacedAt() < head);
+  }
+
+  /// As [#movesOn], in a queue with priorities: whether another partition has a higher one, or it
+  /// is the turn of one that is overdue.
+  boolean givesWay(List<PartitionSlot> slots, PartitionSlot current) {
+    int priority = current.priority();
+    if (rankedStays.incrementAndGet() % OLDEST_EVERY == 0 && overdue(slots, priority) != null) {
+      owesOverdue.set(true);
+      return true;
+    }
+    return slots.stream().anyMatch(slot -> slot.priority() < priority && isReady(slot));
   }
 
   private static boolean mayJoin(int underWay) {

@@ -16,6 +16,7 @@ import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionRecord;
+import io.querator.storage.Strand;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.OptionalLong;
@@ -242,8 +243,9 @@ public final class PartitionSlot {
   ///
   /// @param waiting items that wait there
   /// @param headPlacedAt when the first of them took its place, [Long#MAX_VALUE] if there is none
-  record Ready(long waiting, long headPlacedAt) {
-    static final Ready NOTHING = new Ready(0, Long.MAX_VALUE);
+  /// @param priority of that one
+  record Ready(long waiting, long headPlacedAt, int priority) {
+    static final Ready NOTHING = new Ready(0, Long.MAX_VALUE, Strand.PRIORITY_NORMAL);
   }
 
   /// Items that wait, those of produce calls under way counted.
@@ -274,9 +276,16 @@ public final class PartitionSlot {
     return stats != null && stats.hasReady() && !hangs();
   }
 
+  /// When the item that is next took its place.
   long headPlacedAt() {
     PartitionStats stats = stats();
-    return stats == null ? remoteReady.headPlacedAt() : stats.headPlacedAt();
+    return stats == null ? remoteReady.headPlacedAt() : stats.nextPlacedAt();
+  }
+
+  /// The first priority of which items wait.
+  int priority() {
+    PartitionStats stats = stats();
+    return stats == null ? remoteReady.priority() : stats.priority();
   }
 
   long lastProduce() {

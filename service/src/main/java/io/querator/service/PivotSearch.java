@@ -40,6 +40,13 @@ final class PivotSearch {
     }
     long low = range.from();
     long high = range.to();
+    if (pivot.partition().equals(partition) && !range.contains(pivot.position())) {
+      // of the other part: often this one is empty, or begins later
+      ItemHead row = first(low, high);
+      if (row == null || ItemId.of(partition, row).compareTo(pivot) >= 0) {
+        return low;
+      }
+    }
     while (low < high) {
       long middle = low + ((high - low) >>> 1);
       ItemHead row = first(middle, high - 1);

@@ -1,85 +1,171 @@
 package io.querator.service;
 
-import io.querator.storage.LowWater;
+import io.querator.queue.Marks;
+import io.querator.storage.Due;
+import io.querator.storage.ItemHead;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.Position;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
+import io.querator.storage.Strand;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/// The rows of a partition in pages, in the order of their positions. Used by one thread.
+/// Rows of one kind in pages, in the order of their positions. Used by one thread.
 ///
-/// Below the low-water mark it reads only what is under a lease: the rest there is garbage, perhaps
-/// millions of rows of it.
+/// Below their mark only what is under a lease is read: the rest there is garbage, perhaps millions
+/// of rows of it.
 final class RowPages {
-  /// About what a page holds, unless its first item is larger.
+  /// About what the pages of one list hold, unless their first items are larger.
   static final long BYTES = 1 << 20;
 
   private static final int ITEMS = 500;
-  private static final PageLimit LIMIT = new PageLimit(ITEMS, BYTES);
 
   /// Rows that are read by their positions before it is known how large they are.
   private static final int FIRST_ITEMS = 8;
 
+  /// Rows that are read at a time, without content, to pass over them.
+  private static final int PASSED_ITEMS = 10_000;
+
   private final PartitionStore store;
   private final Opened opened;
-  private final PositionRange range;
-  private final long[] below;
-  private int nextBelow;
-  private int belowAtOnce = FIRST_ITEMS;
-  private long next;
-  private boolean ended;
-
-  /// @param range all ready, or all not-ready positions
-  /// @param from the first position wanted
-  RowPages(PartitionStore store, Opened opened, PositionRange range, LowWater mark, long from) {
-    this.store = store;
-    this.opened = opened;
-    this.range = range;
-    boolean ready = range.equals(PositionRange.READY);
-    long lowest = ready ? mark.ready() : mark.notReady();
-    below = ready && from < lowest ? leased(from, lowest) : new long[0];
-    next = Math.max(from, lowest);
-  }
-
-  private long[] leased(long from, long to) {
-    return store.leases(opened).stream()
-        .map(StoredLease::positions)
-        .flatMapToLong(Arrays::stream)
-        .filter(position -> from <= position && position < to)
-        .sorted()
-        .distinct()
-        .toArray();
-  }
+  private final Marks marks;
+  private final PageLimit limit;
 
   /// The next rows, at least one if there are any.
-  List<StoredItem> next() {
-    while (nextBelow < below.length) {
-      int to = Math.min(below.length, nextBelow + belowAtOnce);
-      List<StoredItem> rows = store.items(opened, Arrays.copyOfRange(below, nextBelow, to));
-      nextBelow = to;
-      if (!rows.isEmpty()) {
-        belowAtOnce = (int) Math.clamp(BYTES * rows.size() / bytes(rows), 1, ITEMS);
+  @FunctionalInterface
+  interface Source {
+    List<StoredItem> next();
+  }
+
+  RowPages(PartitionStore store, Opened opened, Marks marks) {
+    this.store = store;
+    this.opened = opened;
+    this.marks = marks;
+    limit = new PageLimit(ITEMS, marks.hasStrands() ? BYTES / Strand.PRIORITY_LAST : BYTES);
+  }
+
+  /// @param from the first position wanted, as for the others
+  Source ready(long from) {
+    Source leased = leased(from, marks.ready());
+    Source rest = following(Math.max(from, marks.ready()), Long.MAX_VALUE, this::items);
+    return () -> {
+      List<StoredItem> rows = leased.next();
+      return rows.isEmpty() ? rest.next() : rows;
+    };
+  }
+
+  /// One for each strand, and one for what is leased below their mark.
+  List<Source> strands(long from) {
+    List<Source> sources = new ArrayList<>();
+    sources.add(leased(from, marks.strands()));
+    long first = Math.max(from, marks.strands() + 1); // no row is at the mark itself
+    for (long strand : Strand.ALL) {
+      sources.add(
+          following(
+              first, -1, range -> store.strand(opened, new Due(strand, range.from() - 1), limit)));
+    }
+    return sources;
+  }
+
+  /// The rows that are scheduled, or on their way to other queues.
+  Source notQueued(long from) {
+    return following(Math.max(from, marks.notQueued()), -1, this::notQueued);
+  }
+
+  /// Rows of strands lie between them, perhaps many.
+  private List<StoredItem> notQueued(PositionRange range) {
+    List<StoredItem> rows = items(range);
+    while (!rows.isEmpty() && rows.stream().allMatch(row -> row.head().isQueued())) {
+      PositionRange rest = new PositionRange(rows.getLast().position() + 1, range.to());
+      ItemHead first = first(store, opened, rest, head -> !head.isQueued());
+      rows = first == null ? List.of() : items(new PositionRange(first.position(), range.to()));
+    }
+    return rows.stream().filter(row -> !row.head().isQueued()).toList();
+  }
+
+  /// The first row of a range of not-ready positions that is `wanted`, or null.
+  static @Nullable ItemHead first(
+      PartitionStore store, Opened opened, PositionRange range, Predicate<ItemHead> wanted) {
+    List<ItemHead> rows = store.heads(opened, range, 1);
+    while (!rows.isEmpty() && rows.stream().noneMatch(wanted)) {
+      PositionRange rest = new PositionRange(rows.getLast().position() + 1, range.to());
+      rows = store.heads(opened, rest, PASSED_ITEMS);
+    }
+    return rows.stream().filter(wanted).findFirst().orElse(null);
+  }
+
+  private List<StoredItem> items(PositionRange range) {
+    return store.items(opened, range, limit);
+  }
+
+  /// @param read gives the first rows of a range
+  private static Source following(
+      long from, long to, Function<PositionRange, List<StoredItem>> read) {
+    return new Source() {
+      private long next = from;
+      private boolean ended;
+
+      @Override
+      public List<StoredItem> next() {
+        List<StoredItem> rows = ended ? List.of() : read.apply(new PositionRange(next, to));
+        if (rows.isEmpty() || rows.getLast().position() == to) {
+          ended = true;
+        } else {
+          next = rows.getLast().position() + 1;
+        }
         return rows;
       }
+    };
+  }
+
+  /// The rows from `from` on that are under a lease, and below `mark`.
+  private Source leased(long from, long mark) {
+    if (from >= mark) {
+      return List::of;
     }
-    if (ended) {
-      return List.of();
-    }
-    List<StoredItem> rows = store.items(opened, new PositionRange(next, range.to()), LIMIT);
-    if (rows.isEmpty() || rows.getLast().position() == range.to()) {
-      ended = true;
-    } else {
-      next = rows.getLast().position() + 1;
-    }
-    return rows;
+    return at(
+        store.leases(opened).stream()
+            .map(StoredLease::positions)
+            .flatMapToLong(Arrays::stream)
+            .map(number -> Position.isReady(mark) ? number : Position.notReady(number))
+            .filter(position -> from <= position && position < mark)
+            .sorted()
+            .distinct()
+            .toArray());
+  }
+
+  private Source at(long[] positions) {
+    return new Source() {
+      private int next;
+      private int atOnce = FIRST_ITEMS;
+
+      @Override
+      public List<StoredItem> next() {
+        while (next < positions.length) {
+          int to = Math.min(positions.length, next + atOnce);
+          List<StoredItem> rows = store.items(opened, Arrays.copyOfRange(positions, next, to));
+          next = to;
+          if (!rows.isEmpty()) {
+            atOnce = Math.clamp(limit.bytes() * rows.size() / bytes(rows), 1, ITEMS);
+            return rows;
+          }
+        }
+        return List.of();
+      }
+    };
   }
 
   /// What rows take in memory; more than 0.
-  static long bytes(List<StoredItem> rows) {
+  static long bytes(Collection<StoredItem> rows) {
     return 1 + rows.stream().mapToLong(row -> row.content().sizeBytes()).sum();
   }
 }

@@ -47,7 +47,7 @@ public final class ServedQueue {
   private final InstantSource clock;
   private final LeaseCalls leases;
   private final ProduceCalls produces;
-  private final PartitionChoice choice = new PartitionChoice();
+  private final PartitionChoice choice;
   private final AtomicInteger producing = new AtomicInteger();
   private final AtomicInteger leasing = new AtomicInteger();
   private final AtomicInteger completing = new AtomicInteger();
@@ -85,6 +85,9 @@ public final class ServedQueue {
             .toList();
     slots.forEach(slot -> slot.keyedAt(keyedAt));
     view = View.of(record, settingsOf(record), slots);
+    choice =
+        new PartitionChoice(
+            () -> Micros.of(clock.instant()) - view.settings().flow().patienceMicros());
     leases = new LeaseCalls(() -> view.slots(), choice, clock, waitersMax, otherNodes);
     produces = new ProduceCalls(() -> view, choice, clock, otherNodes.peers());
     partitions = new PartitionsReader(leases.room(), clock);
@@ -103,7 +106,8 @@ public final class ServedQueue {
         definition.maxAttempts(),
         definition.deadQueue(),
         definition.retries(),
-        definition.pause().lease());
+        definition.pause().lease(),
+        definition.flow());
   }
 
   public String name() {

@@ -187,4 +187,29 @@ class ItemReaderTest {
                     ItemState.UNKNOWN,
                     ItemState.UNKNOWN)));
   }
+
+  @Test
+  void listsAllPrioritiesTogetherAndScheduledItemsApart() {
+    ServedQueue queue = service.queue(1);
+    service.produceRanked(slot(queue), List.of("1 leased", "3 leased", "5 cleared"));
+    service.lease(queue, 2);
+    queue.call(slot(queue), new Clear(true, false, false), service.soon());
+    for (int round = 0; round < 3; round++) {
+      service.produceRanked(
+          slot(queue), random.ints(1_000, 1, 6).mapToObj(Integer::toString).toList());
+      schedule(queue);
+      queue = restarted(queue);
+    }
+
+    List<ItemId> all = ids(list(queue, Kind.READY, null, Integer.MAX_VALUE));
+
+    assertThat(all).as("seed %d", SEED).hasSize(3_002).isSorted().doesNotHaveDuplicates();
+    assertThat(list(queue, Kind.SCHEDULED, null, Integer.MAX_VALUE)).hasSize(6);
+    for (int i = 0; i < 30; i++) {
+      ItemId pivot = pivot(all);
+      assertThat(ids(list(queue, Kind.READY, pivot, 50)))
+          .as("seed %d", SEED)
+          .isEqualTo(all.stream().filter(id -> id.compareTo(pivot) >= 0).limit(50).toList());
+    }
+  }
 }

@@ -12,6 +12,7 @@ import io.querator.service.Peers.Answer;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionRecord;
+import io.querator.storage.Strand;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -83,7 +84,7 @@ class LeaseCallsTest {
   void saysThatNobodyKnowsWhetherAnythingWasLeased() {
     LeaseCalls calls =
         waitingElsewhere(ScriptedPeers.of(Map.of("lease", _ -> new LeaseAnswer.Unknown())));
-    slot.remoteReady(new PartitionSlot.Ready(1, 0));
+    slot.remoteReady(new PartitionSlot.Ready(1, 0, Strand.PRIORITY_NORMAL));
 
     LeaseResult result = calls.lease(new Waiter("client", 1), in(Duration.ZERO), _ -> {});
 
@@ -103,7 +104,7 @@ class LeaseCallsTest {
                       given.set((long) arguments[2]);
                       return new LeaseAnswer.Ended(Reason.MOVED);
                     })));
-    slot.remoteReady(new PartitionSlot.Ready(1, 0));
+    slot.remoteReady(new PartitionSlot.Ready(1, 0, Strand.PRIORITY_NORMAL));
     long deadline = 0;
     while (given.get() == 0) { // where the machine stood still, the time was over before it asked
       deadline = in(Duration.ofMillis(100));
@@ -123,7 +124,7 @@ class LeaseCallsTest {
     Hints hints = new Hints(new Queues(), peers);
     return new LeaseCalls(
         slots,
-        new PartitionChoice(),
+        new PartitionChoice(() -> 0),
         clock,
         10,
         new LeaseCalls.OtherNodes("queue", peers, clients, hints));

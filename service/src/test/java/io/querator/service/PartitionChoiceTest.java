@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,5 +105,46 @@ class PartitionChoiceTest {
     assertThat(producing(queue)).containsExactly(1, 1, 1);
     gate.open.release(100);
     calls.forEach(CompletableFuture::join);
+  }
+
+  /// Partition 1 has an urgent item, and the others more items of lower priority.
+  private List<PartitionSlot> ranked() {
+    List<PartitionSlot> slots = service.queue(3).partitions();
+    service.produceRanked(slots.get(0), List.of("5", "5", "5"));
+    service.produceRanked(slots.get(1), List.of("1"));
+    service.produceRanked(slots.get(2), List.of("3", "3"));
+    return slots;
+  }
+
+  @Test
+  void leasesFromThePartitionWithTheFirstPriority() {
+    List<PartitionSlot> slots = ranked();
+    PartitionChoice choice = new PartitionChoice(() -> Long.MIN_VALUE);
+
+    for (int i = 0; i < 8; i++) {
+      assertThat(choice.forLease(slots)).isSameAs(slots.get(1));
+    }
+    assertThat(choice.givesWay(slots, slots.get(2))).isTrue();
+    assertThat(choice.givesWay(slots, slots.get(1))).isFalse();
+  }
+
+  @Test
+  void givesEveryEighthLeaseToAPartitionThatIsOverdue() {
+    List<PartitionSlot> slots = ranked();
+    PartitionChoice choice = new PartitionChoice(() -> Long.MAX_VALUE);
+
+    assertThat(IntStream.range(0, 16).filter(_ -> choice.forLease(slots) != slots.get(1)))
+        .containsExactly(3, 11);
+  }
+
+  @Test
+  void sendsEveryEighthWorkerOnToAPartitionThatIsOverdue() {
+    List<PartitionSlot> slots = ranked();
+    PartitionChoice choice = new PartitionChoice(() -> Long.MAX_VALUE);
+
+    assertThat(IntStream.range(0, 8).filter(_ -> choice.givesWay(slots, slots.get(1))))
+        .containsExactly(7);
+    assertThat(choice.forLease(slots)).isNotSameAs(slots.get(1));
+    assertThat(choice.forLease(slots)).isSameAs(slots.get(1));
   }
 }

@@ -3,7 +3,10 @@ package io.querator.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.queue.Command.Clear;
 import io.querator.queue.Command.Complete;
+import io.querator.queue.Command.Describe;
+import io.querator.queue.Command.Description;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeasedItem;
@@ -139,6 +142,27 @@ class RelocationsTest {
     try (TestService again = service()) {
       assertThat(slot(again.find("q")).record().storage()).isEqualTo("second");
       assertThat(drain(again)).isEmpty();
+    }
+  }
+
+  @Test
+  void movesPrioritiesWithTheirLeasesAndClears() {
+    try (TestService service = service()) {
+      ServedQueue queue = queue(service);
+      service.produceRanked(slot(queue), List.of("1 leased", "1 cleared"));
+      LeasedItem leased = service.lease(queue, 1).items().getFirst();
+      queue.call(slot(queue), new Clear(true, true, false), service.soon());
+      service.produceRanked(slot(queue), List.of("5", "3", "2"));
+      Outcome<Description> marks =
+          queue.call(slot(queue), new Describe(new long[0]), service.soon());
+
+      move(service, "second");
+      awaitServedOn(service, "second");
+
+      assertThat(queue.call(slot(queue), new Describe(new long[0]), service.soon()))
+          .isEqualTo(marks);
+      assertThat(drain(service)).containsExactly("2", "3", "5");
+      assertThat(complete(service, leased.id())).isTrue();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.Command.Clear;
 import io.querator.queue.Command.Complete;
+import io.querator.queue.Command.Next;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeaseAnswer.Ended;
@@ -20,6 +21,7 @@ import io.querator.storage.Micros;
 import io.querator.storage.memory.MemoryCatalogue;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -186,6 +188,44 @@ class ServedQueueTest {
     if (slot != null) {
       assertThat(queue.complete(slot, new Complete(ids), service.soon()))
           .isEqualTo(new Done<>(List.of()));
+    }
+  }
+
+  @Test
+  void dropsADrainingPartitionWhenItsStrandsAreEmpty() {
+    ServedQueue queue = service.queue(2);
+    PartitionSlot slot = queue.partitions().getLast();
+    service.produceRanked(slot, List.of("5"));
+    service.repartition(queue, 1);
+
+    LeaseAnswer.Leased leased = service.lease(queue, 1);
+    queue.complete(slot, new Complete(List.of(leased.items().getFirst().id())), service.soon());
+
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> queue.partitions().size() == 1);
+  }
+
+  @Test
+  void givesAWorkerNoMoreOfItsPartitionWhileAnotherHasAHigherPriority() {
+    // a clock that stands still, so that no partition seems to hang
+    try (TestService still =
+        new TestService(
+                ServiceSettings.DEFAULT,
+                List.of(TestService.memory("default", 1)),
+                new MemoryCatalogue(),
+                InstantSource.fixed(Instant.now()))
+            .started()) {
+      ServedQueue queue = still.queue(2);
+      PartitionSlot own = queue.partitions().getFirst();
+      still.produceRanked(own, List.of("3", "3"));
+      still.produceRanked(queue.partitions().getLast(), List.of("1"));
+      Waiter waiter = new Waiter("worker", 1);
+
+      queue.next(own, new Next(List.of(), List.of(), waiter), false, still.soon());
+
+      assertThat(waiter.answer().join()).isInstanceOf(LeaseAnswer.Ended.class);
+      assertThat(still.lease(queue, 1).items())
+          .extracting(TestService::payload)
+          .containsExactly("1");
     }
   }
 

@@ -12,6 +12,7 @@ import io.querator.queue.TurnObserver;
 import io.querator.queue.Waiter;
 import io.querator.storage.Catalogue;
 import io.querator.storage.ItemContent;
+import io.querator.storage.ItemExtra;
 import io.querator.storage.KeyHash;
 import io.querator.storage.Micros;
 import io.querator.storage.QueueDefinition;
@@ -124,6 +125,19 @@ public final class TestService implements AutoCloseable {
 
   static ItemContent content(String payload) {
     return new ItemContent("", "", "", payload.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Adds items whose payloads begin with their priorities.
+  void produceRanked(PartitionSlot slot, List<String> payloads) {
+    List<NewItem> items =
+        payloads.stream()
+            .map(payload ->
+                content(payload).with(ItemExtra.NONE.withPriority(payload.charAt(0) - '0')))
+            .map(content -> new NewItem(content, Command.AT_ONCE))
+            .toList();
+    if (!(slot.call(new Produce(items, 0, null), soon()) instanceof Outcome.Done<Produced>)) {
+      throw new AssertionError("not produced into " + slot.index());
+    }
   }
 
   static RequestKey key(String key) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 ///   row is due [ItemHead#REDRIVEN]
 /// @param releases how often its consumers have released it; with a [Move]: since it took the place
 ///   that it leaves
+/// @param priority as its producer gave it, see [Strand]; a [Move] does not change it
 public record ItemExtra(
     Map<String, String> headers,
     String origin,
     String error,
     Death death,
     String redrivenTo,
-    int releases) {
+    int releases,
+    int priority) {
   public static final ItemExtra NONE = of(Map.of());
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -41,6 +44,7 @@ public record ItemExtra(
   private static final String DEAD_AT = "dead_at_micros";
   private static final String REDRIVEN_TO = "redriven_to";
   private static final String RELEASES = "releases";
+  private static final String PRIORITY = "priority";
 
   public ItemExtra {
     headers = Map.copyOf(headers);
@@ -51,7 +55,7 @@ public record ItemExtra(
   }
 
   public ItemExtra(Map<String, String> headers, String origin, String error, Death death) {
-    this(headers, origin, error, death, "", 0);
+    this(headers, origin, error, death, "", 0, Strand.PRIORITY_NORMAL);
   }
 
   /// How an item came to a dead queue.
@@ -90,27 +94,48 @@ public record ItemExtra(
             json.path(DEAD_REASON).asText(),
             json.path(DEAD_AT).asLong()),
         json.path(REDRIVEN_TO).asText(),
-        json.path(RELEASES).asInt());
+        json.path(RELEASES).asInt(),
+        json.path(PRIORITY).asInt(Strand.PRIORITY_NORMAL));
+  }
+
+  /// Where an item waits to be leased: the number of its strand, or [ItemHead#READY]. Dead items
+  /// wait in the order in which they died, whatever their priority.
+  ///
+  /// @param extra of the item, or null
+  public static long strand(byte @Nullable [] extra) {
+    // most have no priority, which is found out for less than what reading JSON costs
+    if (extra == null || !new String(extra, StandardCharsets.ISO_8859_1).contains(PRIORITY)) {
+      return ItemHead.READY;
+    }
+    ItemExtra kept = decode(extra);
+    return kept.death.equals(Death.NONE) ? Strand.of(kept.priority) : ItemHead.READY;
+  }
+
+  public ItemExtra withPriority(int given) {
+    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, given);
   }
 
   /// The same on its way to `queue`.
   public ItemExtra redriven(String queue) {
-    return new ItemExtra(headers, origin, error, death, queue, releases);
+    return new ItemExtra(headers, origin, error, death, queue, releases, priority);
   }
 
   /// The same in a queue where it is to be tried again.
   public ItemExtra revived() {
-    return new ItemExtra(headers, origin, error, Death.NONE, "", releases);
+    return new ItemExtra(headers, origin, error, Death.NONE, "", releases, priority);
   }
 
   /// The same after `more` releases.
   public ItemExtra released(int more) {
-    return new ItemExtra(headers, origin, error, death, redrivenTo, releases + more);
+    return new ItemExtra(headers, origin, error, death, redrivenTo, releases + more, priority);
   }
 
   /// @return null if there is nothing to keep
   public byte @Nullable [] encode() {
     ObjectNode json = addReleases(once().setAll(latest()));
+    if (priority != Strand.PRIORITY_NORMAL) {
+      json.put(PRIORITY, priority);
+    }
     if (!headers.isEmpty()) {
       ObjectNode given = json.putObject(HEADERS);
       headers.forEach(given::put);

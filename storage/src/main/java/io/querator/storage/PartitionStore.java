@@ -92,6 +92,16 @@ public interface PartitionStore extends AutoCloseable {
   /// since 1970), in the order of [Due].
   List<ItemHead> due(Opened partition, Due after, long until, int max);
 
+  /// The rows of one [Strand] in the order of their positions, with content; at least one if there
+  /// is one. A database reads no other rows for it.
+  ///
+  /// @param after the number of the strand, and the position after which to begin
+  List<StoredItem> strand(Opened partition, Due after, PageLimit limit);
+
+  /// By position, the [ItemContent#extra] of those rows at `positions` (at most 10,000, rising)
+  /// that have one.
+  Map<Long, byte[]> extras(Opened partition, long[] positions);
+
   /// All leases, in the order of their ids.
   List<StoredLease> leases(Opened partition);
 
@@ -114,7 +124,12 @@ public interface PartitionStore extends AutoCloseable {
   /// @param base what the sum of creation times is relative to
   /// @throws StorageException.Unavailable if the database stays away, or too many counts are under
   ///   way: to be tried again later
-  Counting count(Opened partition, PositionRange range, Instant base);
+  Counting count(Opened partition, PositionRange range, RowKind kind, Instant base);
+
+  /// Begins to count all rows of `range`.
+  default Counting count(Opened partition, PositionRange range, Instant base) {
+    return count(partition, range, RowKind.ALL, base);
+  }
 
   /// Removes keys older than `beforeMinute`, and marks that were followed by higher ones; on a
   /// best-effort basis.

@@ -2,10 +2,10 @@ package io.querator.storage;
 
 /// The layout of a position, the primary key of an item within its partition.
 ///
-/// A position is a `long`: the sign bit marks a row that is *not ready* (scheduled, or waiting for
-/// a missing dead queue), 23 bits are the epoch that gave it, 40 bits count within the epoch. It is
-/// known before the commit, rises within the ready and within the not-ready rows, and is never
-/// given twice. Leases are numbered the same way.
+/// A position is a `long`: the sign bit marks a row that is *not ready* (scheduled, in a [Strand],
+/// or waiting for a missing dead queue), 23 bits are the epoch that gave it, 40 bits count within
+/// the epoch. It is known before the commit, rises within the ready and within the not-ready rows,
+/// and is never given twice. Leases are numbered the same way.
 public final class Position {
   /// The highest count an owner gives before it raises its epoch. It may go beyond by what one turn
   /// needs; public ids rely on the highest bit of the count being 0.
@@ -26,7 +26,17 @@ public final class Position {
     return Long.MIN_VALUE | ready(epoch, count);
   }
 
-  /// Whether a row at `position` may be leased.
+  /// The not-ready position that has the number of `position`.
+  public static long notReady(long position) {
+    return position | Long.MIN_VALUE;
+  }
+
+  /// `position` without its sign. No two rows or leases of a partition have the same.
+  public static long number(long position) {
+    return position & Long.MAX_VALUE;
+  }
+
+  /// Whether a row at `position` is a ready one.
   public static boolean isReady(long position) {
     return position >= 0;
   }

@@ -20,8 +20,9 @@ public record QueueDefinition(
     int partitions,
     RetryRule retries,
     Pause pause,
-    @Nullable Redrive redrive) {
-  /// Nothing was put back from it.
+    @Nullable Redrive redrive,
+    Flow flow) {
+  /// Nothing was put back from it, and nothing is said of its flow.
   public QueueDefinition(
       String deadQueue,
       String reference,
@@ -40,7 +41,8 @@ public record QueueDefinition(
         partitions,
         retries,
         pause,
-        null);
+        null,
+        Flow.NONE);
   }
 
   public QueueDefinition {
@@ -50,6 +52,7 @@ public record QueueDefinition(
     requireNonNull(expireTimeout, "expireTimeout");
     requireNonNull(retries, "retries");
     requireNonNull(pause, "pause");
+    requireNonNull(flow, "flow");
   }
 
   public QueueDefinition withPause(Pause changed) {
@@ -62,7 +65,8 @@ public record QueueDefinition(
         partitions,
         retries,
         changed,
-        redrive);
+        redrive,
+        flow);
   }
 
   public QueueDefinition withRedrive(@Nullable Redrive changed) {
@@ -75,7 +79,8 @@ public record QueueDefinition(
         partitions,
         retries,
         pause,
-        changed);
+        changed,
+        flow);
   }
 
   /// What happens to an item that its consumer retries without naming a time. The n-th time it
@@ -104,6 +109,25 @@ public record QueueDefinition(
 
     public Pause {
       requireNonNull(note, "note");
+    }
+  }
+
+  /// What decides which item is next.
+  ///
+  /// @param patience after which items get a share although others have a higher priority; zero if
+  ///   none was given
+  public record Flow(Duration patience) {
+    public static final Flow NONE = new Flow(Duration.ZERO);
+
+    private static final Duration PATIENCE_DEFAULT = Duration.ofMinutes(5);
+
+    public Flow {
+      requireNonNull(patience, "patience");
+    }
+
+    /// The patience that holds.
+    public long patienceMicros() {
+      return Micros.of(patience.isZero() ? PATIENCE_DEFAULT : patience);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.querator.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.Pause;
 import io.querator.storage.QueueDefinition.RetryRule;
 import io.querator.storage.Redrive.Kept;
@@ -65,7 +66,8 @@ public abstract class CatalogueContract {
                 ? RetryRule.NONE
                 : new RetryRule(Duration.ofNanos(3_000), Duration.ofDays(1), 1.7, true),
             partitions == 0 ? Pause.NONE : new Pause(true, false, "'until' \"four\" \\ 😀"),
-            partitions == 0 ? null : redrive(partitions)),
+            partitions == 0 ? null : redrive(partitions),
+            new Flow(Duration.ofMillis(partitions))),
         records,
         partitions + 1,
         Instant.EPOCH);

@@ -176,6 +176,16 @@ public final class FaultyPartitionStore implements PartitionStore {
   }
 
   @Override
+  public List<StoredItem> strand(Opened partition, Due after, PageLimit limit) {
+    return read(() -> store.strand(partition, after, limit));
+  }
+
+  @Override
+  public Map<Long, byte[]> extras(Opened partition, long[] positions) {
+    return read(() -> store.extras(partition, positions));
+  }
+
+  @Override
   public List<StoredLease> leases(Opened partition) {
     return read(() -> store.leases(partition));
   }
@@ -191,8 +201,8 @@ public final class FaultyPartitionStore implements PartitionStore {
   }
 
   @Override
-  public Counting count(Opened partition, PositionRange range, Instant base) {
-    return read(() -> store.count(partition, range, base));
+  public Counting count(Opened partition, PositionRange range, RowKind kind, Instant base) {
+    return read(() -> store.count(partition, range, kind, base));
   }
 
   @Override

@@ -1318,4 +1318,13 @@ public abstract class PartitionStoreContract {
       return PartitionStoreContract.this.bigPage();
     }
   }
+
+  /// The same stores, when items have priorities.
+  @Nested
+  final class Strands extends StrandsContract {
+    @Override
+    PartitionStore store() {
+      return PartitionStoreContract.this.store();
+    }
+  }
 }

@@ -27,6 +27,8 @@ import java.util.regex.Pattern;
 
 /// Produces items in order, in calls as large as a node takes.
 final class Batches {
+  static final String PRIORITIES = "priority must be a number from 1 (first) to 5";
+
   /// Leaves room for the rest of a request.
   static final int ITEM_BYTES_MAX = Limits.PRODUCE_BODY.bytes() - 1024;
 
@@ -61,6 +63,11 @@ final class Batches {
   static QueueProduceItem checked(QueueProduceItem item) {
     if (item.getSerializedSize() > ITEM_BYTES_MAX) {
       throw new UsageException("an item must be smaller than " + Limits.PRODUCE_BODY.text());
+    }
+    if (item.hasPriority()
+        && (item.getPriority() < Limits.PRIORITY_FIRST
+            || item.getPriority() > Limits.PRIORITY_LAST)) {
+      throw new UsageException(PRIORITIES);
     }
     StringBuilder headers = new StringBuilder();
     item.getHeadersMap()

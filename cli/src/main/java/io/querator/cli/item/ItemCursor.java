@@ -7,6 +7,7 @@ import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsListRequest;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Reads the items of one partition in the order of their ids, page by page.
@@ -22,12 +23,23 @@ final class ItemCursor {
 
   private static final int PAGE_BYTES = 8_000_000;
 
+  /// Set in the ids of items that wait with a priority, which are the last of their second.
+  private static final int RANKED_BIT = 63;
+
+  /// The bits of an id below its second.
+  private static final int WITHIN_SECOND = 128;
+
   private final QueratorClient client;
   private final StorageItemsListRequest.Builder request;
   private final boolean scheduled;
   private BigInteger position = BigInteger.ZERO;
   private int limit = PAGE_SAFE;
   private boolean atEnd;
+
+  /// The lowest ids that have not been given: of plain items, and of those with a priority.
+  private BigInteger plainFrom = BigInteger.ZERO;
+
+  private BigInteger rankedFrom = BigInteger.ZERO;
 
   /// @param scheduled whether to read the scheduled items, or the waiting and leased ones
   ItemCursor(QueratorClient client, String queue, int partition, boolean scheduled) {
@@ -39,6 +51,11 @@ final class ItemCursor {
   /// Whether the last page had all that was there.
   boolean atEnd() {
     return atEnd;
+  }
+
+  /// Goes back to where new items may be: plain ones come before others of the same second.
+  void lookAgain() {
+    position = plainFrom.max(rankedFrom.shiftRight(WITHIN_SECOND).shiftLeft(WITHIN_SECOND));
   }
 
   List<QueueItem> next() {
@@ -82,7 +99,9 @@ final class ItemCursor {
         high = middle;
       }
     }
-    return passed(best).subList(Math.max(0, best.size() - count), best.size());
+    List<QueueItem> items = passed(best);
+    plainFrom = plainFrom.max(rankedFrom.clearBit(RANKED_BIT)); // what is older was left out
+    return items.subList(Math.max(0, items.size() - count), items.size());
   }
 
   private List<StorageItem> list(BigInteger from, int most) {
@@ -91,10 +110,23 @@ final class ItemCursor {
   }
 
   private List<QueueItem> passed(List<StorageItem> page) {
-    if (!page.isEmpty()) {
-      position = number(page.getLast().getId()).add(BigInteger.ONE);
+    List<StorageItem> unseen = new ArrayList<>();
+    for (StorageItem item : page) {
+      BigInteger id = number(item.getId());
+      BigInteger after = id.add(BigInteger.ONE);
+      if (!scheduled && id.testBit(RANKED_BIT)) {
+        if (id.compareTo(rankedFrom) >= 0) {
+          unseen.add(item);
+          rankedFrom = after;
+        }
+        position = rankedFrom;
+      } else {
+        unseen.add(item);
+        plainFrom = after;
+        position = after;
+      }
     }
-    return page.stream()
+    return unseen.stream()
         .map(item ->
             QueueItem.newBuilder()
                 .setPartition(request.getPartition())

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 /// An item as `items`, `tail` and `export` print it, and as `import` reads it.
 public final class ItemJson {
   private static final String FIELDS =
-      "an item has utf8 or bytes (base64), and may have kind, reference, encoding, headers, and enqueue_at or delay";
+      "an item has utf8 or bytes (base64), and may have kind, reference, encoding, headers, priority, and enqueue_at or delay";
 
   /// What is printed of an item's past; an imported item begins anew.
   private static final Set<String> HISTORY =
@@ -133,6 +133,12 @@ public final class ItemJson {
                       Duration.ZERO,
                       Limits.DELAY_MAX)));
       case "enqueue_at" -> item.setEnqueueAt(time(text(field)));
+      case "priority" -> {
+        if (!field.getValue().isInt()) {
+          throw new UsageException(Batches.PRIORITIES);
+        }
+        item.setPriority(field.getValue().intValue());
+      }
       case "headers" -> {
         if (!field.getValue().isObject()) {
           throw new UsageException("headers must be an object, such as {\"tenant\": \"acme\"}");

@@ -83,6 +83,12 @@ public final class ProduceCommand extends NodeCommand {
   @Option(names = "--delay", paramLabel = "TIME", description = "until the items are ready")
   private @Nullable Duration delay;
 
+  @Option(
+      names = "--priority",
+      paramLabel = "N",
+      description = "1 is leased first, 5 last; without it 3")
+  private @Nullable Integer priority;
+
   @Option(names = "--ids", description = "print the id of each item")
   private boolean ids;
 
@@ -179,6 +185,9 @@ public final class ProduceCommand extends NodeCommand {
             .setReference(reference)
             .setEncoding(encoding);
     headers.forEach((name, value) -> item.putHeaders(name.toLowerCase(Locale.ROOT), value));
+    if (priority != null) {
+      item.setPriority(priority);
+    }
     return item.setDelay(delay == null ? "" : GoDuration.format(delay)).build();
   }
 }

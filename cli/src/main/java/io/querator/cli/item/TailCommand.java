@@ -64,6 +64,7 @@ public final class TailCommand extends NodeCommand {
         new Listing<>(output(), ItemSelection.COLUMNS, ItemJson::of).add(lastItems());
     while (!noFollow && !Shell.endsWithin(stopped, interval)) {
       for (ItemCursor cursor : cursors()) {
+        cursor.lookAgain();
         do {
           listing.add(cursor.next());
         } while (!cursor.atEnd() && !stopped.isDone());

@@ -54,6 +54,12 @@ final class QueueOptions {
       description = "up to which it grows; at first 1h")
   private @Nullable Duration retryDelayMax;
 
+  @Option(
+      names = "--patience",
+      paramLabel = "TIME",
+      description = "after which items of lower priority get every eighth delivery; at first 5m")
+  private @Nullable Duration patience;
+
   @Option(names = "--partitions", paramLabel = "N", description = "at first 1")
   private @Nullable Integer partitions;
 
@@ -113,6 +119,7 @@ final class QueueOptions {
     text(expireTimeout).ifPresent(queue::setExpireTimeout);
     text(retryDelay).ifPresent(queue::setRetryDelay);
     text(retryDelayMax).ifPresent(queue::setRetryDelayMax);
+    text(patience).ifPresent(time -> queue.getFlowBuilder().setPatience(time));
     Optional.ofNullable(retryFactor).ifPresent(queue::setRetryFactor);
     Optional.ofNullable(maxAttempts).ifPresent(queue::setMaxAttempts);
     Optional.ofNullable(countRetries).ifPresent(queue::setCountRetries);

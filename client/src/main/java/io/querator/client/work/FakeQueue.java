@@ -1,11 +1,13 @@
 package io.querator.client.work;
 
 import com.google.protobuf.Timestamp;
+import io.querator.client.Limits;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueProduceItem;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +57,8 @@ public final class FakeQueue implements Producer {
   }
 
   private synchronized List<QueueLeaseItem> takeAll() {
-    List<QueueLeaseItem> taken = List.copyOf(waiting);
+    List<QueueLeaseItem> taken =
+        waiting.stream().sorted(Comparator.comparingInt(QueueLeaseItem::getPriority)).toList();
     waiting.clear();
     return taken;
   }
@@ -124,6 +127,7 @@ public final class FakeQueue implements Producer {
         .setReference(item.getReference())
         .setEncoding(item.getEncoding())
         .putAllHeaders(item.getHeadersMap())
+        .setPriority(item.hasPriority() ? item.getPriority() : Limits.PRIORITY_DEFAULT)
         .setBytes(item.getBytes())
         .build();
   }

@@ -1,6 +1,7 @@
 package io.querator.client.work;
 
 import com.google.protobuf.Timestamp;
+import io.querator.client.Limits;
 import io.querator.client.message.QueueLeaseItem;
 import java.time.Instant;
 import java.util.Map;
@@ -76,6 +77,11 @@ public final class Item<T> {
 
   public Map<String, String> headers() {
     return leased.getHeadersMap();
+  }
+
+  /// From 1, which is leased first, to 5.
+  public int priority() {
+    return leased.hasPriority() ? leased.getPriority() : Limits.PRIORITY_DEFAULT;
   }
 
   /// 1 the first time.

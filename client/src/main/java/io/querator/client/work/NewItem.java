@@ -66,6 +66,12 @@ public final class NewItem {
     return new NewItem(message.toBuilder().putHeaders(name, value), key);
   }
 
+  /// From 1, which is leased first, to 5; without it 3.
+  public NewItem priority(int value) {
+    Ranges.check("priority", value, Limits.PRIORITY_FIRST, Limits.PRIORITY_LAST);
+    return new NewItem(message.toBuilder().setPriority(value), key);
+  }
+
   /// How long nobody gets it, up to 365 days.
   public NewItem delay(Duration value) {
     Ranges.check("delay", value, Duration.ZERO, Limits.DELAY_MAX);

@@ -58,6 +58,18 @@ final class FakeQueueTest {
   }
 
   @Test
+  void leadsUrgentItemsFirst() {
+    List<Integer> seen = new ArrayList<>();
+    Worker worker =
+        Worker.builder(client, "q").handle(Codec.text(), item -> seen.add(item.priority())).build();
+    queue.produceAll(List.of(NewItem.text("plain"), NewItem.text("urgent").priority(1)));
+
+    queue.drain(worker);
+
+    assertThat(seen).containsExactly(1, 3);
+  }
+
+  @Test
   void rejectsWhatCannotBeDecoded() {
     Worker worker = Worker.builder(client, "q").handle(Mail.class, _ -> {}).build();
     queue.produceAll(Stream.of("", "null", "{", "[]", "{} x").map(NewItem::text).toList());

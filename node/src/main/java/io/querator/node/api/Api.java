@@ -176,8 +176,10 @@ public final class Api {
     on(
         calls,
         Call.STORAGE_ITEMS_IMPORT,
-        imports.handler(
-            Call.STORAGE_ITEMS_IMPORT, new ImportItemsHandler(queues, deadlines, quotas)));
+        ImportItemsHandler.checked(
+            features,
+            imports.handler(
+                Call.STORAGE_ITEMS_IMPORT, new ImportItemsHandler(queues, deadlines, quotas))));
     OwnerCalls<StorageItemsDeleteRequest> deletes =
         owners.calls(
             StorageItemsDeleteRequest::getQueueName,

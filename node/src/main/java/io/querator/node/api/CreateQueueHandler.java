@@ -12,6 +12,7 @@ import io.querator.service.NodeService;
 import io.querator.service.QueueDefinitions;
 import io.querator.service.ServedQueue;
 import io.querator.storage.QueueDefinition;
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.Pause;
 import io.querator.storage.QueueDefinition.RetryRule;
 
@@ -53,10 +54,15 @@ record CreateQueueHandler(
             info.getMaxAttempts(),
             info.getRequestedPartitions(),
             RetryRules.of(info, RetryRule.NONE),
-            Pause.NONE);
+            Pause.NONE,
+            null,
+            FlowFields.flow(info, Flow.NONE));
     checks.definition(definition);
     if (!definition.retries().equals(RetryRule.NONE)) {
       features.checkLaterSettings();
+    }
+    if (!definition.flow().equals(Flow.NONE)) {
+      features.checkFlow();
     }
     quotas.checkQueue(namespace);
     return create(name, namespace, definition);

@@ -20,6 +20,18 @@ record FeatureLevel(ClusterMember member) {
   /// From which on items can be sent from dead queues to others.
   private static final int REDRIVES = 4;
 
+  /// From which on items have priorities, and queues a flow. An older owner leases no item of a
+  /// strand.
+  private static final int PRIORITIES = 5;
+
+  void checkPriorities() {
+    check(PRIORITIES, "priority is invalid");
+  }
+
+  void checkFlow() {
+    check(PRIORITIES, "flow is invalid");
+  }
+
   void checkRedrives() {
     check(REDRIVES, "redrive is invalid");
   }

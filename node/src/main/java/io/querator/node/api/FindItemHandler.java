@@ -16,7 +16,6 @@ import io.querator.service.PartitionSlot;
 import io.querator.service.PartitionSlot.Place;
 import io.querator.service.ServedQueue;
 import io.querator.storage.ItemHead;
-import io.querator.storage.Position;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -111,10 +110,10 @@ record FindItemHandler(
 
   private static String state(ListedItem item) {
     ItemHead head = item.item().head();
-    if (Position.isReady(head.position())) {
+    if (head.isQueued()) {
       return item.lease() == null ? "waiting" : "leased";
     }
-    if (head.dueAt() < ItemHead.REDRIVEN) {
+    if (head.isScheduled()) {
       return "scheduled";
     }
     return head.dueAt() == ItemHead.REDRIVEN ? "redriven" : "dead";

@@ -8,6 +8,7 @@ import io.querator.node.http.ReplyException;
 import io.querator.node.http.RequestHeaders;
 import io.querator.queue.Command.RequestKey;
 import io.querator.storage.KeyHash;
+import io.querator.storage.Strand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -71,6 +72,9 @@ final class IdempotencyKey {
   private static void addLater(MessageDigest digest, QueueProduceItem item) {
     if (!item.getDelay().isEmpty()) {
       add(digest, item.getDelay().getBytes(StandardCharsets.UTF_8));
+    }
+    if (item.hasPriority() && item.getPriority() != Strand.PRIORITY_NORMAL) {
+      add(digest, new byte[] {(byte) item.getPriority()});
     }
     new TreeMap<>(item.getHeadersMap())
         .forEach(

@@ -12,6 +12,7 @@ import io.querator.queue.ItemId;
 import io.querator.service.PartitionSlot;
 import io.querator.service.ServedQueue;
 import io.querator.storage.ItemContent;
+import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemHead;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,19 @@ import java.util.Optional;
 /// storage/items.import
 record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Quotas quotas)
     implements CallHandler<StorageItemsImportRequest, StorageItemsImportResponse> {
+  /// `owner` behind a check on the node that the client asked: an older owner would pass over
+  /// priorities.
+  static CallHandler<StorageItemsImportRequest, StorageItemsImportResponse> checked(
+      FeatureLevel features,
+      CallHandler<StorageItemsImportRequest, StorageItemsImportResponse> owner) {
+    return (request, context) -> {
+      if (request.getItemsList().stream().anyMatch(StorageItem::hasPriority)) {
+        features.checkPriorities();
+      }
+      return owner.handle(request, context);
+    };
+  }
+
   @Override
   public StorageItemsImportResponse handle(StorageItemsImportRequest request, CallContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
@@ -45,12 +59,14 @@ record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Quotas quotas
   private static ImportItem given(StorageItem item) {
     Texts.checkItem(item.getKind(), item.getReference(), item.getEncoding());
     Texts.checkNoNul("source_id", item.getSourceId());
+    int priority = FlowFields.priority(item.hasPriority(), item.getPriority());
     ItemContent content =
         new ItemContent(
-            item.getKind(),
-            item.getReference(),
-            item.getEncoding(),
-            item.getPayload().toByteArray());
+                item.getKind(),
+                item.getReference(),
+                item.getEncoding(),
+                item.getPayload().toByteArray())
+            .with(ItemExtra.NONE.withPriority(priority));
     boolean expires = item.hasExpireDeadline() && !item.getExpireDeadline().equals(Timestamps.ZERO);
     return new ImportItem(
         content,

@@ -4,19 +4,20 @@ import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.node.trace.TraceParent;
 import io.querator.storage.ItemExtra;
+import io.querator.storage.Strand;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What is kept with the items of one request: the headers that their producer gives them, and its
-/// own [TraceParent] with those that have none.
+/// What is kept with the items of one request: the priority and headers that their producer gives
+/// them, and its own [TraceParent] with those that have none.
 final class ItemHeaders {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,64}");
 
   private final String trace;
 
-  /// Of all items without headers.
+  /// Of all items without headers and priority.
   private final byte @Nullable [] common;
 
   /// @param trace empty: the request belongs to none
@@ -26,8 +27,8 @@ final class ItemHeaders {
   }
 
   /// @return an encoded [ItemExtra], or null if there is nothing to keep
-  byte @Nullable [] extra(Map<String, String> given) {
-    if (given.isEmpty()) {
+  byte @Nullable [] extra(Map<String, String> given, int priority) {
+    if (given.isEmpty() && priority == Strand.PRIORITY_NORMAL) {
       return common;
     }
     if (common != null && given.size() == 1 && trace.equals(given.get(TraceParent.NAME))) {
@@ -36,11 +37,11 @@ final class ItemHeaders {
     }
     check(given);
     if (trace.isEmpty() || given.containsKey(TraceParent.NAME)) {
-      return ItemExtra.of(given).encode();
+      return ItemExtra.of(given).withPriority(priority).encode();
     }
     Map<String, String> headers = new HashMap<>(given);
     headers.put(TraceParent.NAME, trace);
-    return ItemExtra.of(headers).encode();
+    return ItemExtra.of(headers).withPriority(priority).encode();
   }
 
   private static void check(Map<String, String> headers) {

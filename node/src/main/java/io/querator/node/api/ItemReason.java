@@ -9,6 +9,7 @@ import io.querator.queue.Whereabouts.Redriven;
 import io.querator.queue.Whereabouts.Scheduled;
 import io.querator.queue.Whereabouts.Waiting;
 import io.querator.storage.Micros;
+import io.querator.storage.Strand;
 import java.util.Optional;
 
 /// Where one item is, as people read it.
@@ -30,8 +31,8 @@ final class ItemReason {
 
   private static QueueReason there(Whereabouts found, int partition, String deadQueue, long now) {
     return switch (found) {
-      case Waiting(var before, var exact) -> waiting(partition, before, exact);
-      case NotInMemory(var before) -> waiting(partition, before, false);
+      case Waiting waiting -> waiting(partition, waiting);
+      case NotInMemory beyond -> waiting(partition, beyond.waiting(Strand.PRIORITY_NORMAL));
       case Leased leased ->
           Reasons.reason(
               Reasons.LEASED,
@@ -68,7 +69,9 @@ final class ItemReason {
     return Words.time(Micros.duration(Math.max(0, micros)));
   }
 
-  private static QueueReason waiting(int partition, long before, boolean exact) {
+  private static QueueReason waiting(int partition, Waiting waiting) {
+    long before = waiting.before();
+    boolean exact = waiting.exact();
     String text =
         before > 0
             ? "It waits in partition "
@@ -77,6 +80,13 @@ final class ItemReason {
                 + (exact ? "" : "at least ")
                 + Words.count(before, "item")
             : (exact ? "It is the next one of partition " : "It waits in partition ") + partition;
+    if (waiting.higher() > 0) {
+      return Reasons.reason(
+          WAITING,
+          before,
+          "%s, %s of higher priority.".formatted(text, Words.number(waiting.higher())),
+          "Start more workers, or lower the queue's flow.patience: items that have waited longer get every eighth delivery.");
+    }
     return Reasons.reason(
         WAITING,
         before,

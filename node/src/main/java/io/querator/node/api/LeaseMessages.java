@@ -10,6 +10,7 @@ import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeasedItem;
 import io.querator.storage.ItemExtra;
 import io.querator.storage.Micros;
+import io.querator.storage.Strand;
 import java.time.InstantSource;
 
 /// Leases as messages.
@@ -37,6 +38,9 @@ record LeaseMessages(InstantSource clock) {
             .setError(extra.error())
             .setReleases(extra.releases())
             .setLeaseLeft(times.left());
+        if (extra.priority() != Strand.PRIORITY_NORMAL) {
+          message.setPriority(extra.priority());
+        }
         if (item.createdAt() != 0) {
           message.setCreatedAt(times.createdAt());
         }

@@ -132,23 +132,29 @@ record ProduceHandler(
   private List<NewItem> items(QueueProduceRequest request, ItemHeaders headers) {
     List<NewItem> items = new ArrayList<>(request.getItemsCount());
     boolean later = false;
+    boolean priorities = false;
     for (QueueProduceItem item : request.getItemsList()) {
       later |= item.getHeadersCount() > 0 || !item.getDelay().isEmpty();
       Texts.checkItem(item.getKind(), item.getReference(), item.getEncoding());
       long enqueueAt = enqueueAt(item);
-      items.add(new NewItem(content(item, headers), enqueueAt));
+      int priority = FlowFields.priority(item.hasPriority(), item.getPriority());
+      priorities |= item.hasPriority();
+      items.add(new NewItem(content(item, headers, priority), enqueueAt));
     }
     if (later) {
       features.checkItemHeaders();
     }
+    if (priorities) {
+      features.checkPriorities();
+    }
     return items;
   }
 
-  private static ItemContent content(QueueProduceItem item, ItemHeaders headers) {
+  private static ItemContent content(QueueProduceItem item, ItemHeaders headers, int priority) {
     String kind = item.getKind();
     String reference = item.getReference();
     String encoding = item.getEncoding();
-    byte[] extra = headers.extra(item.getHeadersMap());
+    byte[] extra = headers.extra(item.getHeadersMap(), priority);
     return extra == null
         ? new ItemContent(kind, reference, encoding, payload(item))
         : new ItemContent(kind, reference, encoding, payload(item), extra);

@@ -31,6 +31,7 @@ final class QueueInfos {
       info.addPartitions(PartitionInfo.newBuilder().setPartition(partition.index()));
     }
     RetryRules.write(definition.retries(), info);
+    FlowFields.write(definition.flow(), info);
     Pause pause = definition.pause();
     if (!pause.equals(Pause.NONE)) {
       info.setPaused(paused(pause));

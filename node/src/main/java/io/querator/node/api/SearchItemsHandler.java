@@ -14,7 +14,6 @@ import io.querator.service.PartitionSlot;
 import io.querator.service.QueueFigures;
 import io.querator.service.ServedQueue;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// storage/items.search: the owner of each partition searches it, so that no payload travels. What
@@ -94,9 +93,9 @@ record SearchItemsHandler(
             : Long.MAX_VALUE;
     Findings findings = new Findings(slot.index(), query, new ReadBudget(service.clock()));
     ItemId pivot = SearchPlace.of(request.getFrom()).pivot();
-    Predicate<ListedItem> sink = item -> item.id().position() <= last && findings.take(item);
     Refusals.value(
-        slot.index(), service.items().list(queue, slot, query.list(), pivot, deadline, sink));
+        slot.index(),
+        service.items().listUpTo(last, queue, slot, query.list(), pivot, deadline, findings::take));
     return findings.answer.build();
   }
 

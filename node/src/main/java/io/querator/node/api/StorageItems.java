@@ -6,7 +6,7 @@ import io.querator.queue.Command.LeaseState;
 import io.querator.service.ListedItem;
 import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemHead;
-import io.querator.storage.Position;
+import io.querator.storage.Strand;
 
 /// Items of the storage calls as messages.
 final class StorageItems {
@@ -30,7 +30,7 @@ final class StorageItems {
             .setEncoding(listed.item().content().encoding())
             .setKind(listed.item().content().kind())
             .setPayload(UnsafeByteOperations.unsafeWrap(listed.item().content().payload()));
-    if (!Position.isReady(head.position()) && head.dueAt() < ItemHead.REDRIVEN) {
+    if (head.isScheduled()) {
       item.setEnqueueAt(Timestamps.of(head.dueAt()));
     }
     ItemExtra extra = ItemExtra.decode(listed.item().content().extra());
@@ -42,6 +42,9 @@ final class StorageItems {
         .setDeadReason(extra.death().reason());
     if (extra.death().at() != 0) {
       item.setDeadAt(Timestamps.of(extra.death().at()));
+    }
+    if (extra.priority() != Strand.PRIORITY_NORMAL) {
+      item.setPriority(extra.priority());
     }
     return item.build();
   }

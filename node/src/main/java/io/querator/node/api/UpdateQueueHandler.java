@@ -51,10 +51,14 @@ record UpdateQueueHandler(
                 : info.getRequestedPartitions(),
             RetryRules.of(info, before.retries()),
             before.pause(),
-            before.redrive());
+            before.redrive(),
+            FlowFields.flow(info, before.flow()));
     checks.definition(after);
     if (!after.retries().equals(before.retries())) {
       features.checkLaterSettings();
+    }
+    if (!after.flow().equals(before.flow())) {
+      features.checkFlow();
     }
     return after;
   }

@@ -34,6 +34,7 @@ import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.Strand;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -75,8 +76,9 @@ public final class QueuePeers implements Peers, AutoCloseable {
 
   /// What is ready in a partition of another node.
   ///
-  /// @param headPlacedAt see [io.querator.queue.PartitionStats]
-  public record Ready(String queue, PartitionKey partition, long waiting, long headPlacedAt) {}
+  /// @param headPlacedAt see [io.querator.queue.PartitionStats#nextPlacedAt]
+  public record Ready(
+      String queue, PartitionKey partition, long waiting, long headPlacedAt, int priority) {}
 
   /// Is told what is ready elsewhere.
   @FunctionalInterface
@@ -259,7 +261,8 @@ public final class QueuePeers implements Peers, AutoCloseable {
         message.getPartition().getQueue(),
         QueueCodec.key(message.getPartition()),
         message.getWaiting(),
-        message.getHeadPlacedAt());
+        message.getHeadPlacedAt(),
+        Strand.PRIORITY_NORMAL + message.getPriorityOffset());
   }
 
   @Override

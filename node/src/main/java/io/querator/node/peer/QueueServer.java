@@ -28,6 +28,7 @@ import io.querator.service.QueueFigures;
 import io.querator.service.ServedQueue;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.Micros;
+import io.querator.storage.Strand;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -220,7 +221,8 @@ public final class QueueServer {
           Wire.Ready.newBuilder()
               .setPartition(QueueCodec.message(queue, slot.key()))
               .setWaiting(stats.waiting())
-              .setHeadPlacedAt(slot.hasReady() ? stats.headPlacedAt() : Long.MAX_VALUE));
+              .setPriorityOffset(stats.priority() - Strand.PRIORITY_NORMAL)
+              .setHeadPlacedAt(slot.hasReady() ? stats.nextPlacedAt() : Long.MAX_VALUE));
     }
   }
 

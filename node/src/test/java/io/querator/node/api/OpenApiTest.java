@@ -255,6 +255,9 @@ class OpenApiTest {
                 Map.entry("QueueInfo.lease_timeout", Limits.QUEUE_TIMEOUT_TEXT_BYTES_MAX),
                 Map.entry("QueueInfo.expire_timeout", Limits.QUEUE_TIMEOUT_TEXT_BYTES_MAX),
                 Map.entry("QueueInfo.max_attempts", Limits.QUEUE_MAX_ATTEMPTS_MAX),
+                Map.entry("QueueProduceItem.priority", Limits.PRIORITY_LAST),
+                Map.entry("QueueLeaseItem.priority", Limits.PRIORITY_LAST),
+                Map.entry("StorageItem.priority", Limits.PRIORITY_LAST),
                 Map.entry("QueueInfo.namespace", Limits.NAMESPACE_BYTES_MAX),
                 Map.entry("QueuesListRequest.limit", Limits.QUEUES_LIST_LIMIT_MAX),
                 Map.entry("QueuesOverviewRequest.limit", Limits.QUEUES_LIST_LIMIT_MAX)));

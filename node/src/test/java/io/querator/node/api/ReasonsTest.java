@@ -13,6 +13,7 @@ import io.querator.service.RecentWork.Kind;
 import io.querator.storage.QueueDefinition.Pause;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -203,13 +204,13 @@ class ReasonsTest {
 
   @Test
   void whereAnItemIs() {
-    assertThat(item(new Whereabouts.Waiting(0, true)))
+    assertThat(item(new Whereabouts.Waiting(0, 0, true)))
         .isEqualTo("waiting 0: It is the next one of partition 3.");
-    assertThat(item(new Whereabouts.Waiting(1_700, true)))
+    assertThat(item(new Whereabouts.Waiting(1_700, 0, true)))
         .isEqualTo("waiting 1700: It waits in partition 3 behind 1,700 items.");
-    assertThat(item(new Whereabouts.Waiting(20_000, false)))
+    assertThat(item(new Whereabouts.Waiting(20_000, 0, false)))
         .isEqualTo("waiting 20000: It waits in partition 3 behind at least 20,000 items.");
-    assertThat(item(new Whereabouts.NotInMemory(0)))
+    assertThat(item(new Whereabouts.NotInMemory(Map.of())))
         .isEqualTo("waiting 0: It waits in partition 3.");
     assertThat(item(new Whereabouts.Leased("gpu-2", NOW - 9 * MINUTE, NOW + MINUTE, 3)))
         .isEqualTo(

@@ -116,6 +116,20 @@ final class CommandsIT {
   }
 
   @Test
+  void followsPlainItemsThatComeJustAfterUrgentOnes() {
+    user.ok("queues create ranked");
+    try (Running tail = user.start("tail ranked --interval 10ms -o json")) {
+      List<String> payloads = List.of("1a", "3a", "1b", "3b");
+      for (String payload : payloads) {
+        user.ok("produce ranked --priority " + payload.charAt(0), payload);
+        tail.awaitOutput('"' + payload + '"');
+      }
+
+      assertThat(tail.stop().with(0).each("utf8")).isEqualTo(payloads);
+    }
+  }
+
+  @Test
   void followsAPipeAndSaysHowFarItCame() throws IOException {
     user.ok("queues create piped");
     user.ok("produce piped older old");
@@ -160,7 +174,10 @@ final class CommandsIT {
     String copy = format + "-dead";
     user.ok("queues create --partitions 2", format);
     user.ok(
-        "produce --kind k --reference r --encoding e -H Tenant=ü", format, "@pom.xml", "日本\r\n🐀");
+        "produce --kind k --reference r --encoding e -H Tenant=ü --priority 2",
+        format,
+        "@pom.xml",
+        "日本\r\n🐀");
     user.ok("produce --delay 1h", format, "later");
     user.pipe(new byte[] {0, -1, '\n'}, "produce --whole", format).with(0);
 
@@ -175,7 +192,15 @@ final class CommandsIT {
 
     assertThat(user.items(copy, "utf8")).containsExactlyInAnyOrder("@pom.xml", "日本\r\n🐀", "later");
     for (String field :
-        List.of("bytes", "kind", "reference", "encoding", "tenant", "enqueue_at", "state")) {
+        List.of(
+            "bytes",
+            "kind",
+            "reference",
+            "encoding",
+            "tenant",
+            "priority",
+            "enqueue_at",
+            "state")) {
       assertThat(user.items(copy, field))
           .isNotEmpty()
           .containsExactlyInAnyOrderElementsOf(user.items(format, field));

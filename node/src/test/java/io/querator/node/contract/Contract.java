@@ -172,6 +172,10 @@ record Contract(
         .refuses("delay" + NO_DURATION, "{'items':[{'delay':'soon'}]}")
         .refuses("delay is invalid; cannot be negative", "{'items':[{'delay':'-1s'}]}")
         .refuses("delay" + TOO_LONG, "{'items':[{'delay':'8761h'}]}")
+        .refuses(
+            "priority is invalid; must be between 1 and 5",
+            "{'items':[{'priority':0}]}",
+            "{'items':[{'priority':6}]}")
         .refuses("idempotency key is invalid; cannot be blank", "{'idempotency_key':' '}")
         .refuses(
             "idempotency key is invalid; cannot be greater than '256' bytes",
@@ -515,7 +519,7 @@ record Contract(
   private static Rules.Builder numbers(Rules.Builder rules) {
     delay(rules, "retry delay", "{'retry_delay':'%s'}");
     delay(rules, "retry delay max", "{'retry_delay_max':'%s'}");
-    return rules
+    rules
         .refuses(
             "retry factor is invalid; must be between 1 and 1000",
             "{'retry_factor':0.9}",
@@ -523,7 +527,9 @@ record Contract(
             "{'retry_factor':-1}")
         .refuses(
             "retry delay max is invalid; cannot be less than the retry delay",
-            "{'retry_delay':'2s','retry_delay_max':'1s'}")
+            "{'retry_delay':'2s','retry_delay_max':'1s'}");
+    return delay(rules, "patience", "{'flow':{'patience':'%s'}}")
+        .refuses("patience is invalid; cannot be less than '1ms'", "{'flow':{'patience':'0s'}}")
         .refuses(
             "reference field is invalid; cannot be greater than '2000' characters",
             "{'reference':'" + "é".repeat(1001) + "'}",
@@ -638,6 +644,10 @@ record Contract(
         .refuses("reference" + NUL, "{'items':[{'reference':'\\u0000','encoding':'\\u0000'}]}")
         .refuses("encoding" + NUL, "{'items':[{'encoding':'\\u0000','source_id':'\\u0000'}]}")
         .refuses("source_id" + NUL, "{'items':[{'source_id':'\\u0000'}]}")
+        .refuses(
+            "priority is invalid; must be between 1 and 5",
+            "{'items':[{'priority':0}]}",
+            "{'items':[{'priority':6}]}")
         .build();
   }
 

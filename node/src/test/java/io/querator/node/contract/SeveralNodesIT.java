@@ -14,6 +14,7 @@ import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueExtendRequest;
+import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLeaseItem;
@@ -28,8 +29,10 @@ import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
 import io.querator.client.message.Reply;
+import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
+import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.cluster.NodeId;
@@ -47,7 +50,9 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -574,6 +579,17 @@ class SeveralNodesIT {
                 .refused(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(delayed))
                 .getMessage())
         .isEqualTo("headers and delay are invalid; a node of the cluster is too old");
+    assertThat(cluster.api("a").refused(Call.QUEUE_PRODUCE, queue.ranked("1")).getMessage())
+        .isEqualTo("priority is invalid; a node of the cluster is too old");
+    assertThat(cluster.api("a").refused(Call.STORAGE_ITEMS_IMPORT, urgent(queue, 0)).getMessage())
+        .isEqualTo("priority is invalid; a node of the cluster is too old");
+    QueueFlow flow = QueueFlow.newBuilder().setPatience("1m").build();
+    assertThat(
+            cluster
+                .api("a")
+                .refused(Call.QUEUES_UPDATE, queue.info().toBuilder().setFlow(flow))
+                .getMessage())
+        .isEqualTo("flow is invalid; a node of the cluster is too old");
     on("e", queue).produce("through the older node");
     QueueLeaseResponse leased = on("a", queue).lease(1);
     assertThat(leased.getItemsCount()).isEqualTo(1);
@@ -592,6 +608,40 @@ class SeveralNodesIT {
     assertThat(waiting.join().status()).isEqualTo(200);
     assertThat(cluster.stop("e", "TERM")).isZero();
     awaitLevel(level);
+  }
+
+  private static StorageItemsImportRequest.Builder urgent(TestQueue queue, int partition) {
+    return StorageItemsImportRequest.newBuilder()
+        .setQueueName(queue.name())
+        .setPartition(partition)
+        .addItems(StorageItem.newBuilder().setKind("urgent").setPriority(1));
+  }
+
+  /// Without priorities the node would stay with its own items, which are also the oldest.
+  @Test
+  void leasesAnUrgentItemOfAnotherNodeBeforeItsOwn() {
+    TestQueue queue = queue("a");
+    cluster.awaitServing(queue, PARTITIONS);
+    Map<Integer, String> owners =
+        await()
+            .atMost(PATIENCE)
+            .until(
+                () -> cluster.owners(queue),
+                now -> now.size() == PARTITIONS && Set.copyOf(now.values()).size() > 1);
+    String near = Objects.requireNonNull(owners.get(0));
+    int far =
+        IntStream.range(1, PARTITIONS)
+            .filter(index -> !near.equals(owners.get(index)))
+            .findFirst()
+            .orElseThrow();
+    queue.imported(0, 1_000);
+
+    cluster.api(near).ok(Call.STORAGE_ITEMS_IMPORT, urgent(queue, far));
+
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(100))
+        .until(() -> on(near, queue).leaseOne().getKind().equals("urgent"));
   }
 
   private static QueueRetryRequest.Builder retry(QueueLeaseResponse leased, QueueRetryItem item) {

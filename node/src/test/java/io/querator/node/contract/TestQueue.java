@@ -125,6 +125,13 @@ public final class TestQueue {
     assertThat(api.ok(Call.QUEUE_PRODUCE, request).getCode()).isEqualTo(200);
   }
 
+  /// A produce of items whose payloads begin with their priorities.
+  QueueProduceRequest.Builder ranked(String... payloads) {
+    QueueProduceRequest.Builder request = produceRequest(payloads);
+    request.getItemsBuilderList().forEach(item -> item.setPriority(item.getUtf8().charAt(0) - '0'));
+    return request;
+  }
+
   /// Produces items of the kinds `item 0`, `item 1` and so on.
   void produceKinds(int count) {
     QueueProduceRequest.Builder request = produceRequest();

@@ -10,6 +10,7 @@ import io.querator.node.metric.QueueReading.PartitionReading;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.PartitionStats.Status;
 import io.querator.storage.Micros;
+import io.querator.storage.Strand;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -239,6 +240,8 @@ class NodeMetricsTest {
             0,
             waiting,
             false,
+            Micros.of(NOW.minusSeconds(60)),
+            Strand.PRIORITY_NORMAL,
             Micros.of(NOW.minusSeconds(60)),
             0,
             counted,

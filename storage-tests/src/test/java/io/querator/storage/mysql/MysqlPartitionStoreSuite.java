@@ -2,11 +2,18 @@ package io.querator.storage.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.storage.Due;
+import io.querator.storage.Epoch;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
+import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.PartitionStoreContract;
+import io.querator.storage.Samples;
+import io.querator.storage.StoredItem;
+import io.querator.storage.Strand;
 import io.querator.storage.TestMysql;
 import io.querator.storage.TestMysql.Kind;
 import java.sql.Connection;
@@ -19,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -101,6 +109,28 @@ abstract class MysqlPartitionStoreSuite extends PartitionStoreContract {
 
       assertThat(rowsRead(connection) - before).as("rows read").isLessThan(300);
       assertThat(found).containsOnlyKeys(there, kept);
+    }
+  }
+
+  @Test
+  void readsAPageOfAStrandWithoutReadingOtherRows() throws SQLException {
+    PartitionKey key = new PartitionKey(35);
+    store.create(key);
+    Opened opened = (Opened) store.open(Map.of(key, Epoch.NONE), Samples.claim(1)).getFirst();
+    List<StoredItem> rows =
+        IntStream.range(0, 4_000)
+            .mapToObj(i -> Samples.scheduled(opened, i, Strand.ALL.get(i % 4)))
+            .toList();
+    store.commit(List.of(Samples.batch(opened).items(rows).build()));
+    Due middle = new Due(Strand.of(2), rows.get(2_000).position());
+
+    try (Connection connection = database.connect()) {
+      long before = rowsRead(connection);
+      List<StoredItem> page =
+          new MysqlQueries(tables(), key).strand(connection, middle, new PageLimit(10, 1 << 20));
+
+      assertThat(rowsRead(connection) - before).as("rows read").isLessThan(300);
+      assertThat(page).hasSize(10);
     }
   }
 

@@ -111,6 +111,8 @@ final class PostgresPlansIT {
     store.items(opened, new long[] {first, first + 2});
     store.due(opened, Due.FIRST, Long.MAX_VALUE - 1, 10);
     store.due(opened, Due.FIRST_NEVER, ItemHead.NEVER, 10);
+    store.strand(opened, Due.FIRST_STRAND, new PageLimit(10, 1_000));
+    store.extras(opened, new long[] {first, first + 2});
     store.keys(opened, Set.of(KeyHash.of('k', "" + first), KeyHash.of('k', "none")), 0);
     store.keysAfter(opened, null, 10);
     store.keysAfter(opened, key(first, 1_003), 10);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.storage.Micros;
 import io.querator.storage.QueueDefinition;
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.Pause;
 import io.querator.storage.QueueDefinition.RetryRule;
 import io.querator.storage.Redrive;
@@ -17,11 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// Settings of a queue that came after the first ones: one JSON object in the column `extra`, the
 /// same in every database. Each is there only if it was given, so that a new one needs no change of
 /// the tables.
-public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive redrive) {
+public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive redrive, Flow flow) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public static LaterSettings of(QueueDefinition definition) {
-    return new LaterSettings(definition.retries(), definition.pause(), definition.redrive());
+    return new LaterSettings(
+        definition.retries(), definition.pause(), definition.redrive(), definition.flow());
   }
 
   /// @return null if there is nothing to keep
@@ -38,6 +40,7 @@ public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive re
     if (!pause.note().isEmpty()) {
       json.put("pause_note", pause.note());
     }
+    put(json, "patience_micros", flow.patience());
     if (redrive != null) {
       RedriveJson.write(redrive, json.putObject("redrive"));
     }
@@ -63,7 +66,7 @@ public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive re
   /// @param extra as [#encode] made it, or null
   public static LaterSettings decode(byte @Nullable [] extra) {
     if (extra == null) {
-      return new LaterSettings(RetryRule.NONE, Pause.NONE, null);
+      return new LaterSettings(RetryRule.NONE, Pause.NONE, null, Flow.NONE);
     }
     JsonNode json;
     try {
@@ -81,6 +84,7 @@ public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive re
             json.path("lease_paused").asBoolean(),
             json.path("produce_paused").asBoolean(),
             json.path("pause_note").asText()),
-        RedriveJson.read(json.path("redrive")));
+        RedriveJson.read(json.path("redrive")),
+        new Flow(Micros.duration(json.path("patience_micros").asLong())));
   }
 }

@@ -16,8 +16,10 @@ import io.querator.storage.OpenResult;
 import io.querator.storage.OriginPage;
 import io.querator.storage.PageLimit;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
+import io.querator.storage.Strand;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -155,9 +157,33 @@ final class MemoryPartition {
   }
 
   List<StoredItem> items(PositionRange range, PageLimit limit) {
+    return page(rows(range).values(), limit);
+  }
+
+  List<StoredItem> strand(Due after, PageLimit limit) {
+    return page(
+        rows(new PositionRange(after.position() + 1, -1)).values().stream()
+            .filter(item -> item.head().dueAt() == after.dueAt())
+            .limit(limit.items())
+            .toList(),
+        limit);
+  }
+
+  Map<Long, byte[]> extras(long[] positions) {
+    Map<Long, byte[]> extras = new HashMap<>();
+    for (StoredItem item : items(positions)) {
+      byte[] extra = item.content().extra();
+      if (extra != null) {
+        extras.put(item.position(), extra);
+      }
+    }
+    return extras;
+  }
+
+  private static List<StoredItem> page(Iterable<StoredItem> rows, PageLimit limit) {
     List<StoredItem> page = new ArrayList<>();
     long bytes = 0;
-    for (StoredItem item : rows(range).values()) {
+    for (StoredItem item : rows) {
       if (page.size() == limit.items() || bytes >= limit.bytes()) {
         break;
       }
@@ -231,14 +257,24 @@ final class MemoryPartition {
         .toList();
   }
 
-  Counts count(PositionRange range, Instant base) {
+  Counts count(PositionRange range, RowKind kind, Instant base) {
     long baseMicros = Micros.of(base);
     long count = 0;
     long sum = 0;
     for (StoredItem item : rows(range).values()) {
-      count++;
-      sum += Math.floorDiv(item.head().createdAt() - baseMicros, 1_000L);
+      if (isOf(kind, item.head())) {
+        count++;
+        sum += Math.floorDiv(item.head().createdAt() - baseMicros, 1_000L);
+      }
     }
     return new Counts(count, sum);
+  }
+
+  private static boolean isOf(RowKind kind, ItemHead head) {
+    return switch (kind) {
+      case ALL -> true;
+      case IN_STRAND -> Strand.is(head.dueAt());
+      case NOT_QUEUED -> !head.isQueued();
+    };
   }
 }

@@ -20,6 +20,7 @@ import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
 import io.querator.storage.StorageException;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
@@ -182,6 +183,16 @@ public final class MemoryPartitionStore implements PartitionStore {
   }
 
   @Override
+  public List<StoredItem> strand(Opened opened, Due after, PageLimit limit) {
+    return read(opened, partition -> partition.strand(after, limit));
+  }
+
+  @Override
+  public Map<Long, byte[]> extras(Opened opened, long[] positions) {
+    return read(opened, partition -> partition.extras(positions));
+  }
+
+  @Override
   public List<StoredLease> leases(Opened opened) {
     return read(opened, MemoryPartition::leases);
   }
@@ -198,8 +209,8 @@ public final class MemoryPartitionStore implements PartitionStore {
   }
 
   @Override
-  public Counting count(Opened opened, PositionRange range, Instant base) {
-    Counting.Counts counts = read(opened, partition -> partition.count(range, base));
+  public Counting count(Opened opened, PositionRange range, RowKind kind, Instant base) {
+    Counting.Counts counts = read(opened, partition -> partition.count(range, kind, base));
     return new MemoryCounting(counts);
   }
 

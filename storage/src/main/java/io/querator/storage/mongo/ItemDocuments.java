@@ -154,7 +154,7 @@ final class ItemDocuments {
     return ItemExtra.decode(extra(document)).origin();
   }
 
-  private static byte @Nullable [] extra(BsonDocument document) {
+  static byte @Nullable [] extra(BsonDocument document) {
     return document.containsKey("extra") ? document.getBinary("extra").getData() : null;
   }
 

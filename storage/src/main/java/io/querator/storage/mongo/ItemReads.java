@@ -10,9 +10,12 @@ import io.querator.storage.PageLimit;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StorageException;
 import io.querator.storage.StoredItem;
+import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,20 +37,53 @@ final class ItemReads {
 
   List<StoredItem> items(PositionRange range, PageLimit limit) {
     List<StoredItem> page = new ArrayList<>();
-    long[] bytes = {0};
-    readRange(
-        range,
-        limit.items(),
-        null,
-        document -> {
-          StoredItem item = item(document);
-          if (item != null) {
-            page.add(item);
-            bytes[0] += item.content().sizeBytes();
-          }
-          return page.size() < limit.items() && bytes[0] < limit.bytes();
-        });
+    readRange(range, limit.items(), null, filling(page, limit));
     return page;
+  }
+
+  List<StoredItem> strand(Due after, PageLimit limit) {
+    List<StoredItem> page = new ArrayList<>();
+    readSome(
+        view.near(new PositionRange(after.position(), -1)),
+        last -> Query.of(strandAfter(last == null ? after : dueOf(last))).sorted(BY_DUE),
+        limit.items(),
+        filling(page, limit));
+    return page;
+  }
+
+  private static Bson strandAfter(Due after) {
+    return Filters.and(
+        Filters.exists("due_at"),
+        Filters.eq("due_at", after.dueAt()),
+        Filters.gt("_id", after.position()));
+  }
+
+  /// Adds documents to `page`, and tells whether it has room for more.
+  private Predicate<BsonDocument> filling(List<StoredItem> page, PageLimit limit) {
+    long[] bytes = {0};
+    return document -> {
+      StoredItem item = item(document);
+      if (item != null) {
+        page.add(item);
+        bytes[0] += item.content().sizeBytes();
+      }
+      return page.size() < limit.items() && bytes[0] < limit.bytes();
+    };
+  }
+
+  Map<Long, byte[]> extras(long[] positions) {
+    Map<Long, byte[]> extras = new HashMap<>();
+    readAt(
+        positions,
+        Projections.include("extra"),
+        document -> {
+          byte[] extra = ItemDocuments.extra(document);
+          if (extra != null) {
+            extras.put(ItemDocuments.position(document), extra);
+          }
+          return true;
+        });
+    return extras;
   }
 
   List<ItemHead> heads(PositionRange range, int max) {
@@ -121,6 +157,9 @@ final class ItemReads {
 
   /// The first part is what the index is made for; see [Collections#create].
   private static Bson dueAfter(Due after, long until) {
+    if (after.dueAt() == until && Strand.is(until)) {
+      return strandAfter(after);
+    }
     return Filters.and(
         Filters.exists("due_at"),
         Filters.gte("due_at", after.dueAt()),

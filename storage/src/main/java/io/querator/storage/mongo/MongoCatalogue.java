@@ -180,7 +180,8 @@ public final class MongoCatalogue implements Catalogue {
             intAt(document, "requested_partitions"),
             later.retries(),
             later.pause(),
-            later.redrive()),
+            later.redrive(),
+            later.flow()),
         document.getArray("partitions").stream().map(MongoCatalogue::partition).toList(),
         intAt(document, "previous_partitions"),
         instant(document, "repartitioned_at"));

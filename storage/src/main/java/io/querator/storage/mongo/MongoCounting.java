@@ -7,7 +7,9 @@ import com.mongodb.client.model.Filters;
 import io.querator.storage.Counting;
 import io.querator.storage.Micros;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
 import io.querator.storage.StorageException;
+import io.querator.storage.Strand;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,10 +40,15 @@ final class MongoCounting implements Counting {
   /// @param bounds what is real
   /// @param ended run once, when the count ends however it ends
   static MongoCounting of(
-      Documents documents, Bounds bounds, PositionRange range, Instant base, Runnable ended) {
+      Documents documents,
+      Bounds bounds,
+      PositionRange range,
+      RowKind kind,
+      Instant base,
+      Runnable ended) {
     List<PositionRange> real = bounds.real(range);
     return new MongoCounting(
-        new FutureTask<>(() -> count(documents, real, Micros.of(base))) {
+        new FutureTask<>(() -> count(documents, real, kind, Micros.of(base))) {
           @Override
           protected void done() {
             ended.run();
@@ -53,13 +60,14 @@ final class MongoCounting implements Counting {
     return task;
   }
 
-  private static Counts count(Documents documents, List<PositionRange> ranges, long baseMicros) {
+  private static Counts count(
+      Documents documents, List<PositionRange> ranges, RowKind kind, long baseMicros) {
     long items = 0;
     long sum = 0;
     for (int from = 0; from < ranges.size(); from += RANGES_AT_ONCE) {
       List<PositionRange> some =
           ranges.subList(from, Math.min(ranges.size(), from + RANGES_AT_ONCE));
-      for (BsonDocument result : documents.aggregate(pipeline(some, baseMicros), LONGEST)) {
+      for (BsonDocument result : documents.aggregate(pipeline(some, kind, baseMicros), LONGEST)) {
         items += result.getNumber("items").longValue();
         sum += result.getNumber("sum").longValue();
       }
@@ -69,7 +77,7 @@ final class MongoCounting implements Counting {
 
   /// A double holds the microseconds between two times of 285 years exactly, so that the rounding
   /// down is exact, too.
-  private static List<Bson> pipeline(List<PositionRange> ranges, long baseMicros) {
+  private static List<Bson> pipeline(List<PositionRange> ranges, RowKind kind, long baseMicros) {
     List<Bson> rows = new ArrayList<>();
     for (PositionRange range : ranges) {
       rows.add(Filters.and(Filters.gte("_id", range.from()), Filters.lte("_id", range.to())));
@@ -78,8 +86,19 @@ final class MongoCounting implements Counting {
     BsonValue millis =
         operator("$toLong", operator("$floor", operator("$divide", age, new BsonInt64(1_000))));
     return List.of(
-        Aggregates.match(Filters.or(rows)),
+        Aggregates.match(only(kind, Filters.or(rows))),
         Aggregates.group(null, Accumulators.sum("items", 1L), Accumulators.sum("sum", millis)));
+  }
+
+  private static Bson only(RowKind kind, Bson rows) {
+    return switch (kind) {
+      case ALL -> rows;
+      case IN_STRAND ->
+          Filters.and(rows, Filters.gte("due_at", Strand.MIN), Filters.lte("due_at", Strand.MAX));
+      case NOT_QUEUED ->
+          Filters.and(
+              rows, Filters.or(Filters.lt("due_at", Strand.MIN), Filters.gt("due_at", Strand.MAX)));
+    };
   }
 
   private static BsonDocument operator(String name, BsonValue... operands) {

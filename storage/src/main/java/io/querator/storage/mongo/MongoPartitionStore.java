@@ -25,6 +25,7 @@ import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
 import io.querator.storage.StorageException;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
@@ -327,6 +328,16 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   @Override
+  public List<StoredItem> strand(Opened opened, Due after, PageLimit limit) {
+    return read(opened, "read a strand", view -> new ItemReads(view).strand(after, limit));
+  }
+
+  @Override
+  public Map<Long, byte[]> extras(Opened opened, long[] positions) {
+    return read(opened, "read extras", view -> new ItemReads(view).extras(positions));
+  }
+
+  @Override
   public List<StoredLease> leases(Opened opened) {
     return read(opened, "read leases", view -> new PartitionReads(view).leases());
   }
@@ -368,30 +379,31 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   @Override
-  public Counting count(Opened opened, PositionRange range, Instant base) {
+  public Counting count(Opened opened, PositionRange range, RowKind kind, Instant base) {
     if (!counts.tryAcquire()) {
       throw new StorageException.Unavailable("too many counts are under way", null);
     }
     try {
       return MongoErrors.translated(
-          "count partition " + opened.key(), () -> begin(opened, range, base));
+          "count partition " + opened.key(), () -> begin(opened, range, kind, base));
     } catch (RuntimeException e) {
       counts.release();
       throw e;
     }
   }
 
-  private Counting begin(Opened opened, PositionRange range, Instant base) {
+  private Counting begin(Opened opened, PositionRange range, RowKind kind, Instant base) {
     Documents documents = collections.itemsPatiently(opened.key());
     Holding holding = holdings.current(opened);
     if (holding == null) {
-      MongoCounting counting = counting(documents, stored(opened.key()).bounds(), range, base);
+      MongoCounting counting =
+          counting(documents, stored(opened.key()).bounds(), range, kind, base);
       surroundings.background().execute(counting.task());
       return counting;
     }
     List<Counting> begun = new ArrayList<>();
     holding.scan(bounds -> {
-      MongoCounting counting = counting(documents, bounds, range, base);
+      MongoCounting counting = counting(documents, bounds, range, kind, base);
       begun.add(counting);
       return counting.task();
     });
@@ -399,8 +411,8 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   private MongoCounting counting(
-      Documents documents, Bounds bounds, PositionRange range, Instant base) {
-    return MongoCounting.of(documents, bounds, range, base, counts::release);
+      Documents documents, Bounds bounds, PositionRange range, RowKind kind, Instant base) {
+    return MongoCounting.of(documents, bounds, range, kind, base, counts::release);
   }
 
   @Override

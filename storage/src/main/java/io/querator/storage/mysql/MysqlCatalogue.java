@@ -105,7 +105,8 @@ public final class MysqlCatalogue implements Catalogue {
             row.getInt(11),
             later.retries(),
             later.pause(),
-            later.redrive()),
+            later.redrive(),
+            later.flow()),
         List.of(),
         row.getInt(12),
         Micros.instant(row.getLong(13)));

@@ -2,6 +2,8 @@ package io.querator.storage.mysql;
 
 import io.querator.storage.Counting.Counts;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
+import io.querator.storage.Strand;
 import io.querator.storage.sql.CountQuery;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -23,11 +25,13 @@ final class MysqlCountQuery implements CountQuery {
 
   /// Whole numbers divided by 1000 are decimals of four digits, which is exact.
   @Override
-  public Counts count(Connection connection, String table, PositionRange range, long baseMicros)
+  public Counts count(
+      Connection connection, String table, PositionRange range, RowKind kind, long baseMicros)
       throws SQLException {
     SqlText sql = new SqlText().add("SELECT COUNT(*), COALESCE(SUM(FLOOR((created_at - ");
     sql.add(baseMicros).add(") / 1000)), 0) FROM ").add(table);
     sql.add(" WHERE position BETWEEN ").add(range.from()).add(" AND ").add(range.to());
+    sql.add(CountQuery.only(kind, Strand.MIN + " AND " + Strand.MAX));
     try (PreparedStatement statement = sql.prepare(connection);
         ResultSet row = statement.executeQuery()) {
       row.next();

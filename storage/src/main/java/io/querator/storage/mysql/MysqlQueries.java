@@ -12,6 +12,7 @@ import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
 import io.querator.storage.encoding.HeldItems;
+import io.querator.storage.sql.ExtraRow;
 import io.querator.storage.sql.PartitionQueries;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -55,20 +56,28 @@ final class MysqlQueries implements PartitionQueries {
     this.partition = key.bits();
   }
 
-  /// The running size is computed from sizes kept in the rows, so that a payload beyond the page is
-  /// not read. The sum is over the page alone: `LIMIT` in the same query would apply after it.
   @Override
   public List<StoredItem> items(Connection connection, PositionRange range, PageLimit limit)
+      throws SQLException {
+    SqlText sizes = new SqlText().add("SELECT position, bytes FROM ").add(table);
+    sizes.add(" WHERE position BETWEEN ").add(range.from()).add(" AND ").add(range.to());
+    return page(connection, sizes.add(" ORDER BY position"), limit);
+  }
+
+  /// The running size is computed from sizes kept in the rows, so that a payload beyond the page is
+  /// not read. The sum is over the page alone: `LIMIT` in the same query would apply after it.
+  ///
+  /// @param sizes selects `position` and `bytes`, in order
+  private List<StoredItem> page(Connection connection, SqlText sizes, PageLimit limit)
       throws SQLException {
     SqlText sql = new SqlText().add("SELECT " + ITEM);
     sql.add(
         """
          FROM (
           SELECT position, SUM(bytes) OVER (ORDER BY position ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS bytes_before
-          FROM (SELECT position, bytes FROM \
+          FROM (\
         """);
-    sql.add(table).add(" WHERE position BETWEEN ").add(range.from()).add(" AND ");
-    sql.add(range.to()).add(" ORDER BY position LIMIT ").add(limit.items());
+    sql.add(sizes.toString()).add(" LIMIT ").add(limit.items());
     sql.add(") page) sized STRAIGHT_JOIN ").add(table).add(" q ON q.position = sized.position");
     sql.add(" WHERE COALESCE(sized.bytes_before, 0) < ").add(limit.bytes());
     return rows(connection, sql.add(" ORDER BY q.position"), MysqlQueries::item);
@@ -157,6 +166,28 @@ final class MysqlQueries implements PartitionQueries {
     sql.add(" WHERE d.partition_key = ").add(partition).add(" AND ").add(condition.toString());
     sql.add(" ORDER BY d.due_at, d.position LIMIT ").add(max);
     return rows(connection, sql, MysqlQueries::head);
+  }
+
+  @Override
+  public List<StoredItem> strand(Connection connection, Due after, PageLimit limit)
+      throws SQLException {
+    SqlText sizes = new SqlText().add("SELECT d.position, s.bytes FROM ").add(tables.due());
+    sizes
+        .add(" d FORCE INDEX (PRIMARY) STRAIGHT_JOIN ")
+        .add(table)
+        .add(" s ON s.position = d.position");
+    sizes
+        .add(" WHERE d.partition_key = ")
+        .add(partition)
+        .add(" AND d.due_at = ")
+        .add(after.dueAt());
+    sizes.add(" AND d.position > ").add(after.position()).add(" ORDER BY d.position");
+    return page(connection, sizes, limit);
+  }
+
+  @Override
+  public Map<Long, byte[]> extras(Connection connection, long[] positions) throws SQLException {
+    return ExtraRow.byPosition(at(connection, "q.position, q.extra", positions, ExtraRow::read));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
+import io.querator.storage.sql.ExtraRow;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -15,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Reads items of one partition.
@@ -39,19 +41,41 @@ final class ItemReads {
     this.table = tables.items(key);
   }
 
-  /// The running size is computed from lengths, so that a payload beyond the page is not read.
+  /// A query for a page; its last parameters are the [PageLimit]. The running size is computed from
+  /// lengths, so that a payload beyond the page is not read.
+  private String page(String condition, String order) {
+    return """
+    SELECT %1$s FROM (
+      SELECT q.*, coalesce(sum(64 + octet_length(kind) + octet_length(reference) + octet_length(encoding)
+          + octet_length(payload) + coalesce(octet_length(extra), 0))
+        OVER (ORDER BY %4$s ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING), 0) AS bytes_before
+      FROM %2$s q WHERE %3$s ORDER BY %4$s LIMIT ?) page
+    WHERE bytes_before < ? ORDER BY %4$s
+    """
+        .formatted(ITEM, table, condition, order);
+  }
+
+  /// Not `due_at = ?`: the primary key would give the order then, too, and might be read instead.
+  List<StoredItem> strand(Connection connection, Due after, PageLimit limit) throws SQLException {
+    String sql = page("(due_at, position) > (?, ?) AND due_at <= ?", "due_at, position");
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      new Parameters(statement)
+          .addTime(after.dueAt())
+          .add(after.position())
+          .addTime(after.dueAt())
+          .add(limit.items())
+          .add(limit.bytes());
+      return rows(statement, ItemReads::item);
+    }
+  }
+
+  Map<Long, byte[]> extras(Connection connection, long[] positions) throws SQLException {
+    return ExtraRow.byPosition(at(connection, "position, extra", positions, ExtraRow::read));
+  }
+
   List<StoredItem> items(Connection connection, PositionRange range, PageLimit limit)
       throws SQLException {
-    String sql =
-        """
-        SELECT %s FROM (
-          SELECT q.*, coalesce(sum(64 + octet_length(kind) + octet_length(reference) + octet_length(encoding)
-              + octet_length(payload) + coalesce(octet_length(extra), 0))
-            OVER (ORDER BY position ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING), 0) AS bytes_before
-          FROM %s q WHERE position BETWEEN ? AND ? ORDER BY position LIMIT ?) page
-        WHERE bytes_before < ? ORDER BY position
-        """
-            .formatted(ITEM, table);
+    String sql = page("position BETWEEN ? AND ?", "position");
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       new Parameters(statement)
           .add(range.from())

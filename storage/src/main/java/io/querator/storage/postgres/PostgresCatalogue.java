@@ -218,7 +218,8 @@ public final class PostgresCatalogue implements Catalogue {
             row.getInt(11),
             later.retries(),
             later.pause(),
-            later.redrive()),
+            later.redrive(),
+            later.flow()),
         partitions(row),
         row.getInt(19),
         Times.instant(row, 20));

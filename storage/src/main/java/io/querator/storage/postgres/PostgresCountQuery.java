@@ -2,6 +2,8 @@ package io.querator.storage.postgres;
 
 import io.querator.storage.Counting.Counts;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
+import io.querator.storage.Strand;
 import io.querator.storage.sql.CountQuery;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -31,17 +33,22 @@ final class PostgresCountQuery implements CountQuery {
   /// Whole microseconds first, which a double holds exactly, so that the rounding down is exact
   /// too.
   @Override
-  public Counts count(Connection connection, String table, PositionRange range, long baseMicros)
+  public Counts count(
+      Connection connection, String table, PositionRange range, RowKind kind, long baseMicros)
       throws SQLException {
     String sql =
         """
         SELECT count(*), coalesce(sum(
           floor(round(date_part('epoch', created_at - ?::timestamptz) * 1e6) / 1000)::bigint), 0)::bigint
-        FROM %s WHERE position BETWEEN ? AND ?
+        FROM %s WHERE position BETWEEN ? AND ?%s
         """
-            .formatted(table);
+            .formatted(table, CountQuery.only(kind, "? AND ?"));
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      new Parameters(statement).addTime(baseMicros).add(range.from()).add(range.to());
+      Parameters parameters =
+          new Parameters(statement).addTime(baseMicros).add(range.from()).add(range.to());
+      if (kind != RowKind.ALL) {
+        parameters.addTime(Strand.MIN).addTime(Strand.MAX);
+      }
       try (ResultSet row = statement.executeQuery()) {
         row.next();
         return new Counts(row.getLong(1), row.getLong(2));

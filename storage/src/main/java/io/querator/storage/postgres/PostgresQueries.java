@@ -64,6 +64,17 @@ final class PostgresQueries implements PartitionQueries {
   }
 
   @Override
+  public List<StoredItem> strand(Connection connection, Due after, PageLimit limit)
+      throws SQLException {
+    return items.strand(connection, after, limit);
+  }
+
+  @Override
+  public Map<Long, byte[]> extras(Connection connection, long[] positions) throws SQLException {
+    return items.extras(connection, positions);
+  }
+
+  @Override
   public List<StoredLease> leases(Connection connection) throws SQLException {
     return rest.leases(connection);
   }

@@ -2,6 +2,7 @@ package io.querator.storage.sql;
 
 import io.querator.storage.Counting.Counts;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -13,6 +14,18 @@ public interface CountQuery {
   void takeSnapshot(Connection connection, String table) throws SQLException;
 
   /// Counts within that transaction.
-  Counts count(Connection connection, String table, PositionRange range, long baseMicros)
+  Counts count(
+      Connection connection, String table, PositionRange range, RowKind kind, long baseMicros)
       throws SQLException;
+
+  /// What follows a condition so that it holds for rows of `kind` only.
+  ///
+  /// @param strands the lowest and the highest number of a strand, joined by `AND`
+  static String only(RowKind kind, String strands) {
+    return switch (kind) {
+      case ALL -> "";
+      case IN_STRAND -> " AND due_at BETWEEN " + strands;
+      case NOT_QUEUED -> " AND due_at NOT BETWEEN " + strands;
+    };
+  }
 }

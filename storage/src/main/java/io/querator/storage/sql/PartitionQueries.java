@@ -33,6 +33,10 @@ public interface PartitionQueries {
 
   List<ItemHead> due(Connection connection, Due after, long until, int max) throws SQLException;
 
+  List<StoredItem> strand(Connection connection, Due after, PageLimit limit) throws SQLException;
+
+  Map<Long, byte[]> extras(Connection connection, long[] positions) throws SQLException;
+
   List<StoredLease> leases(Connection connection) throws SQLException;
 
   Map<KeyHash, KeyEntry> keys(Connection connection, Set<KeyHash> hashes, int fromMinute)

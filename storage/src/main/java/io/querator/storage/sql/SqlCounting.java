@@ -3,6 +3,7 @@ package io.querator.storage.sql;
 import io.querator.storage.Counting;
 import io.querator.storage.Micros;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
 import io.querator.storage.StorageException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,11 +31,12 @@ final class SqlCounting implements Counting {
       SqlDialect dialect,
       String table,
       PositionRange range,
+      RowKind kind,
       long baseMicros) {
     this.held = held;
     this.dialect = dialect;
     this.table = table;
-    this.task = new FutureTask<>(() -> countAndRelease(range, baseMicros));
+    this.task = new FutureTask<>(() -> countAndRelease(range, kind, baseMicros));
   }
 
   /// Takes the snapshot and starts to count.
@@ -43,6 +45,7 @@ final class SqlCounting implements Counting {
       SqlDialect dialect,
       String table,
       PositionRange range,
+      RowKind kind,
       Instant base) {
     CountConnections.Held held = connections.take("count " + table);
     try {
@@ -52,15 +55,16 @@ final class SqlCounting implements Counting {
       held.discard();
       throw dialect.errors().exception("cannot begin to count " + table, e);
     }
-    SqlCounting counting = new SqlCounting(held, dialect, table, range, Micros.of(base));
+    SqlCounting counting = new SqlCounting(held, dialect, table, range, kind, Micros.of(base));
     Thread.ofVirtual().name("count " + table).start(counting.task);
     return counting;
   }
 
-  private Counts countAndRelease(PositionRange range, long baseMicros) throws SQLException {
+  private Counts countAndRelease(PositionRange range, RowKind kind, long baseMicros)
+      throws SQLException {
     Connection connection = held.connection();
     try {
-      Counts counts = dialect.counting().count(connection, table, range, baseMicros);
+      Counts counts = dialect.counting().count(connection, table, range, kind, baseMicros);
       connection.rollback();
       connection.setAutoCommit(true);
       held.release();

@@ -17,6 +17,7 @@ import io.querator.storage.PageLimit;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.PositionRange;
+import io.querator.storage.RowKind;
 import io.querator.storage.StorageException;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
@@ -190,6 +191,16 @@ public abstract class SqlPartitionStore implements PartitionStore {
   }
 
   @Override
+  public List<StoredItem> strand(Opened opened, Due after, PageLimit limit) {
+    return read(opened, "read a strand", c -> rows(opened).strand(c, after, limit));
+  }
+
+  @Override
+  public Map<Long, byte[]> extras(Opened opened, long[] positions) {
+    return read(opened, "read extras", c -> rows(opened).extras(c, positions));
+  }
+
+  @Override
   public List<StoredLease> leases(Opened opened) {
     return read(opened, "read leases", c -> rows(opened).leases(c));
   }
@@ -206,8 +217,8 @@ public abstract class SqlPartitionStore implements PartitionStore {
   }
 
   @Override
-  public Counting count(Opened opened, PositionRange range, Instant base) {
-    return SqlCounting.begin(counts, dialect, dialect.items(opened.key()), range, base);
+  public Counting count(Opened opened, PositionRange range, RowKind kind, Instant base) {
+    return SqlCounting.begin(counts, dialect, dialect.items(opened.key()), range, kind, base);
   }
 
   @Override

@@ -1,0 +1,128 @@
+package io.querator.storage;
+
+import static io.querator.storage.Samples.NOW;
+import static io.querator.storage.Samples.batch;
+import static io.querator.storage.Samples.item;
+import static io.querator.storage.Samples.positions;
+import static io.querator.storage.Samples.scheduled;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.storage.OpenResult.Opened;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// What every [PartitionStore] must do with the rows of [Strand]s.
+abstract class StrandsContract {
+  private static final PageLimit ALL = new PageLimit(1_000, Long.MAX_VALUE);
+
+  abstract PartitionStore store();
+
+  private Opened opened() {
+    PartitionKey key = PartitionKey.random(new SecureRandom());
+    store().create(key);
+    return (Opened) store().open(Map.of(key, Epoch.NONE), Samples.claim(1)).getFirst();
+  }
+
+  private void write(BatchBuilder batch) {
+    assertThat(store().commit(List.of(batch.build())).getFirst())
+        .isInstanceOf(CommitResult.Committed.class);
+  }
+
+  private static long at(Opened opened, long count) {
+    return Position.notReady(opened.epoch(), count);
+  }
+
+  private static Due start(long strand) {
+    return new Due(strand, Long.MIN_VALUE);
+  }
+
+  @Test
+  void readsOneStrandInPages() {
+    Opened opened = opened();
+    long[] strands = {Strand.MIN, Strand.MIN + 1, Strand.of(5), Strand.MAX};
+    List<StoredItem> rows =
+        IntStream.range(0, 12).mapToObj(i -> scheduled(opened, i, strands[i % 4])).toList();
+    write(batch(opened).items(rows));
+
+    for (int i = 0; i < strands.length; i++) {
+      Due start = start(strands[i]);
+      Due first = new Due(strands[i], at(opened, i));
+      assertThat(store().strand(opened, start, ALL))
+          .usingRecursiveComparison()
+          .isEqualTo(List.of(rows.get(i), rows.get(i + 4), rows.get(i + 8)));
+      assertThat(positions(store().strand(opened, first, new PageLimit(1, 1_000))))
+          .containsExactly(at(opened, i + 4));
+      assertThat(positions(store().strand(opened, start, new PageLimit(10, 1))))
+          .containsExactly(at(opened, i));
+      assertThat(store().due(opened, first, strands[i], 10))
+          .containsExactly(rows.get(i + 4).head(), rows.get(i + 8).head());
+    }
+    assertThat(store().strand(opened, start(Strand.of(2)), ALL)).isEmpty();
+    assertThat(store().due(opened, Due.FIRST, Strand.MIN - 1, 10)).isEmpty();
+  }
+
+  @Test
+  void keepsThePriorityOfARowThatMovesIntoAStrand() {
+    Opened opened = opened();
+    StoredItem plain = scheduled(opened, 1, NOW);
+    ItemExtra urgent = ItemExtra.NONE.withPriority(1);
+    write(
+        batch(opened)
+            .items(
+                new StoredItem(plain.head(), plain.content().with(urgent)),
+                scheduled(opened, 2, Strand.of(1)),
+                scheduled(opened, 3, Strand.of(1))));
+
+    ItemExtra noted = new ItemExtra(Map.of(), "first id", "", ItemExtra.Death.NONE);
+    write(
+        batch(opened)
+            .moves(new Move(at(opened, 1), at(opened, 4), NOW, Strand.of(1), 0, null, null, noted))
+            .removed(at(opened, 2)));
+
+    assertThat(positions(store().strand(opened, start(Strand.of(1)), ALL)))
+        .containsExactly(at(opened, 3), at(opened, 4));
+    Map<Long, byte[]> extras =
+        store().extras(opened, new long[] {at(opened, 1), at(opened, 3), at(opened, 4)});
+    assertThat(extras).containsOnlyKeys(at(opened, 4));
+    assertThat(ItemExtra.decode(extras.get(at(opened, 4)))).isEqualTo(noted.withPriority(1));
+  }
+
+  @Test
+  void countsStrandsApartFromOtherRows() {
+    Opened opened = opened();
+    write(
+        batch(opened)
+            .items(
+                item(opened, 1),
+                scheduled(opened, 2, Strand.MIN),
+                scheduled(opened, 3, Strand.MAX),
+                scheduled(opened, 4, Strand.MIN - 1),
+                scheduled(opened, 5, ItemHead.REDRIVEN),
+                scheduled(opened, 6, ItemHead.NEVER)));
+
+    PositionRange all = new PositionRange(Long.MIN_VALUE, Long.MAX_VALUE);
+    assertThat(count(opened, all, RowKind.IN_STRAND)).isEqualTo(2);
+    assertThat(count(opened, all, RowKind.NOT_QUEUED)).isEqualTo(3);
+    assertThat(count(opened, new PositionRange(at(opened, 3), -1), RowKind.IN_STRAND)).isEqualTo(1);
+  }
+
+  private long count(Opened opened, PositionRange range, RowKind kind) {
+    try (Counting counting = store().count(opened, range, kind, Micros.instant(NOW))) {
+      return counting.await().items();
+    }
+  }
+
+  @Test
+  void keepsALeaseThatNamesNoRowButItself() {
+    Opened opened = opened();
+    long id = Position.ready(opened.epoch(), 1);
+    StoredLease note = new StoredLease(id, "", 0, new long[] {0, id}, new int[] {0, 2});
+
+    write(batch(opened).leases(note));
+
+    assertThat(store().leases(opened)).usingRecursiveComparison().isEqualTo(List.of(note));
+  }
+}
