@@ -5314,7 +5314,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: string
         kind:
-          description: A part of the kind. Likewise `reference` and `error`.
+          description: A part of the kind. Likewise `reference` and `error`, where `*` alone is any error.
           type: string
           x-protobuf-name: kind
           x-protobuf-number: 3

@@ -24,6 +24,9 @@ const TOGETHER = {
   paused: ['are paused', 'They go on when somebody says so.'],
 };
 
+/** Items that have failed wait again at the end of their queue, or for their next try. @param {QueueOverview} line */
+const failures = line => link(['queue', line.queue_name, line.waiting > 0 ? 'waiting' : 'scheduled'], { find: 'error:*' });
+
 /** @type {Record<string, (line: QueueOverview) => Problem>} */
 const PROBLEMS = {
   not_served: line => ({
@@ -49,8 +52,8 @@ const PROBLEMS = {
     title: `Nothing gets done in ${line.queue_name}`,
     text: `${count(line.consumers, 'consumer')} ${line.consumers === 1 ? 'is' : 'are'} there, and for five minutes nothing was completed.`,
     advice: 'Look at the errors of its items, and at the logs of its workers.',
-    to: line.dead > 0 ? link(['dead', line.dead_queue]) : link(['queue', line.queue_name]),
-    link: line.dead > 0 ? 'See the errors' : 'See why',
+    to: line.dead > 0 ? link(['dead', line.dead_queue]) : line.failed_rate > 0 ? failures(line) : link(['queue', line.queue_name]),
+    link: line.dead > 0 || line.failed_rate > 0 ? 'See the errors' : 'See why',
     points: line.failed,
     of: 'failed, last 5 min',
   }),

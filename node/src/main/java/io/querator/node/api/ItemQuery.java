@@ -104,8 +104,12 @@ record ItemQuery(
     return item.head().createdAt() <= cameBefore
         && item.content().kind().contains(request.getKind())
         && item.content().reference().contains(request.getReference())
-        && item.extra().error().contains(request.getError())
+        && hasError(item.extra().error())
         && (texts.isEmpty() || hasTexts(listed));
+  }
+
+  private boolean hasError(String error) {
+    return request.getError().equals("*") ? !error.isEmpty() : error.contains(request.getError());
   }
 
   private boolean hasTexts(ListedItem listed) {

@@ -61,6 +61,7 @@ class SearchIT {
     assertThat(kinds(queue, all -> all.setKind("lai"))).containsExactly("plain");
     assertThat(kinds(queue, all -> all.setReference("user"))).containsExactly("plain");
     assertThat(kinds(queue, all -> all.setError("d o"))).containsExactly("failed");
+    assertThat(kinds(queue, all -> all.setError("*"))).containsExactly("failed");
     assertThat(kinds(queue, all -> all.addTexts("für").addTexts("Bob"))).containsExactly("failed");
     assertThat(kinds(queue, all -> all.addTexts(origin))).containsExactly("failed");
     assertThat(kinds(queue, all -> all.setOlderThan("8760h"))).isEmpty();
