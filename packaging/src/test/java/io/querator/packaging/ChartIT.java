@@ -50,7 +50,7 @@ final class ChartIT {
   @Test
   void rendersWhatIsStored() throws IOException {
     assertThat(Release.render(shell, "--skip-tests").manifests().documents())
-        .as("packaging/README.md says how to store a change")
+        .as("packaging/TESTS.md says how to store a change")
         .containsExactlyInAnyOrderElementsOf(
             Yaml.read("packaging/src/test/resources/rendered.yaml").documents());
   }

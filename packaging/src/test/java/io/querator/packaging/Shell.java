@@ -55,7 +55,7 @@ final class Shell implements AutoCloseable {
     for (String program : programs) {
       assumeTrue(
           status("command -v " + program) == 0,
-          program + " is not on the PATH: see packaging/README.md");
+          program + " is not on the PATH: see packaging/TESTS.md");
     }
   }
 
