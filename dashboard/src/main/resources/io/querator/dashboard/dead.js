@@ -8,7 +8,7 @@ import { figure, queueName, time } from './parts.js';
 import { redrive } from './redrive.js';
 import { may } from './rights.js';
 import { link } from './router.js';
-import { term } from './scan.js';
+import { groupOf, term } from './scan.js';
 
 /** @typedef {import('./types.js').Redrive} Redrive */
 /** @typedef {import('./types.js').DeadQueue} DeadQueue */
@@ -17,6 +17,9 @@ import { term } from './scan.js';
 
 /** Items are read to be grouped, which costs more than counting: groups are kept so many times as long as that took. */
 const SPARING = 1000;
+
+/** The same while a redrive changes them. */
+const SPARING_IN_REDRIVE = 50;
 
 /** @param {Redrive} one */
 const progress = one => html`<tr>
@@ -46,7 +49,7 @@ const mayRedrive = queue => may('queue.redrive', queue) && may('queue.produce');
 
 /** @param {DeadGroup} group @param {DeadQueue} [queue] */
 function reason({ dead_queue, kind = '', error = '', count: items, newest_id, newest_at }, queue) {
-  const list = link(['queue', dead_queue, 'waiting'], { find: `${term('kind', kind)} ${term('error', error)}`.trim() });
+  const list = link(['queue', dead_queue, 'waiting'], { find: `${term('kind', kind)} ${term('error', error)}`.trim(), group: groupOf({ kind, error }) });
   return html`<tr>
     <td class="row"><b><bdi>${kind || 'no kind'}</bdi></b> <bdi>${error || 'no error text: its leases ran out, or it expired'}</bdi></td>
     <td class="row">${queueName(dead_queue, list)}</td>
@@ -85,6 +88,7 @@ export function dead({ path }) {
   /** @type {DeadGroup[]} */
   let groups = [];
   let keptUntil = 0;
+  let took = 0;
   return {
     nav: 'dead',
     title: 'Dead',
@@ -96,10 +100,11 @@ export function dead({ path }) {
       const seen = { dead_queues: [], groups: [], redrives: [], ...(await call('dead.overview', { dead_queue: only, grouped }, signal)) };
       if (grouped) {
         groups = seen.groups;
-        keptUntil = begun + SPARING * (Date.now() - begun);
+        took = Date.now() - begun;
+        keptUntil = groups.length === 0 ? 0 : begun + SPARING * took;
       }
-      if (groups.length === 0 || seen.redrives.some(one => !one.ended_at)) {
-        keptUntil = 0;
+      if (seen.redrives.some(one => !one.ended_at)) {
+        keptUntil = Math.min(keptUntil, begun + SPARING_IN_REDRIVE * took);
       }
       const items = seen.dead_queues.reduce((sum, queue) => sum + queue.items, 0);
       return { ...seen, groups, dead: items, all: only ? undefined : { dead: items } };

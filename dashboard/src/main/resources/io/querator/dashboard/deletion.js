@@ -1,7 +1,7 @@
 // @ts-check
 // Deletes items of a queue: those that were selected, or all that a search finds.
 import { html, nothing } from './lit-html.js';
-import { published } from './api.js';
+import { call, published } from './api.js';
 import { ask, isAsking, redraw } from './dialog.js';
 import { count, number } from './format.js';
 import { MANY } from './forms.js';
@@ -25,7 +25,7 @@ async function remove(queue, items) {
 export const deleteChosen = (queue, chosen) =>
   ask({
     title: `Delete ${count(chosen.length, 'item')}?`,
-    body: () => html`<p class="all">They are gone for good, and do not go to the dead queue.</p>`,
+    body: () => html`<p class="all">They are gone for good, also if a consumer has leased them since, and do not go to the dead queue.</p>`,
     button: () => `Delete ${number(chosen.length)}`,
     harm: true,
     sure: () => (chosen.length > MANY ? queue : ''),
@@ -37,18 +37,20 @@ export const deleteChosen = (queue, chosen) =>
   });
 
 /** @param {import('./scan.js').Scan} scan @param {string} words what it looks for, as it was typed */
-export function deleteAll({ search, found, line }, words) {
-  const askedAt = performance.now();
+export function deleteAll(scan, words) {
+  const { search, found, line } = scan;
+  const some = Boolean(words || scan.group);
+  const askedAt = Date.now();
   // durations add up where they follow each other
-  const age = () => `${search.older_than ?? ''}${Math.ceil(performance.now() - askedAt)}ms`;
+  const age = () => `${search.older_than ?? ''}${Math.max(1, Date.now() - askedAt)}ms`;
   let deleted = 0;
   let searched = 0;
   /** @type {import('./dialog.js').Question} */
   const question = {
-    title: `Delete all ${search.state} items${words ? ' that match' : ''}?`,
+    title: `Delete all ${search.state} items${some ? ' that match' : ''}?`,
     body: () => html`${words ? html`<pre class="all">${words}</pre>` : nothing}
-      <p class="all">These are ${words ? `between ${number(found.length)} and ` : ''}${count(line[search.state], 'item')}. They are gone for good, and do not go to
-        the dead queue. Items that are produced from now on stay.</p>
+      <p class="all">These are ${some ? `between ${number(found.length)} and ` : ''}${count(line[search.state], 'item')}. They are gone for good, and do not go to
+        the dead queue. Items that are produced or leased in these very seconds may go with them; pause the queue first to rule that out.</p>
       <p class="all" role="status">${searched > 0 ? html`<b>${number(deleted)} deleted</b> among ${number(searched)}. Cancel keeps the rest.` : nothing}</p>`,
     button: () => 'Delete all',
     harm: true,
@@ -56,10 +58,11 @@ export function deleteAll({ search, found, line }, words) {
     run: async () => {
       let from = '';
       do {
-        const { items = [], ...answer } = await published('storage/items.search', { ...search, older_than: age(), limit: AT_ONCE, from });
+        const answer = await call('storage/items.search', { ...search, older_than: age(), limit: AT_ONCE, from });
         if (!isAsking(question)) {
           return `Stopped after ${count(deleted, 'item')}`;
         }
+        const items = scan.ofGroup(answer.items ?? []);
         await remove(search.queue_name, items);
         deleted += items.length;
         searched += answer.searched ?? 0;

@@ -29,6 +29,7 @@ export function items({ path, query }, shell) {
   const state = STATES.find(([name]) => name === path[2])?.[0] ?? 'waiting';
   const [label, field] = TIMES[state];
   const words = query.get('find') ?? '';
+  const group = query.get('group') ?? '';
   /** @type {Set<Found>} */
   const chosen = new Set();
   let refused = '';
@@ -71,7 +72,7 @@ export function items({ path, query }, shell) {
   /** @param {Scan} scan */
   const deletions = scan => html`<button class="button harm" @click=${() => deleteChosen(queue, [...chosen])}>Delete ${number(chosen.size)}…</button>
     ${chosen.size === scan.found.length && !scan.ended
-      ? html`<button class="button harm" @click=${() => deleteAll(scan, words)}>Delete all ${words ? 'that match' : number(scan.line[state])}…</button>`
+      ? html`<button class="button harm" @click=${() => deleteAll(scan, words)}>Delete all ${words || group ? 'that match' : number(scan.line[state])}…</button>`
       : nothing}`;
 
   /** @param {Scan} scan */
@@ -84,7 +85,7 @@ export function items({ path, query }, shell) {
     still: true,
     load: async signal => {
       chosen.clear();
-      const scan = new Scan({ ...wanted(words), queue_name: queue, state });
+      const scan = new Scan({ ...wanted(words), queue_name: queue, state }, group);
       await scan.more(signal);
       mayDelete = may('storage/items.delete', { queue_name: queue, namespace: scan.namespace });
       return scan;
@@ -99,7 +100,7 @@ export function items({ path, query }, shell) {
           @change=${(/** @type {Event} */ event) => shell.go(link(path, { find: /** @type {HTMLInputElement} */ (event.target).value }))}>
       </div>
       ${scan.found.length === 0
-        ? nothingHere(`${words ? 'Nothing matches' : `No item is ${state}`}${scan.ended ? '' : ' so far'}`)
+        ? nothingHere(`${words || group ? 'Nothing matches' : `No item is ${state}`}${scan.ended ? '' : ' so far'}`)
         : html`<table class="fold">
             <thead><tr>${mayDelete ? html`<th class="w1">${tick(scan.found, 'Select all')}</th>` : nothing}
               <th class="w11">Item</th><th>Kind and reference</th>${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}
@@ -107,7 +108,7 @@ export function items({ path, query }, shell) {
             <tbody>${scan.found.map(row)}</tbody>
           </table>`}
       ${refused ? html`<p class="refused" role="alert">${refused}</p>` : nothing}
-      <div class="foot"><span>${number(scan.found.length)} found among ${number(scan.searched)}${scan.ended ? ', which is all' : ` of ${number(Math.max(scan.searched, scan.line[state]))}`}</span>
+      <div class="foot"><span>${number(scan.found.length)}${group ? ' of exactly this kind and error' : ''} found among ${number(scan.searched)}${scan.ended ? ', which is all' : ` of ${number(Math.max(scan.searched, scan.line[state]))}`}</span>
         ${scan.ended
           ? nothing
           : scan.found.length >= SHOWN_MAX

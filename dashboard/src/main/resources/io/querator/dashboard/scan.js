@@ -1,6 +1,6 @@
 // @ts-check
 // Searches the items of a queue, one call after the other.
-import { call } from './api.js';
+import { Refusal, call } from './api.js';
 import { whole } from './figures.js';
 
 /** @typedef {import('./types.js').FoundItem} FoundItem */
@@ -16,7 +16,11 @@ const WORD = /(?:(kind|reference|error|older):)?(?:"((?:[^"\\]|\\.)*)"(?=\s|$)|(
  */
 export function wanted(words) {
   const terms = [...words.matchAll(WORD)].map(([, name, quoted, plain]) => [name, quoted?.replace(/\\(.)/g, '$1') ?? plain]);
-  const { older, ...parts } = Object.fromEntries(terms.filter(([name]) => name));
+  const named = terms.filter(([name]) => name);
+  if (new Set(named.map(([name]) => name)).size < named.length) {
+    throw new Refusal(400, 'Give each of kind:, reference:, error: and older: once. Quotes keep words together.', {});
+  }
+  const { older, ...parts } = Object.fromEntries(named);
   return { ...parts, older_than: older?.replace(/^\d+$/, '$&m'), texts: terms.filter(([name]) => !name).map(([, text]) => text) };
 }
 
@@ -25,6 +29,9 @@ export function term(name, text = '') {
   const [line] = text.split(/[\r\n]/);
   return line && `${name}:${/[\s"]/.test(line) ? `"${line.replace(/["\\]/g, '\\$&')}"` : line}`;
 }
+
+/** Names the items of exactly this kind and error: a search also finds those that have more text. @param {{kind?: string, error?: string}} item */
+export const groupOf = ({ kind = '', error = '' }) => JSON.stringify([kind, error]);
 
 export class Scan {
   /** @type {FoundItem[]} */
@@ -36,9 +43,15 @@ export class Scan {
   namespace = '';
   #from = '';
 
-  /** @param {Search} search */
-  constructor(search) {
+  /** @param {Search} search @param {string} group as of `groupOf`; empty: any */
+  constructor(search, group) {
     this.search = search;
+    this.group = group;
+  }
+
+  /** @param {FoundItem[]} items */
+  ofGroup(items) {
+    return items.filter(one => !this.group || groupOf(one.item) === this.group);
   }
 
   /** As far as one call gets. @param {AbortSignal} [signal] */
@@ -46,7 +59,7 @@ export class Scan {
     this.busy = true;
     try {
       const { items = [], searched = 0, next = '', figures, namespace } = await call('storage/items.search', { ...this.search, from: this.#from }, signal);
-      this.found.push(...items);
+      this.found.push(...this.ofGroup(items));
       this.searched += searched;
       this.line = whole(figures);
       this.namespace = namespace;

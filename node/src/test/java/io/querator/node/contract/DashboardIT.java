@@ -246,6 +246,27 @@ class DashboardIT {
   }
 
   @Test
+  void deletesNoItemOfAGroupWithALongerError() {
+    TestQueue dead = server.queue();
+    TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
+    for (String error : List.of("exit 1", "exit 137", "exit 1")) {
+      queue.produce(error);
+      var died = TestQueue.retried(queue.leaseOne().getId()).setDead(true).setError(error);
+      assertThat(queue.retry(died).ok()).isTrue();
+    }
+    eventually(() -> dead.total() == 3);
+    tab.open("#/dead/" + dead.name());
+
+    page.locator("tr:has(bdi:text-is('exit 1')) a.name").click();
+    tab.awaitText("2 of exactly this kind and error found among 3");
+    page.getByLabel("Select all").check();
+    tab.press("Delete 2");
+    tab.confirm();
+
+    assertThat(TestQueue.payloads(dead.items())).containsExactly("exit 137");
+  }
+
+  @Test
   void showsWhoWaitsAndSixHours() {
     TestQueue queue = server.queue();
     var waiting =
