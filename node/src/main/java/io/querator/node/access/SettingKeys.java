@@ -103,16 +103,20 @@ public final class SettingKeys implements KeyRules {
           new CompletableFuture<Boolean>()
               .completeOnTimeout(false, READING_MAX.toMillis(), TimeUnit.MILLISECONDS);
       if (lastReading.compareAndSet(last, new Reading(now, ended))) {
-        readAgain(changing);
+        readAgain(changing, now);
       }
       ended.complete(true);
     }
     requireNonNull(lastReading.get()).ended().join();
   }
 
-  private void readAgain(Path changing) {
+  private void readAgain(Path changing, Instant begunAt) {
     try {
-      admins = read(changing);
+      Set<String> found = read(changing);
+      // one that hung may have been overtaken
+      if (requireNonNull(lastReading.get()).begunAt().equals(begunAt)) {
+        admins = found;
+      }
     } catch (IOException | IllegalArgumentException e) {
       log.atError()
           .addKeyValue("file", changing)
