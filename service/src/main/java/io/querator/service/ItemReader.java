@@ -138,6 +138,7 @@ public final class ItemReader {
     return partition == null
         ? Long.MAX_VALUE
         : partition.store().leases(partition.opened()).stream()
+            .filter(lease -> lease.deadline() != 0) // else it is a note
             .flatMapToLong(lease -> Arrays.stream(lease.positions()))
             .max()
             .orElse(Long.MIN_VALUE);

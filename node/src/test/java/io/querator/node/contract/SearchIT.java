@@ -75,6 +75,20 @@ class SearchIT {
   }
 
   @Test
+  void findsLeasedItemsOfAnyPriority() {
+    TestQueue queue = server.queue(info -> info.setLeaseTimeout("1h"));
+    queue.produce(
+        queue
+            .produceRequest()
+            .addItems(item("plain", ""))
+            .addItems(item("urgent", "").setPriority(1))
+            .addItems(item("waits", "")));
+    server.api().ok(Call.QUEUE_LEASE, queue.leaseRequest(2, "1m"));
+
+    assertThat(kinds(queue, all -> all.setState("leased"))).containsExactly("plain", "urgent");
+  }
+
+  @Test
   void groupsDeadItemsByKindAndError() {
     TestQueue dead = server.queue();
     TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
