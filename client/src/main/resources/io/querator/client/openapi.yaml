@@ -686,6 +686,7 @@ paths:
       description: |
         Counts come from the memory of all nodes. For groups, a queue is read until some 100,000 items or two seconds are
         reached; partitions that are not served are left out. `queue.redrive` with `dry_run` tells what would go back.
+        There are no groups while a node of the cluster is too old to make them.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -1552,6 +1553,7 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled'
+        - 400 items cannot be searched; a node of the cluster is too old
         - 400 texts is invalid; at most 10 texts of 256 bytes each
         - '400 older_than is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 older_than is invalid; cannot be negative

@@ -63,7 +63,7 @@ record DeadOverviewHandler(
     List<Dead> dead =
         fullest(name.isEmpty() ? deadAmong(shown) : List.of(queues.find(name, context.access())));
     DeadGroups groups = new DeadGroups();
-    if (request.getGrouped()) {
+    if (request.getGrouped() && new FeatureLevel(service.member()).hasSearches()) {
       dead.stream()
           .limit(GROUPED_MAX)
           .flatMap(one -> groups(one, context).stream())

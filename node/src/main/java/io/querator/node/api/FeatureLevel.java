@@ -24,6 +24,17 @@ record FeatureLevel(ClusterMember member) {
   /// strand.
   private static final int PRIORITIES = 5;
 
+  /// From which on owners search and group the items of their partitions.
+  private static final int SEARCHES = 5;
+
+  void checkSearches() {
+    check(SEARCHES, "items cannot be searched");
+  }
+
+  boolean hasSearches() {
+    return all(SEARCHES);
+  }
+
   void checkPriorities() {
     check(PRIORITIES, "priority is invalid");
   }

@@ -33,6 +33,7 @@ record SearchItemsHandler(
           .getFirst();
     }
     ItemQuery query = ItemQuery.of(request, service.clock().instant());
+    new FeatureLevel(service.member()).checkSearches();
     QueueFigures figures = service.figures().of(queue);
     Set<Integer> empty =
         figures.partitions().stream()

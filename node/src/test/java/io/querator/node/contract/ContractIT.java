@@ -266,6 +266,7 @@ class ContractIT {
           "queue settings are invalid; a node of the cluster is too old",
           "headers and delay are invalid; a node of the cluster is too old",
           "delay and error are invalid; a node of the cluster is too old",
+          "items cannot be searched; a node of the cluster is too old",
           "priority is invalid; a node of the cluster is too old",
           "flow is invalid; a node of the cluster is too old",
           "redrive is invalid; a node of the cluster is too old",

@@ -583,6 +583,9 @@ class SeveralNodesIT {
         .isEqualTo("priority is invalid; a node of the cluster is too old");
     assertThat(cluster.api("a").refused(Call.STORAGE_ITEMS_IMPORT, urgent(queue, 0)).getMessage())
         .isEqualTo("priority is invalid; a node of the cluster is too old");
+    var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name());
+    assertThat(cluster.api("a").refused(Call.STORAGE_ITEMS_SEARCH, search).getMessage())
+        .isEqualTo("items cannot be searched; a node of the cluster is too old");
     QueueFlow flow = QueueFlow.newBuilder().setPatience("1m").build();
     assertThat(
             cluster
