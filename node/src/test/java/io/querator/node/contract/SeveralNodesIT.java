@@ -165,16 +165,17 @@ class SeveralNodesIT {
   @Test
   void servesUntilLoadBalancersHaveNoticedThatItLeaves() throws IOException, InterruptedException {
     TestQueue queue = queue("a");
-    cluster.start("d", "--cluster-drain-delay=5m").takeOut("d");
-    await().atMost(PATIENCE).until(() -> owned("d") > 0);
+    // not d, which is given nothing for minutes once other tests have killed it
+    cluster.start("f", "--cluster-drain-delay=5m").takeOut("d");
+    await().atMost(PATIENCE).until(() -> owned("f") > 0);
 
-    cluster.node("d").signal("TERM");
+    cluster.node("f").signal("TERM");
 
-    await().atMost(PATIENCE).until(() -> ready("d") == 503);
-    await().atMost(PATIENCE).until(() -> owned("d") == 0);
-    on("d", queue).produce("late");
-    assertThat(on("d", queue).lease(1).getItemsCount()).isEqualTo(1);
-    kill("d");
+    await().atMost(PATIENCE).until(() -> ready("f") == 503);
+    await().atMost(PATIENCE).until(() -> owned("f") == 0);
+    on("f", queue).produce("late");
+    assertThat(on("f", queue).lease(1).getItemsCount()).isEqualTo(1);
+    kill("f");
   }
 
   @Test
