@@ -33,6 +33,7 @@ record SearchItemsHandler(
           .getFirst();
     }
     ItemQuery query = ItemQuery.of(request, service.clock().instant());
+    SearchPlace from = SearchPlace.of(request.getFrom());
     new FeatureLevel(service.member()).checkSearches();
     QueueFigures figures = service.figures().of(queue);
     Set<Integer> empty =
@@ -40,7 +41,7 @@ record SearchItemsHandler(
             .filter(query::skips)
             .map(PartitionFigures::index)
             .collect(Collectors.toSet());
-    return search(queue, query, empty, context)
+    return search(queue, query, from, empty, context)
         .setFigures(ExplainHandler.lines(queues, queue, figures, context.access()).line(queue))
         .setNamespace(queue.record().namespace())
         .build();
@@ -48,8 +49,11 @@ record SearchItemsHandler(
 
   /// @param empty the numbers of partitions that need not be asked
   private StorageItemsSearchResponse.Builder search(
-      ServedQueue queue, ItemQuery query, Set<Integer> empty, CallContext context) {
-    SearchPlace from = SearchPlace.of(query.request().getFrom());
+      ServedQueue queue,
+      ItemQuery query,
+      SearchPlace from,
+      Set<Integer> empty,
+      CallContext context) {
     ReadBudget budget = new ReadBudget(service.clock());
     StorageItemsSearchResponse.Builder answer = StorageItemsSearchResponse.newBuilder();
     for (PartitionSlot slot : queue.partitions()) {
