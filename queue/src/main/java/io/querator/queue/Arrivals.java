@@ -8,6 +8,7 @@ import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
 import io.querator.storage.StoredItem;
+import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,11 +54,18 @@ final class Arrivals {
     List<NewItem> items = produce.newItems();
     List<ItemId> ids = produce.wantsIds() ? new ArrayList<>(items.size()) : List.of();
     long createdAt = Math.max(moves.now, produce.arrivedAt());
+    if (produce.hasUnique()) {
+      if (key != null) {
+        // the ids cannot be told again
+        moves.changes.addKey(new KeyEntry(key.key(), minute(), key.request(), 0, items.size()));
+      }
+      return new UniqueProduce(moves, this, items).add(createdAt);
+    }
     long placedAt = memory.placedAt(moves.now);
     long first = 0;
     int scheduled = 0;
     for (NewItem item : items) {
-      long position = insert(item, createdAt);
+      long position = insert(item, createdAt).position();
       first = first == 0 ? position : first;
       scheduled += isScheduled(item) ? 1 : 0;
       if (produce.wantsIds()) {
@@ -80,23 +88,27 @@ final class Arrivals {
     return item.enqueueAt() > moves.now + ItemMoves.IMMEDIATE_MICROS;
   }
 
-  private Line lineFor(ItemContent content) {
+  /// Where an item waits to be leased.
+  private long strand(ItemContent content) {
     if (!Arrays.equals(content.extra(), lastExtra)) {
       lastExtra = content.extra();
       lastStrand = ItemExtra.strand(lastExtra);
+      memory.expect(lastStrand);
     }
-    return memory.lineFor(lastStrand);
+    return lastStrand;
   }
 
-  private long insert(NewItem item, long createdAt) {
+  /// @param createdAt in the past for an item that replaces another
+  ItemHead insert(NewItem item, long createdAt) {
     long expireMicros = moves.settings.expireMicros();
     return isScheduled(item)
         ? insertScheduled(item, createdAt, item.enqueueAt() + expireMicros)
-        : insertQueued(item.content(), createdAt, createdAt + expireMicros, "");
+        : insertQueued(
+            item.content(), createdAt, Math.max(createdAt, moves.now) + expireMicros, "");
   }
 
-  private long insertScheduled(NewItem item, long createdAt, long expireAt) {
-    lineFor(item.content()); // so that its priority is looked up when it is due
+  private ItemHead insertScheduled(NewItem item, long createdAt, long expireAt) {
+    strand(item.content()); // so that it is looked up when the item is due
     long position = memory.nextNotReady();
     long placedAt = memory.placedAt(moves.now);
     ItemHead head =
@@ -104,27 +116,33 @@ final class Arrivals {
     moves.changes.insert(new StoredItem(head, item.content()));
     memory.schedule.add(head);
     memory.counts.addScheduled();
-    return position;
+    return head;
   }
 
-  private long insertQueued(ItemContent content, long createdAt, long expireAt, String sourceId) {
-    Line line = lineFor(content);
-    long before = line.tail();
-    long position = line.nextPosition();
+  private ItemHead insertQueued(
+      ItemContent content, long createdAt, long expireAt, String sourceId) {
+    long dueAt = strand(content);
+    long before = memory.lines.of(dueAt).tail();
+    long position = memory.nextPosition(dueAt);
     long placedAt = memory.placedAt(moves.now);
-    insertQueued(
-        new ItemHead(position, placedAt, createdAt, expireAt, line.dueAt, 0, 0, sourceId),
-        content,
-        before);
-    return position;
+    ItemHead head = new ItemHead(position, placedAt, createdAt, expireAt, dueAt, 0, 0, sourceId);
+    insertQueued(head, content, before);
+    return head;
   }
 
-  /// @param before the tail before `head` got its place there
+  /// @param before the tail of the line of its priority before `head` got its position
   private void insertQueued(ItemHead head, ItemContent content, long before) {
     StoredItem item = new StoredItem(head, content);
     moves.changes.insert(item);
-    memory.lines.of(head.dueAt()).append(item, before);
     memory.counts.add(head);
+    if (!Strand.isKeyed(head.dueAt())) {
+      memory.lines.of(head.dueAt()).append(item, before);
+      return;
+    }
+    moves.rows().written(head);
+    if (memory.flow().add(head)) {
+      memory.flow().contents.offer(item);
+    }
   }
 
   /// @return each item as it was added; empty for one that had come before
@@ -149,29 +167,35 @@ final class Arrivals {
     }
     byDeadline.forEach((deadline, heads) -> {
       memory.leases.budget().force(heads.size());
-      moves.hold(new Lease(memory.nextLease(), "", moves.now, deadline, heads));
+      moves.beginLease(new Lease(memory.nextLease(), "", moves.now, deadline, heads));
+      if (memory.hasFlow()) {
+        heads.forEach(memory.flow()::leased);
+      }
     });
     return answers;
   }
 
   private ItemHead imported(ImportItem item, long createdAt) {
-    Line line = lineFor(item.content());
+    long dueAt = strand(item.content());
+    Line line = memory.lines.of(dueAt);
     long before = line.tail();
     ItemHead head =
         new ItemHead(
-            line.nextPosition(),
+            memory.nextPosition(dueAt),
             memory.placedAt(moves.now),
             createdAt,
             item.expireAt() == ImportItem.NOT_GIVEN
                 ? createdAt + moves.settings.expireMicros()
                 : item.expireAt(),
-            line.dueAt,
+            dueAt,
             item.attempts(),
             item.maxAttempts(),
             item.sourceId());
     if (item.leaseDeadline() > moves.now) {
       moves.changes.insert(new StoredItem(head, item.content()));
-      line.appendLeased(head.position(), before);
+      if (!Strand.isKeyed(dueAt)) {
+        line.appendLeased(head.position(), before);
+      }
       memory.counts.add(head);
     } else {
       insertQueued(head, item.content(), before);
@@ -187,7 +211,8 @@ final class Arrivals {
       if (known(key) == null
           && known(item.lateKey()) == null
           && known(ItemMoves.sourceKey(item.sourceId())) == null) {
-        long position = insertQueued(item.content(), moves.now, expireAt, item.sourceId());
+        long position =
+            insertQueued(item.content(), moves.now, expireAt, item.sourceId()).position();
         moves.changes.addKey(new KeyEntry(key, KeyEntry.KEPT, key, position, 1));
         moves.changes.addKey(new KeyEntry(item.lateKey(), minute(), key, position, 1));
         moves.rememberSource(item.sourceId(), position);

@@ -6,6 +6,7 @@ import io.querator.storage.KeyHash;
 import io.querator.storage.LowWater;
 import io.querator.storage.Move;
 import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.Position;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
 import io.querator.storage.TurnToken;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,22 +41,80 @@ final class Changes {
   private int rows;
   private int expectedRemovals;
 
+  /// The lowest number of a position that this turn writes.
+  private long firstWritten = Long.MAX_VALUE;
+
   void insert(StoredItem item) {
     items.add(item);
+    firstWritten = Math.min(firstWritten, Position.number(item.position()));
     touch();
   }
 
   void move(Move move) {
     moves.add(move);
+    firstWritten = Math.min(firstWritten, Position.number(move.to()));
     take(move.from());
   }
 
+  /// Removes a row. One that this turn writes is not written at all.
   void remove(long position) {
+    if (writes(position)) {
+      unwrite(position);
+      return;
+    }
     if (removedCount == removed.length) {
       removed = Arrays.copyOf(removed, removedCount * 2);
     }
     removed[removedCount++] = position;
     take(position);
+  }
+
+  private void unwrite(long position) {
+    taken().add(position);
+    int index = indexOf(position, moves, Move::to);
+    if (index < 0) {
+      items.remove(indexOf(position, items, StoredItem::position));
+    } else {
+      expectedRemovals--;
+      remove(moves.remove(index).from());
+    }
+  }
+
+  /// Whether the row at `position` comes there with this turn.
+  boolean writes(long position) {
+    return Position.number(position) >= firstWritten;
+  }
+
+  /// The new row at `position`, or null.
+  @Nullable StoredItem inserted(long position) {
+    int index = indexOf(position, items, StoredItem::position);
+    return index < 0 ? null : items.get(index);
+  }
+
+  /// What takes a row to `position`, or null.
+  @Nullable Move movedTo(long position) {
+    int index = indexOf(position, moves, Move::to);
+    return index < 0 ? null : moves.get(index);
+  }
+
+  /// @param written rising by the numbers of their positions, as these were given
+  /// @return -1 if none has `position`
+  private static <T> int indexOf(long position, List<T> written, ToLongFunction<T> positionOf) {
+    int low = 0;
+    int high = written.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      long at = positionOf.applyAsLong(written.get(middle));
+      if (at == position) {
+        return middle;
+      }
+      if (Position.number(at) < Position.number(position)) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return -1;
   }
 
   private void take(long position) {
@@ -67,6 +127,10 @@ final class Changes {
 
   /// Whether the row at `position` is taken away or moved.
   boolean takes(long position) {
+    return taken().contains(position);
+  }
+
+  private Set<Long> taken() {
     Set<Long> all = taken;
     if (all == null) {
       all = new HashSet<>();
@@ -78,7 +142,7 @@ final class Changes {
       }
       taken = all;
     }
-    return all.contains(position);
+    return all;
   }
 
   void lease(StoredLease lease) {

@@ -48,6 +48,15 @@ public sealed interface Command<R> {
       this(newItems, arrivedAt, key, false);
     }
 
+    boolean hasUnique() {
+      for (NewItem item : newItems) {
+        if (item.unique() != null) {
+          return true;
+        }
+      }
+      return false;
+    }
+
     @Override
     public int items() {
       return newItems.size();
@@ -66,9 +75,14 @@ public sealed interface Command<R> {
   /// An item to add.
   ///
   /// @param enqueueAt when it becomes ready, or [#AT_ONCE]
-  record NewItem(ItemContent content, long enqueueAt) {
+  /// @param unique null: it is added in any case. Else it has a group
+  record NewItem(ItemContent content, long enqueueAt, @Nullable Unique unique) {
     public NewItem {
       requireNonNull(content, "content");
+    }
+
+    public NewItem(ItemContent content, long enqueueAt) {
+      this(content, enqueueAt, null);
     }
   }
 

@@ -7,6 +7,7 @@ import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.StorageException;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -108,17 +109,17 @@ final class CurrentMemory {
   ///
   /// @return false if there is a seal instead
   /// @throws StorageException if the storage is away: there is no memory then
-  boolean loadAnew() {
+  boolean loadAnew(Flow flow) {
     discard();
     // the time in [#opened] may be long past
     clockOffset = context.databaseClocks().offset(store);
-    return load(null);
+    return load(flow, null);
   }
 
-  /// Reads the memory again. As [#loadAnew()], but relies on the clocks as they were.
+  /// Reads the memory again. As [#loadAnew], but relies on the clocks as they were.
   ///
   /// @param counts from before, kept if they are exact; else, or if null, items are counted
-  boolean load(@Nullable ItemCounts counts) {
+  boolean load(Flow flow, @Nullable ItemCounts counts) {
     discard();
     positions.raise(opened.epoch());
     PartitionMemory loaded =
@@ -134,6 +135,7 @@ final class CurrentMemory {
             context.leases(),
             consumers,
             context.memory());
+    loaded.beginLoad(flow, now());
     try {
       seal = new MemoryLoader(store, context.limits(), loaded, context.leases(), now()).load();
     } catch (StorageException e) {

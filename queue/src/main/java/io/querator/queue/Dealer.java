@@ -7,6 +7,7 @@ import io.querator.storage.StoredItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Deals the ready items of a partition to the lease calls that wait. Owned by the partition loop;
 /// lives for one turn.
@@ -19,8 +20,11 @@ final class Dealer {
   private final PartitionMemory memory;
   private final PartitionLimits limits;
   private final int partition;
-  private final long overdueBefore;
+
   private final List<Hand> hands = new ArrayList<>();
+
+  /// Null where the oldest ready row is always next.
+  private @Nullable NextItems nextItems;
 
   /// What one waiting call gets.
   private static final class Hand {
@@ -47,7 +51,6 @@ final class Dealer {
     this.memory = memory;
     this.limits = limits;
     this.partition = partition;
-    overdueBefore = turn.overdueBefore();
   }
 
   /// Takes waiters from the room and writes their leases into the turn.
@@ -55,7 +58,7 @@ final class Dealer {
   /// @param clock in microseconds since 1970. The turn may have read the store since it began, and
   ///   no lease begins before its call
   void deal(LongSupplier clock) {
-    int ready = Math.min(memory.lines.dealable(), limits.turnItems());
+    int ready = Math.min(memory.ready(), limits.turnItems());
     if (ready == 0) {
       return;
     }
@@ -65,14 +68,24 @@ final class Dealer {
     }
     reserved.forEach(waiter -> hands.add(new Hand(waiter)));
     long wanted = reserved.stream().mapToLong(waiter -> waiter.batchSize).sum();
-    int places = memory.leases.budget().take((int) Math.min(wanted, ready));
+    nextItems = turn.nextItems();
+    // strands are read on while they are dealt
+    int most = nextItems == null ? ready : limits.turnItems();
+    int places = memory.leases.budget().take((int) Math.min(wanted, most));
     if (places == 0) {
       reserved.forEach(w -> room.answer(w, new LeaseAnswer.Ended(Reason.OVERLOADED)));
       hands.clear();
       return;
     }
-    int dealt = wanted <= places ? dealRuns(places) : dealRoundRobin(places);
-    memory.leases.budget().release(places - dealt);
+    int dealt = 0;
+    try {
+      dealt = wanted <= Math.min(places, ready) ? dealRuns(places) : dealRoundRobin(places);
+    } finally {
+      memory.leases.budget().release(places - dealt);
+    }
+    if (nextItems != null) {
+      nextItems.finish();
+    }
     long now = clock.getAsLong();
     hands.forEach(hand -> lease(hand, now));
   }
@@ -116,8 +129,8 @@ final class Dealer {
   /// Gives the next item to `hand` if it fits, else marks it full. An expired item waits for the
   /// next turn to bury it, and all behind it wait too.
   private boolean give(Hand hand) {
-    Line line = memory.lines.next(overdueBefore);
-    StoredItem next = line.window.peek();
+    NextItems choice = nextItems;
+    StoredItem next = choice == null ? memory.lines.ready.window.peek() : choice.peek(hand.items);
     if (next == null
         || turn.isExpired(next.head())
         || (!hand.items.isEmpty()
@@ -125,7 +138,11 @@ final class Dealer {
       hand.full = true;
       return false;
     }
-    memory.lines.take(line, next);
+    if (choice == null) {
+      memory.lines.ready.take(next);
+    } else {
+      choice.take(next);
+    }
     hand.take(next);
     return true;
   }
@@ -146,7 +163,7 @@ final class Dealer {
       answer.add(new LeasedItem(id, head.attempts(), deadline, head.createdAt(), content));
     }
     Lease lease = new Lease(memory.nextLease(), hand.waiter.clientId, now, deadline, heads);
-    turn.hold(lease);
+    turn.beginLease(lease);
     memory.untold.begun(lease);
     turn.totals().leased += heads.size();
     turn.onRelease(() -> {

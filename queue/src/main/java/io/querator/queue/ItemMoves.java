@@ -2,12 +2,17 @@ package io.querator.queue;
 
 import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemExtra.Death;
+import io.querator.storage.ItemFlow;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
 import io.querator.storage.Move;
+import io.querator.storage.PartitionStore;
 import io.querator.storage.Strand;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +35,30 @@ final class ItemMoves {
 
   private @Nullable Map<DropReason, Integer> dropped;
 
-  ItemMoves(PartitionMemory memory, QueueSettings settings, Totals totals, long now) {
+  private final PartitionStore store;
+  private @Nullable TurnRows rows;
+
+  /// By strand, the first place of those items of groups that have come back.
+  private final Map<Long, Long> cameBack = new LinkedHashMap<>();
+
+  ItemMoves(
+      PartitionStore store,
+      PartitionMemory memory,
+      QueueSettings settings,
+      Totals totals,
+      long now) {
+    this.store = store;
     this.memory = memory;
     this.settings = settings;
     this.totals = totals;
     this.now = now;
+  }
+
+  TurnRows rows() {
+    if (rows == null) {
+      rows = new TurnRows(store, memory, changes);
+    }
+    return rows;
   }
 
   /// How many items the turn deletes for want of a dead queue, and why.
@@ -43,13 +67,13 @@ final class ItemMoves {
   }
 
   /// Puts `lease`, whose places in the budget are taken, into force.
-  void hold(Lease lease) {
+  void beginLease(Lease lease) {
     memory.leases.add(lease);
     changes.lease(lease.stored(lease.deadline + memory.clockOffset));
   }
 
   /// Ends the lease of an item, which then goes away or to another place.
-  void endHold(ItemHead head) {
+  void endLease(ItemHead head) {
     Lease ended = release(head);
     if (ended != null && !changes.dropLease(ended.id)) {
       memory.endedLeases.add(ended.id, now);
@@ -57,7 +81,7 @@ final class ItemMoves {
   }
 
   /// Ends the lease of an item, which stays there.
-  void endHoldInPlace(ItemHead head) {
+  void endLeaseInPlace(ItemHead head) {
     Lease ended = release(head);
     if (ended != null) {
       changes.endLease(ended.id);
@@ -66,34 +90,82 @@ final class ItemMoves {
 
   /// @return the lease if that was its last item, else null
   private @Nullable Lease release(ItemHead head) {
-    if (memory.isCleared(head) || head.position() > memory.lines.of(head.dueAt()).windowEnd()) {
+    if (memory.isCleared(head) || isBeyondItsLine(head)) {
       memory.touchRange();
+    }
+    if (memory.hasFlow()) {
+      memory.flow().ended(head, memory.leases.get(head.position()).since);
     }
     return memory.leases.release(head.position());
   }
 
-  /// Gives a ready item that memory holds no longer a new place at the tail of its line.
+  private boolean isBeyondItsLine(ItemHead head) {
+    return !Strand.isKeyed(head.dueAt())
+        && head.position() > memory.lines.of(head.dueAt()).windowEnd();
+  }
+
+  /// Has a ready item that memory holds no longer wait again under a new id: at the tail, or in a
+  /// group where it stood.
   void requeue(ItemHead head, int attempts) {
-    requeue(head, attempts, "");
+    requeue(head, attempts, Command.AT_ONCE, "");
   }
 
   /// As [#requeue(ItemHead, int)], but not before `readyAt`.
   ///
   /// @param error why the item failed, or empty
   void requeue(ItemHead head, int attempts, long readyAt, String error) {
-    if (readyAt > now + IMMEDIATE_MICROS) {
+    boolean later = readyAt > now + IMMEDIATE_MICROS;
+    if (Strand.hasGroup(head.dueAt())) {
+      keepPlace(head, attempts, later ? readyAt : Command.AT_ONCE, error);
+    } else if (later) {
       postpone(head, attempts, readyAt, error);
     } else {
-      requeue(head, attempts, error);
+      arrived(toTail(head.withAttempts(attempts), head.dueAt(), null, error));
     }
   }
 
-  private void requeue(ItemHead head, int attempts, String error) {
-    Line line = memory.lines.of(head.dueAt());
-    long to = line.nextPosition();
-    line.appendUnseen();
-    ItemExtra noted = noted(head, error, Death.NONE);
-    changes.move(move(head, to, line.dueAt, attempts, null, null, noted));
+  /// The row moves as any other, which gives it a new id: a late worker can end nothing. A [Hold]
+  /// keeps its place. As a scheduled item, it does not expire by its delay.
+  private void keepPlace(ItemHead head, int attempts, long until, String error) {
+    long place = memory.flow().groups.place(head.position());
+    boolean outlasts = until != Command.AT_ONCE && head.expireAt() <= until;
+    Long expireAt = outlasts ? until + settings.expireMicros() : null;
+    ItemHead moved = toTail(head.withAttempts(attempts), head.dueAt(), expireAt, error);
+    memory.flow().hold(moved, place, until, changes);
+    arrived(moved);
+    cameBack.merge(head.dueAt(), place, Math::min);
+  }
+
+  /// The positions of the leased items that stand behind one of their group which has come back
+  /// since this was last asked.
+  List<Long> takeFollowers() {
+    if (cameBack.isEmpty()) {
+      return List.of();
+    }
+    List<Long> followers = new ArrayList<>();
+    cameBack.forEach(
+        (dueAt, place) -> followers.addAll(memory.flow().groups.leasedBehind(dueAt, place)));
+    cameBack.clear();
+    followers.removeIf(changes::writes); // imported just now
+    return followers;
+  }
+
+  private ItemHead toTail(ItemHead head, long dueAt, @Nullable Long expireAt, String error) {
+    long to = memory.nextPosition(dueAt);
+    Move move =
+        move(head, to, dueAt, head.attempts(), null, expireAt, noted(head, error, Death.NONE));
+    changes.move(move);
+    return head.after(move);
+  }
+
+  /// A row has moved to where it waits.
+  private void arrived(ItemHead head) {
+    if (Strand.isKeyed(head.dueAt())) {
+      rows().written(head);
+      memory.flow().add(head);
+    } else {
+      memory.lines.of(head.dueAt()).appendUnseen();
+    }
   }
 
   private void postpone(ItemHead head, int attempts, long dueAt, String error) {
@@ -105,14 +177,11 @@ final class ItemMoves {
     memory.counts.addScheduled();
   }
 
-  /// Puts an item that has left the schedule at the tail of `line`.
+  /// Puts an item that has left the schedule at the tail of those that wait at `dueAt`.
   ///
   /// @param expireAt replaces the moment at which it expires, or null: it stays
-  void wake(ItemHead head, Line line, @Nullable Long expireAt) {
-    long to = line.nextPosition();
-    line.appendUnseen();
-    ItemExtra noted = noted(head, "", Death.NONE);
-    changes.move(move(head, to, line.dueAt, head.attempts(), null, expireAt, noted));
+  void wake(ItemHead head, long dueAt, @Nullable Long expireAt) {
+    arrived(toTail(head, dueAt, expireAt, ""));
     memory.counts.removeScheduled();
     memory.counts.add(head);
   }
@@ -146,8 +215,8 @@ final class ItemMoves {
   }
 
   private ItemExtra noted(ItemHead head, String error, Death death) {
-    int releases = memory.releases.remove(head.position(), changes);
-    return new ItemExtra(Map.of(), id(head), error, death, "", releases, Strand.PRIORITY_NORMAL);
+    int releases = leavePosition(head);
+    return new ItemExtra(Map.of(), id(head), error, death, "", releases, ItemFlow.PLAIN);
   }
 
   /// Sends a ready item that memory holds no longer to `queue`, as one that was not tried yet.
@@ -223,7 +292,17 @@ final class ItemMoves {
   /// Forgets all keys of a ready item that is deleted.
   void forgetKeys(ItemHead head) {
     forgetSource(head);
-    memory.releases.remove(head.position(), changes);
+    leavePosition(head);
+  }
+
+  /// Forgets what is kept beside a row for as long as it stays where it is.
+  ///
+  /// @return how often it was released there
+  private int leavePosition(ItemHead head) {
+    if (Strand.hasGroup(head.dueAt())) {
+      memory.flow().endHold(head.position(), changes);
+    }
+    return memory.releases.remove(head.position(), changes);
   }
 
   void rememberSource(String sourceId, long position) {

@@ -3,6 +3,7 @@ package io.querator.queue;
 import io.querator.queue.Command.Extended;
 import io.querator.queue.Command.RetryItem;
 import io.querator.storage.ItemHead;
+import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,7 +92,7 @@ final class LeasedItems {
   private void complete(ItemId id) {
     ItemHead head = find(id);
     if (head != null) { // else it is lost, or named twice
-      moves.endHold(head);
+      moves.endLease(head);
       moves.removeReady(head);
       moves.totals.completed++;
     }
@@ -102,7 +103,7 @@ final class LeasedItems {
     if (head == null) {
       return;
     }
-    moves.endHold(head);
+    moves.endLease(head);
     moves.totals.retried++;
     if (item.dead()) {
       moves.bury(head, DropReason.RETRIED_AS_DEAD, item.error());
@@ -119,7 +120,7 @@ final class LeasedItems {
   private void release(ItemHead head, long delayMicros) {
     memory.releases.add(head.position(), moves.changes);
     if (delayMicros > 0) {
-      moves.endHold(head);
+      moves.endLease(head);
       moves.requeue(head, uncounted(head), moves.now + delayMicros, "");
     } else {
       putBack(head);
@@ -143,7 +144,7 @@ final class LeasedItems {
   /// Has the client of `lease` hold some of its items until `deadline`.
   private void hold(Lease lease, long deadline, List<ItemHead> heads) {
     if (!heads.isEmpty()) {
-      moves.hold(new Lease(memory.nextLease(), lease.client, lease.since, deadline, heads));
+      moves.beginLease(new Lease(memory.nextLease(), lease.client, lease.since, deadline, heads));
     }
   }
 
@@ -160,14 +161,23 @@ final class LeasedItems {
   }
 
   /// Ends the lease of an item and makes it ready where it was, with the attempts that it had,
-  /// since a lease does not touch its row. Only what was leased during a clear goes to the tail: a
-  /// row in its old place would count as cleared.
+  /// since a lease does not touch its row. What was leased during a clear moves, since a row in its
+  /// old place would count as cleared; so does an item of a group, which must get a new id.
   private void putBack(ItemHead head) {
-    moves.endHoldInPlace(head);
-    if (memory.isCleared(head)) {
+    moves.endLeaseInPlace(head);
+    if (memory.isCleared(head) || Strand.hasGroup(head.dueAt())) {
       moves.requeue(head, uncounted(head));
+    } else if (Strand.isKeyed(head.dueAt())) {
+      memory.flow().add(head.withAttempts(uncounted(head)));
     } else {
       memory.lines.of(head.dueAt()).returned(head.position());
+    }
+  }
+
+  /// Releases what follows an item of its group that has come back: it must not be done first.
+  void releaseFollowers() {
+    for (long position : moves.takeFollowers()) {
+      release(memory.leases.get(position).head(position), 0);
     }
   }
 
@@ -257,7 +267,12 @@ final class LeasedItems {
   }
 
   private void takeBack(Lease lease) {
-    memory.leases.held(lease).forEach(this::putBack);
+    for (ItemHead head : memory.leases.held(lease)) {
+      if (memory.hasFlow()) {
+        memory.flow().notDelivered(head);
+      }
+      putBack(head);
+    }
     replies.add(() -> memory.untold.settled(lease));
   }
 }

@@ -143,6 +143,12 @@ final class Line {
         && budget.take(bytes);
   }
 
+  /// Takes `first` out of the window.
+  void take(StoredItem first) {
+    window.poll();
+    released(first);
+  }
+
   /// Gives back the bytes of an item that left the window.
   void released(StoredItem item) {
     budget.release(item.content().sizeBytes());

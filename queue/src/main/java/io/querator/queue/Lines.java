@@ -1,28 +1,22 @@
 package io.querator.queue;
 
 import io.querator.storage.ItemHead;
-import io.querator.storage.StoredItem;
 import io.querator.storage.Strand;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The [Line]s of a partition, and whose item is next. Owned by the partition loop.
+/// The [Line]s of a partition: where the items without tenant and group wait. Owned by the
+/// partition loop.
 ///
-/// There is only the line of the ready rows until an item has another priority, then one for each.
-/// The first priority that has an item is next. But every eighth item is the one of lower priority
-/// that has waited longest, if it is overdue.
+/// There is only the line of the ready rows until the partition has strands, then one for each
+/// priority.
 final class Lines {
-  private static final int OVERDUE_EVERY = 8;
-
   final Line ready;
 
   /// By priority.
   private Line[] all;
-
-  /// Items that are dealt by priority before an overdue one is.
-  private int beforeOverdue = OVERDUE_EVERY - 1;
 
   Lines(Line ready) {
     this.ready = ready;
@@ -111,65 +105,13 @@ final class Lines {
     return oldest;
   }
 
-  /// The first line that has an item in its window; if none has, that of the ready rows.
-  Line firstWithItems() {
-    for (Line line : all) {
-      if (!line.window.isEmpty()) {
-        return line;
-      }
-    }
-    return ready;
+  /// See [Line#isBehind].
+  boolean isBehind(int priority) {
+    return has(priority) && of(Strand.of(priority)).isBehind();
   }
 
-  /// The first priority that may have an item, read or not; else the normal one.
-  int firstPriority() {
-    for (Line line : all) {
-      if (!line.window.isEmpty() || line.hasBeyond()) {
-        return line.priority();
-      }
-    }
-    return Strand.PRIORITY_NORMAL;
-  }
-
-  // Who is next
-
-  /// The line whose first item is to be dealt now. If its window is empty, nothing is.
-  ///
-  /// @param overdueBefore an item that took its place before is overdue
-  Line next(long overdueBefore) {
-    if (!hasStrands()) {
-      return ready;
-    }
-    Line first = first();
-    if (beforeOverdue > 0) {
-      return first;
-    }
-    Line next = first;
-    long oldest = overdueBefore;
-    for (Line line : all) {
-      if (line.priority() > first.priority() && line.headPlacedAt() < oldest) {
-        next = line;
-        oldest = line.headPlacedAt();
-      }
-    }
-    return next;
-  }
-
-  /// Takes `item`, the first of the line that is [#next], out of its window.
-  void take(Line line, StoredItem item) {
-    if (hasStrands()) {
-      beforeOverdue = line == first() ? Math.max(0, beforeOverdue - 1) : OVERDUE_EVERY - 1;
-    }
-    line.window.poll();
-    line.released(item);
-  }
-
-  private Line first() {
-    for (Line line : all) {
-      if (!line.window.isEmpty() || line.isBehind()) {
-        return line;
-      }
-    }
-    return ready;
+  /// Whether there is a line for `priority`.
+  boolean has(int priority) {
+    return hasStrands() || priority == Strand.PRIORITY_NORMAL;
   }
 }

@@ -62,9 +62,14 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
 
   private static void addKeys(Command<?> command, Set<KeyHash> keys) {
     switch (command) {
-      case Command.Produce(_, _, var key, _) -> {
+      case Command.Produce(var items, _, var key, _) -> {
         if (key != null) {
           keys.add(key.key());
+        }
+        for (Command.NewItem item : items) {
+          if (item.unique() != null) {
+            keys.addAll(UniqueKeys.hashes(UniqueProduce.group(item)));
+          }
         }
       }
       case Command.Import(var imports, _) ->

@@ -62,10 +62,14 @@ final class MemoryLoader {
       if (hasNotes || hasStrandRows) {
         memory.foundStrands();
       }
-      leases(leases);
+      leases(leases.stream().filter(lease -> !Hold.is(lease)).toList());
+      holds(leases.stream().filter(Hold::is).toList());
       releases();
       for (Line line : memory.lines.all()) {
         window(line);
+      }
+      if (memory.hasFlow()) {
+        memory.flow().catchUp(new TurnRows(store, memory, new Changes()));
       }
       count();
     }
@@ -101,6 +105,21 @@ final class MemoryLoader {
               held));
     }
     memory.untold.loaded(memory.leases.leases());
+    if (memory.hasFlow()) {
+      memory.leases.forEach(memory.flow()::leased);
+    }
+  }
+
+  private void holds(List<StoredLease> notes) {
+    Map<Long, ItemHead> heads = heads(notes.stream().mapToLong(Hold::position));
+    for (StoredLease note : notes) {
+      ItemHead head = heads.get(Position.number(Hold.position(note)));
+      if (head == null) {
+        memory.endedLeases.add(note.id(), now);
+      } else {
+        memory.flow().groups.add(Hold.of(note, head, memory.clockOffset), now);
+      }
+    }
   }
 
   /// Where the rows that a lease names may be.
@@ -196,8 +215,13 @@ final class MemoryLoader {
 
   private void count() {
     ItemCounts counts = memory.counts;
-    if (!counts.totalExact() && !memory.lines.hasBeyond()) {
+    if (!counts.totalExact()
+        && !memory.lines.hasBeyond()
+        && (!memory.hasFlow() || memory.flow().strands.isWhole())) {
       counts.restartTotal();
+      if (memory.hasFlow()) {
+        memory.flow().strands.byAge().forEach(strand -> strand.rows.values().forEach(counts::add));
+      }
       memory.leases.forEach(counts::add);
       for (Line line : memory.lines.all()) {
         line.window.forEach(item -> counts.add(item.head()));

@@ -147,6 +147,9 @@ final class PartitionLoop {
       next = Math.min(next, deadline + LEASE_TIMER_MICROS);
     }
     next = Math.min(next, memory.endedLeases.due());
+    if (memory.hasFlow()) {
+      next = Math.min(next, memory.flow().nextStep());
+    }
     return Math.min(next, upkeep.nextBegin(memory, state.settings));
   }
 
@@ -215,7 +218,8 @@ final class PartitionLoop {
     PartitionMemory memory = current.orNull();
     if (memory != null && (current.hasUntold() || !memory.endedLeases.isEmpty())) {
       Turn turn =
-          new Turn(memory, state.settings, state.totals, Lookup.NONE, now(), 0, context.random());
+          new Turn(
+              store, memory, state.settings, state.totals, Lookup.NONE, now(), 0, context.random());
       turn.takeBackUntold();
       turn.deleteEndedLeases();
       commit(batch(turn));
@@ -245,6 +249,7 @@ final class PartitionLoop {
     } catch (StorageException e) {
       state.totals = totalsBefore;
       fail(commands, false, e);
+      releaseWaiters();
       return;
     }
     if (turn.changes().isEmpty()) {
@@ -295,6 +300,7 @@ final class PartitionLoop {
     long now = now();
     Turn turn =
         new Turn(
+            store,
             memory,
             state.settings,
             state.totals,

@@ -6,9 +6,11 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.Position;
 import io.querator.storage.PositionRange;
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
 import io.querator.storage.Strand;
+import org.jspecify.annotations.Nullable;
 
 /// All that a loop remembers of its partition. Owned by the partition loop.
 ///
@@ -16,6 +18,7 @@ import io.querator.storage.Strand;
 /// not durable, but for what a turn under way has decided.
 final class PartitionMemory {
   final long generation;
+  final PartitionLimits limits;
   final ItemCounts counts;
   final Lines lines;
   final LeaseTable leases;
@@ -29,7 +32,7 @@ final class PartitionMemory {
   final EndedLeases endedLeases = new EndedLeases();
 
   private final PartitionKey key;
-  private final PartitionLimits limits;
+
   private final MemoryBudget budget;
 
   /// The database's clock minus the loop's, in microseconds.
@@ -48,6 +51,13 @@ final class PartitionMemory {
   /// Raised when rows that memory does not hold were touched: what was read of them before is out
   /// of date.
   private long rangeGeneration;
+
+  private @Nullable FlowControl flow;
+  private Flow flowSettings = Flow.NONE;
+  private long loadedAt;
+
+  /// When the last turn began.
+  private long now;
 
   PartitionMemory(
       PartitionKey key,
@@ -127,21 +137,70 @@ final class PartitionMemory {
     rangeGeneration++;
   }
 
-  // Strands
+  // Flow control
 
-  /// The line for an item that is to wait at `dueAt`, now or when it is due. From the first that is
-  /// not [ItemHead#READY] on, the partition has strands.
-  Line lineFor(long dueAt) {
+  /// Before anything is read.
+  void beginLoad(Flow settings, long at) {
+    loadedAt = at;
+    beginTurn(settings, at);
+  }
+
+  void beginTurn(Flow settings, long at) {
+    flowSettings = settings;
+    now = at;
+    if (flow != null) {
+      flow.beginTurn(settings, at);
+    } else if (settings.limit().limits()) {
+      flow();
+    }
+  }
+
+  /// False as long as the partition has had neither strands nor limits.
+  boolean hasFlow() {
+    return flow != null;
+  }
+
+  /// Made when it is first asked for.
+  FlowControl flow() {
+    FlowControl control = flow;
+    if (control == null) {
+      control = new FlowControl(this, budget, loadedAt);
+      control.beginTurn(flowSettings, now);
+      leases.forEach(control::leased);
+      flow = control;
+    }
+    return control;
+  }
+
+  /// How many items of one group a call may get.
+  int groupBatch() {
+    return Math.max(1, flowSettings.groupBatch());
+  }
+
+  /// How many items in memory may be leased at once.
+  int ready() {
+    return flow == null ? lines.size() : flow.ready();
+  }
+
+  /// An item is to wait at `dueAt`, now or when it is due. From the first that is not
+  /// [ItemHead#READY] on, the partition has strands.
+  void expect(long dueAt) {
     if (dueAt != ItemHead.READY && !lines.hasStrands()) {
       addStrands(Position.notReady(positions.last()) + 1);
+      flow();
     }
-    return lines.of(dueAt);
+  }
+
+  /// Gives the next position at the tail of the rows that wait at `dueAt`.
+  long nextPosition(long dueAt) {
+    return Strand.isKeyed(dueAt) ? nextNotReady() : lines.of(dueAt).nextPosition();
   }
 
   /// What is stored says that the partition has strands.
   void foundStrands() {
     // no row is at the mark itself
     addStrands(marks().strands() + 1);
+    flow().search();
   }
 
   /// @param from no live row of a strand is below
@@ -183,7 +242,10 @@ final class PartitionMemory {
   }
 
   /// Everything that is ready or in a strand now, and under no lease, is gone.
-  void clearQueued() {
+  void clearQueued(Changes changes) {
+    if (flow != null) {
+      flow.clear(changes);
+    }
     lowWater = new LowWater(lines.ready.nextPosition(), lowWater.notReady());
     if (lines.hasStrands()) {
       strandsMark.set(nextNotReady());
@@ -223,6 +285,9 @@ final class PartitionMemory {
 
   /// Gives all budgets back.
   void discard() {
+    if (flow != null) {
+      flow.discard();
+    }
     clearLines();
     leases.clear();
   }

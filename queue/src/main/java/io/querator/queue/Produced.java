@@ -12,7 +12,9 @@ import java.util.List;
 ///
 /// @param ids of its items, in order, if the command wants them; empty, too, where they are not
 ///   known any more
-public record Produced(Result result, List<ItemId> ids) {
+/// @param duplicates which of the items, from 0, were not added since they are [Unique]; `ids` has
+///   the one that stands for each
+public record Produced(Result result, List<ItemId> ids, List<Integer> duplicates) {
   public static final Produced ADDED = new Produced(Result.ADDED, List.of());
   public static final Produced REPEATED = new Produced(Result.REPEATED, List.of());
   public static final Produced KEY_REUSED = new Produced(Result.KEY_REUSED, List.of());
@@ -30,6 +32,11 @@ public record Produced(Result result, List<ItemId> ids) {
   public Produced {
     requireNonNull(result, "result");
     ids = List.copyOf(ids);
+    duplicates = List.copyOf(duplicates);
+  }
+
+  public Produced(Result result, List<ItemId> ids) {
+    this(result, ids, List.of());
   }
 
   /// What becomes of `command`, whose key `partition` has seen before.

@@ -48,7 +48,7 @@ final class Publisher {
   private static PartitionStats stats(
       Status status, PartitionMemory memory, Totals totals, boolean paused) {
     ItemCounts counts = memory.counts;
-    Line next = memory.lines.firstWithItems();
+    Offer offer = Offer.of(memory);
     return new PartitionStats(
         status,
         memory.opened().epoch().value(),
@@ -59,11 +59,11 @@ final class Publisher {
         counts.createdSumMillis(),
         memory.leases.deadlineSumMillis(),
         counts.baseMillis(),
-        paused ? 0 : memory.lines.size(),
-        !paused && memory.lines.hasBeyond(),
-        memory.lines.oldestPlacedAt(),
-        memory.lines.firstPriority(),
-        next.headPlacedAt(),
+        paused ? 0 : memory.ready(),
+        !paused && offer.more(),
+        offer.oldestPlacedAt(),
+        offer.priority(),
+        offer.nextPlacedAt(),
         memory.clockOffset,
         totals.produced,
         totals.leased,
@@ -79,7 +79,7 @@ final class Publisher {
   /// the published numbers, and may have come after the turn looked into the room but before its
   /// numbers were there. If no call waits here, one may on another node.
   private void lookAgain(PartitionMemory memory) {
-    if (memory.lines.size() == 0) {
+    if (memory.ready() == 0) {
       return;
     }
     if (room.hasWaiterFor(key)) {

@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import io.querator.storage.ItemHead;
 import io.querator.storage.StoredItem;
+import io.querator.storage.Strand;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,12 @@ final class Removals {
     if (clear.ready()) {
       if (clear.leased()) {
         memory.leases.leases().forEach(lease -> moves.changes.endLease(lease.id));
+        if (memory.hasFlow()) {
+          memory.leases.forEach(head -> memory.flow().ended(head, Lease.BEFORE_MEMORY));
+        }
         memory.leases.clear();
       }
-      memory.clearQueued();
+      memory.clearQueued(moves.changes);
     }
     if (clear.scheduled()) {
       memory.clearNotQueued();
@@ -69,14 +73,17 @@ final class Removals {
     long position = id.position();
     ItemHead leased = memory.leases.find(id);
     if (leased != null) {
-      moves.endHold(leased);
+      moves.endLease(leased);
       moves.removeReady(leased);
       return;
     }
     ItemHead head = memory.leases.holds(position) ? null : unleased(position);
-    if (head == null || !id.names(head)) {
-      return;
+    if (head != null && id.names(head)) {
+      deleteUnleased(head);
     }
+  }
+
+  void deleteUnleased(ItemHead head) {
     if (head.isQueued()) {
       deleteReady(head);
     } else {
@@ -90,6 +97,10 @@ final class Removals {
   }
 
   private void takeFromWindow(ItemHead head) {
+    if (Strand.isKeyed(head.dueAt())) {
+      memory.flow().remove(head);
+      return;
+    }
     Line line = memory.lines.of(head.dueAt());
     StoredItem item = line.window.remove(head.position());
     if (item == null) {

@@ -3,6 +3,7 @@ package io.querator.queue;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyHash;
 import io.querator.storage.StoredItem;
+import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class TimePassing {
     memory.schedule.takeDue(moves.now, rowsLeft()).forEach(head -> wake(head, strands));
   }
 
-  /// Whether items have become ready since it was their time.
+  /// Whether items have come to a [Line] since it was their time.
   boolean hasWoken() {
     return woken;
   }
@@ -64,13 +65,13 @@ final class TimePassing {
     }
     for (ItemHead head : memory.leases.expired(ended, rowsLeft())) {
       moves.totals.leasesExpired++;
-      moves.endHold(head);
+      moves.endLease(head);
       boolean exhausted = moves.settings.isExhausted(head.attempts());
       if (exhausted || head.expireAt() <= moves.now) {
         moves.bury(head, exhausted ? DropReason.ATTEMPTS_EXHAUSTED : DropReason.EXPIRED);
       } else {
         moves.requeue(head, head.attempts());
-        woken = true;
+        woken |= !Strand.isKeyed(head.dueAt());
       }
     }
   }
@@ -89,10 +90,10 @@ final class TimePassing {
   /// An item that has expired while it was not ready gets its whole time again, so that it can be
   /// leased at all.
   private void wake(ItemHead head, Map<Long, Long> strands) {
-    woken = true;
     long now = moves.now;
-    Line line = memory.lines.of(strands.getOrDefault(head.position(), ItemHead.READY));
-    moves.wake(head, line, head.expireAt() <= now ? now + moves.settings.expireMicros() : null);
+    long dueAt = strands.getOrDefault(head.position(), ItemHead.READY);
+    woken |= !Strand.isKeyed(dueAt);
+    moves.wake(head, dueAt, head.expireAt() <= now ? now + moves.settings.expireMicros() : null);
   }
 
   /// Buries ready rows that were found expired beyond the window.

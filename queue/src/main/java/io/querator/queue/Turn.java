@@ -2,14 +2,16 @@ package io.querator.queue;
 
 import io.querator.storage.ItemHead;
 import io.querator.storage.LowWater;
+import io.querator.storage.PartitionStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/// The decisions of one turn: a function of memory, commands and one moment, without I/O. Owned by
-/// the partition loop.
+/// The decisions of one turn: a function of memory, commands and one moment. Only for items with a
+/// tenant or a group does it read, by [TurnRows]. Owned by the partition loop.
 ///
 /// Memory is changed as decisions are made and is thrown away if they cannot be committed. Replies
 /// are kept back until then.
@@ -26,6 +28,7 @@ final class Turn {
   /// @param rowsMax how many rows the passing of time may change in this turn
   /// @param random for the back-off of retried items
   Turn(
+      PartitionStore store,
       PartitionMemory memory,
       QueueSettings settings,
       Totals totals,
@@ -33,7 +36,8 @@ final class Turn {
       long now,
       int rowsMax,
       RandomGenerator random) {
-    moves = new ItemMoves(memory, settings, totals, now);
+    memory.beginTurn(settings.flow(), now);
+    moves = new ItemMoves(store, memory, settings, totals, now);
     time = new TimePassing(moves, rowsMax);
     arrivals = new Arrivals(moves, lookup.keys());
     leased = new LeasedItems(moves, random, replies);
@@ -87,13 +91,26 @@ final class Turn {
 
   /// @param strands see [TimePassing#run]
   void letTimePass(Map<Long, Long> strands) {
+    if (memory().hasFlow()) {
+      memory().flow().expiry.step(moves);
+      memory().flow().uniqueKeys.step(moves);
+    }
     takeBackUntold();
     time.run(strands);
+    leased.releaseFollowers();
+  }
+
+  /// Finds out who may go. After the commands.
+  void catchUp() {
+    if (memory().hasFlow()) {
+      memory().flow().catchUp(moves.rows());
+    }
   }
 
   /// Decides the command and keeps its reply back.
   <R> void decide(Submission<R> submission) {
     R value = value(submission.command);
+    leased.releaseFollowers();
     replies.add(() -> submission.done(value));
   }
 
@@ -134,8 +151,8 @@ final class Turn {
   // For the dealer
 
   /// Puts `lease`, whose places in the budget are taken, into force.
-  void hold(Lease lease) {
-    moves.hold(lease);
+  void beginLease(Lease lease) {
+    moves.beginLease(lease);
   }
 
   boolean isExpired(ItemHead head) {
@@ -147,8 +164,8 @@ final class Turn {
     return dealtAt + moves.settings.leaseMicros();
   }
 
-  /// An item that took its place before has waited longer than the queue's patience.
-  long overdueBefore() {
-    return moves.now + memory().clockOffset - settings().flow().patienceMicros();
+  /// Null where the oldest ready row is always next.
+  @Nullable NextItems nextItems() {
+    return memory().hasFlow() ? new NextItems(moves) : null;
   }
 }

@@ -65,6 +65,7 @@ final class TurnMaker {
     for (Line line : turn.memory().lines.all()) {
       bringBack(turn, line);
     }
+    turn.catchUp();
     if (!turn.settings().paused() && !waitsForWoken(turn)) {
       dealer.deal(clock);
     }
@@ -127,7 +128,7 @@ final class TurnMaker {
       return;
     }
     PartitionMemory memory = turn.memory();
-    if (!atOnce && memory.lines.size() == 0) {
+    if (!atOnce && memory.ready() == 0) {
       return;
     }
     for (Line line : memory.lines.all()) {

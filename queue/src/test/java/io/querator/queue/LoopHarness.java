@@ -141,6 +141,10 @@ final class LoopHarness {
     return store.keysAfter(reader(), Releases.first(), PartitionStore.KEYS_MAX);
   }
 
+  List<KeyEntry> storedKeys() {
+    return store.keysAfter(reader(), null, PartitionStore.KEYS_MAX);
+  }
+
   List<StoredLease> storedLeases() {
     return store.leases(reader());
   }

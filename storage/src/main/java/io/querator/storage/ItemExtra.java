@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///   row is due [ItemHead#REDRIVEN]
 /// @param releases how often its consumers have released it; with a [Move]: since it took the place
 ///   that it leaves
-/// @param priority as its producer gave it, see [Strand]; a [Move] does not change it
+/// @param flow as its producer gave it; a [Move] does not change it
 public record ItemExtra(
     Map<String, String> headers,
     String origin,
@@ -32,7 +32,7 @@ public record ItemExtra(
     Death death,
     String redrivenTo,
     int releases,
-    int priority) {
+    ItemFlow flow) {
   public static final ItemExtra NONE = of(Map.of());
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -45,6 +45,8 @@ public record ItemExtra(
   private static final String REDRIVEN_TO = "redriven_to";
   private static final String RELEASES = "releases";
   private static final String PRIORITY = "priority";
+  private static final String TENANT = "tenant";
+  private static final String GROUP = "group";
 
   public ItemExtra {
     headers = Map.copyOf(headers);
@@ -52,10 +54,11 @@ public record ItemExtra(
     requireNonNull(error, "error");
     requireNonNull(death, "death");
     requireNonNull(redrivenTo, "redrivenTo");
+    requireNonNull(flow, "flow");
   }
 
   public ItemExtra(Map<String, String> headers, String origin, String error, Death death) {
-    this(headers, origin, error, death, "", 0, Strand.PRIORITY_NORMAL);
+    this(headers, origin, error, death, "", 0, ItemFlow.PLAIN);
   }
 
   /// How an item came to a dead queue.
@@ -95,47 +98,61 @@ public record ItemExtra(
             json.path(DEAD_AT).asLong()),
         json.path(REDRIVEN_TO).asText(),
         json.path(RELEASES).asInt(),
-        json.path(PRIORITY).asInt(Strand.PRIORITY_NORMAL));
+        new ItemFlow(
+            json.path(PRIORITY).asInt(Strand.PRIORITY_NORMAL),
+            json.path(TENANT).asText(),
+            json.path(GROUP).asText()));
   }
 
   /// Where an item waits to be leased: the number of its strand, or [ItemHead#READY]. Dead items
-  /// wait in the order in which they died, whatever their priority.
+  /// wait in the order in which they died, whatever their flow.
   ///
   /// @param extra of the item, or null
   public static long strand(byte @Nullable [] extra) {
-    // most have no priority, which is found out for less than what reading JSON costs
-    if (extra == null || !new String(extra, StandardCharsets.ISO_8859_1).contains(PRIORITY)) {
+    // most are plain, which is found out for less than what reading JSON costs
+    String text = extra == null ? "" : new String(extra, StandardCharsets.ISO_8859_1);
+    if (!text.contains(PRIORITY) && !text.contains(TENANT) && !text.contains(GROUP)) {
       return ItemHead.READY;
     }
     ItemExtra kept = decode(extra);
-    return kept.death.equals(Death.NONE) ? Strand.of(kept.priority) : ItemHead.READY;
+    return kept.death.equals(Death.NONE) ? kept.flow.strand() : ItemHead.READY;
+  }
+
+  public int priority() {
+    return flow.priority();
   }
 
   public ItemExtra withPriority(int given) {
+    return with(new ItemFlow(given, flow.tenant(), flow.group()));
+  }
+
+  public ItemExtra with(ItemFlow given) {
     return new ItemExtra(headers, origin, error, death, redrivenTo, releases, given);
   }
 
   /// The same on its way to `queue`.
   public ItemExtra redriven(String queue) {
-    return new ItemExtra(headers, origin, error, death, queue, releases, priority);
+    return new ItemExtra(headers, origin, error, death, queue, releases, flow);
   }
 
   /// The same in a queue where it is to be tried again.
   public ItemExtra revived() {
-    return new ItemExtra(headers, origin, error, Death.NONE, "", releases, priority);
+    return new ItemExtra(headers, origin, error, Death.NONE, "", releases, flow);
   }
 
   /// The same after `more` releases.
   public ItemExtra released(int more) {
-    return new ItemExtra(headers, origin, error, death, redrivenTo, releases + more, priority);
+    return new ItemExtra(headers, origin, error, death, redrivenTo, releases + more, flow);
   }
 
   /// @return null if there is nothing to keep
   public byte @Nullable [] encode() {
     ObjectNode json = addReleases(once().setAll(latest()));
-    if (priority != Strand.PRIORITY_NORMAL) {
-      json.put(PRIORITY, priority);
+    if (priority() != Strand.PRIORITY_NORMAL) {
+      json.put(PRIORITY, priority());
     }
+    put(json, TENANT, flow.tenant());
+    put(json, GROUP, flow.group());
     if (!headers.isEmpty()) {
       ObjectNode given = json.putObject(HEADERS);
       headers.forEach(given::put);

@@ -30,6 +30,9 @@ public interface PartitionStore extends AutoCloseable {
   /// How many keys [#keysAfter] gives at most.
   int KEYS_MAX = 10_000;
 
+  /// How many ranges [#firsts] takes at most.
+  int RANGES_MAX = 250;
+
   Limits limits();
 
   /// Makes an empty partition; does nothing if it exists.
@@ -91,6 +94,14 @@ public interface PartitionStore extends AutoCloseable {
   /// The first `max` not-ready rows after `after` that are due at or before `until` (microseconds
   /// since 1970), in the order of [Due].
   List<ItemHead> due(Opened partition, Due after, long until, int max);
+
+  /// For each of `ranges` (at most [#RANGES_MAX], which do not overlap), its first `each` rows as
+  /// [#due] gives them.
+  default List<List<ItemHead>> firsts(Opened partition, List<DueRange> ranges, int each) {
+    return ranges.stream()
+        .map(range -> due(partition, range.after(), range.until(), each))
+        .toList();
+  }
 
   /// The rows of one [Strand] in the order of their positions, with content; at least one if there
   /// is one. A database reads no other rows for it.

@@ -3,6 +3,7 @@ package io.querator.storage;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a user says of a queue.
@@ -116,13 +117,22 @@ public record QueueDefinition(
   ///
   /// @param patience after which items get a share although others have a higher priority; zero if
   ///   none was given
-  public record Flow(Duration patience) {
+  /// @param limit of the queue as a whole
+  /// @param groupBatch how many items of one group a lease call may get; 0 if none was given: 1
+  public record Flow(Duration patience, FlowLimit limit, int groupBatch, List<TenantRule> tenants) {
     public static final Flow NONE = new Flow(Duration.ZERO);
 
     private static final Duration PATIENCE_DEFAULT = Duration.ofMinutes(5);
 
     public Flow {
       requireNonNull(patience, "patience");
+      requireNonNull(limit, "limit");
+      tenants = List.copyOf(tenants);
+    }
+
+    /// Without limits.
+    public Flow(Duration patience) {
+      this(patience, FlowLimit.NONE, 0, List.of());
     }
 
     /// The patience that holds.

@@ -5,9 +5,10 @@ import java.util.List;
 /// The layout of the number of a strand: a line of items inside a partition, which wait in the
 /// order of their positions.
 ///
-/// The number is the [ItemHead#dueAt] of its rows. Items of normal priority are ready rows. Each
-/// other priority has a strand of not-ready rows, whose number `1 << 62 | (priority - 1) << 59`
-/// lies far behind every real time: so a strand is a range of the index of due times. See ADR 0035.
+/// The number is the [ItemHead#dueAt] of its rows: `1 << 62 | (priority - 1) << 59 | tenant << 30 |
+/// group`, which lies far behind every real time. So a strand is a range of the index of due times.
+/// Tenant and group are bits of the hashes of their names, or 0. Items of normal priority that have
+/// neither are ready rows. See ADR 0035.
 public final class Strand {
   /// The priority that is leased first.
   public static final int PRIORITY_FIRST = 1;
@@ -18,6 +19,9 @@ public final class Strand {
   public static final int PRIORITY_LAST = 5;
 
   private static final int LEVEL_SHIFT = 59;
+  private static final int TENANT_SHIFT = 30;
+  private static final long KEY_MASK = (1L << LEVEL_SHIFT) - 1;
+  private static final long GROUP_MASK = (1L << TENANT_SHIFT) - 1;
 
   /// The lowest number: as a time, in the year 148108.
   public static final long MIN = 1L << 62;
@@ -25,7 +29,10 @@ public final class Strand {
   /// The highest number that is set aside for strands; well below [ItemHead#REDRIVEN].
   public static final long MAX = MIN + (7L << LEVEL_SHIFT) - 1;
 
-  /// The strands of all priorities but the normal one, rising.
+  /// The highest number of a strand whose items are leased.
+  public static final long LAST = of(PRIORITY_LAST, KEY_MASK);
+
+  /// The strands without tenant and group, rising.
   public static final List<Long> ALL = List.of(of(1), of(2), of(4), of(5));
 
   private Strand() {}
@@ -35,9 +42,46 @@ public final class Strand {
     if (priority < PRIORITY_FIRST || priority > PRIORITY_LAST) {
       throw new IllegalArgumentException("priority out of range: " + priority);
     }
-    return priority == PRIORITY_NORMAL
-        ? ItemHead.READY
-        : MIN | (long) (priority - PRIORITY_FIRST) << LEVEL_SHIFT;
+    return priority == PRIORITY_NORMAL ? ItemHead.READY : of(priority, 0);
+  }
+
+  /// The number for a [#key] and a priority.
+  public static long of(int priority, long key) {
+    return MIN | (long) (priority - PRIORITY_FIRST) << LEVEL_SHIFT | key;
+  }
+
+  /// The bits of a tenant and a group, either of which may be empty. Stored: they never change.
+  public static long key(String tenant, String group) {
+    return bits('t', tenant, KEY_MASK >>> TENANT_SHIFT) << TENANT_SHIFT
+        | bits('g', group, GROUP_MASK);
+  }
+
+  /// What the strands of one tenant and group share over all priorities; 0 for any other due time.
+  public static long key(long dueAt) {
+    return MIN <= dueAt && dueAt <= LAST ? dueAt & KEY_MASK : 0;
+  }
+
+  private static long bits(char kind, String name, long max) {
+    return name.isEmpty() ? 0 : 1 + Long.remainderUnsigned(KeyHash.of(kind, name).high(), max);
+  }
+
+  /// Whether its rows have a tenant or a group.
+  public static boolean isKeyed(long dueAt) {
+    return key(dueAt) != 0;
+  }
+
+  public static boolean hasGroup(long dueAt) {
+    return (key(dueAt) & GROUP_MASK) != 0;
+  }
+
+  /// The [#key] of its tenant alone; 0 if there is none.
+  public static long tenant(long dueAt) {
+    return key(dueAt) & ~GROUP_MASK;
+  }
+
+  /// The highest number with the priority and tenant of `number`.
+  public static long lastOfTenant(long number) {
+    return number | GROUP_MASK;
   }
 
   /// Whether a due time is the number of a strand.

@@ -1,0 +1,92 @@
+package io.querator.queue;
+
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The lanes of one priority that have an item which may go, the one with the lowest charge first.
+/// Owned by the partition loop.
+final class Ranking {
+  /// A lane as it was when it was ranked.
+  ///
+  /// @param serial of equal charges, the earlier one is first
+  /// @param rows how many rows of its strands may go
+  /// @param pull see [#pull]
+  record Entry(Lane lane, double charge, long serial, int rows, double pull) {}
+
+  private final TreeSet<Entry> entries =
+      new TreeSet<>((a, b) ->
+          a.charge == b.charge
+              ? Long.compare(a.serial, b.serial)
+              : Double.compare(a.charge, b.charge));
+
+  private long serial;
+  private int rows;
+  private double pull;
+
+  /// The charge of the lane that has left last.
+  private double lastCharge;
+
+  @Nullable Lane first() {
+    return entries.isEmpty() ? null : entries.first().lane;
+  }
+
+  /// In the order in which they are next.
+  Stream<Lane> lanes() {
+    return entries.stream().map(Entry::lane);
+  }
+
+  int size() {
+    return entries.size();
+  }
+
+  /// How many rows of strands may go, as far as memory has them.
+  int rows() {
+    return rows;
+  }
+
+  /// How many deliveries give each lane a microsecond of worker time for each unit of its weight.
+  double pull() {
+    return pull;
+  }
+
+  /// Puts `lane` where it belongs now.
+  void rank(Lane lane) {
+    int room = lane.tenant.throttle.room();
+    boolean competes = room > 0 && (lane.hasPlain || lane.freeRows > 0);
+    int free = Math.min(room, lane.freeRows);
+    Entry old = lane.entry;
+    if (old != null && competes && old.charge == lane.share.charge() && old.rows == free) {
+      return;
+    }
+    remove(lane);
+    if (!competes) {
+      return;
+    }
+    double step = lane.share.step(lane.tenant.weight);
+    if (old == null) {
+      // a new one begins a step behind, or a stream of new tenants would starve the others
+      double floor = entries.isEmpty() ? lastCharge : entries.first().charge;
+      lane.share.raiseTo(lane.fresh && !entries.isEmpty() ? floor + step : floor);
+      lane.fresh = false;
+    }
+    double charge = lane.share.charge();
+    long since = old != null && old.charge == charge ? old.serial : ++serial;
+    Entry entry = new Entry(lane, charge, since, free, 1 / step);
+    entries.add(entry);
+    rows += entry.rows;
+    pull += entry.pull;
+    lane.entry = entry;
+  }
+
+  void remove(Lane lane) {
+    Entry old = lane.entry;
+    if (old != null) {
+      entries.remove(old);
+      rows -= old.rows;
+      pull = entries.isEmpty() ? 0 : pull - old.pull;
+      lastCharge = old.charge;
+      lane.entry = null;
+    }
+  }
+}

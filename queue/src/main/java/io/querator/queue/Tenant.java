@@ -1,0 +1,41 @@
+package io.querator.queue;
+
+import io.querator.storage.Strand;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A tenant in one partition. The items without one are a tenant, too. Owned by the partition loop.
+final class Tenant {
+  /// See [Strand#tenant].
+  final long key;
+
+  final Throttle throttle;
+
+  /// One for each priority of which it has items waiting.
+  final List<Lane> lanes = new ArrayList<>(1);
+
+  double weight = 1;
+
+  /// Under which [Tenants] has it wait for a token, or [Long#MAX_VALUE].
+  long wakeAt = Long.MAX_VALUE;
+
+  private final @Nullable Share[] shares = new Share[Strand.PRIORITY_LAST + 1];
+  private final double guess;
+
+  /// @param guess see [Share#Share]
+  Tenant(long key, Throttle throttle, double guess) {
+    this.key = key;
+    this.throttle = throttle;
+    this.guess = guess;
+  }
+
+  Share share(int priority) {
+    Share share = shares[priority];
+    if (share == null) {
+      share = new Share(guess);
+      shares[priority] = share;
+    }
+    return share;
+  }
+}

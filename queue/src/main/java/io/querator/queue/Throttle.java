@@ -1,0 +1,79 @@
+package io.querator.queue;
+
+import io.querator.storage.FlowLimit;
+
+/// Keeps a [FlowLimit]: counts what is leased, and has a bucket of tokens. Owned by the partition
+/// loop.
+final class Throttle {
+  private static final double MICROS_PER_SECOND = 1e6;
+
+  /// What rounding may have taken from a whole token.
+  private static final double SLACK = 1e-9;
+
+  private FlowLimit limit = FlowLimit.NONE;
+  private int leased;
+  private double tokens;
+  private long filledAt;
+
+  /// @param emptyAt since when nothing has been delivered that it does not know of
+  Throttle(long emptyAt) {
+    filledAt = emptyAt;
+  }
+
+  FlowLimit limit() {
+    return limit;
+  }
+
+  int leased() {
+    return leased;
+  }
+
+  void follow(FlowLimit changed, long now) {
+    fill(now);
+    limit = changed;
+    fill(now);
+  }
+
+  /// Adds the tokens of the time until `now`.
+  void fill(long now) {
+    if (limit.rate() > 0 && now >= filledAt) {
+      tokens =
+          Math.min(limit.tokensMax(), tokens + limit.rate() * (now - filledAt) / MICROS_PER_SECOND);
+      filledAt = now;
+    }
+  }
+
+  /// How many more items may be leased.
+  int room() {
+    if (limit.paused()) {
+      return 0;
+    }
+    int room = limit.maxLeased() == 0 ? Integer.MAX_VALUE : Math.max(0, limit.maxLeased() - leased);
+    return limit.rate() == 0 ? room : Math.min(room, (int) (tokens + SLACK));
+  }
+
+  /// When an empty bucket has a token again; [Long#MAX_VALUE] if it is not empty.
+  long nextToken() {
+    return limit.rate() == 0 || tokens + SLACK >= 1
+        ? Long.MAX_VALUE
+        : filledAt + (long) Math.ceil((1 - tokens) / limit.rate() * MICROS_PER_SECOND);
+  }
+
+  /// Whether the bucket remembers no delivery.
+  boolean isFull() {
+    return limit.rate() == 0 || tokens >= limit.tokensMax();
+  }
+
+  /// @param change of the number of leased items
+  void count(int change) {
+    leased += change;
+  }
+
+  /// @param deliveries negative for those that nobody received
+  void spend(int deliveries, long now) {
+    if (limit.rate() > 0) {
+      fill(now);
+      tokens = Math.min(limit.tokensMax(), tokens - deliveries);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.querator.queue;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.storage.Due;
+import io.querator.storage.DueRange;
+import io.querator.storage.ItemContent;
+import io.querator.storage.ItemExtra;
+import io.querator.storage.ItemFlow;
+import io.querator.storage.ItemHead;
+import io.querator.storage.KeyEntry;
+import io.querator.storage.Move;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.PositionRange;
+import io.querator.storage.StoredItem;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// The rows of strands as the turn under way sees them: what is stored, with what the turn has
+/// changed so far. Owned by the partition loop; lives for one turn. Its reads block.
+final class TurnRows {
+  private static final int POSITIONS_MAX = 1_000;
+
+  private final PartitionStore store;
+  private final PartitionMemory memory;
+  private final Changes changes;
+
+  /// Rows that the turn writes, and has not looked for yet.
+  private final List<ItemHead> written = new ArrayList<>();
+
+  private final TreeMap<Due, ItemHead> writtenByDue = new TreeMap<>();
+
+  /// The positions of the rows that it has dealt, which come under their leases later.
+  private final Set<Long> dealt = new HashSet<>();
+
+  TurnRows(PartitionStore store, PartitionMemory memory, Changes changes) {
+    this.store = store;
+    this.memory = memory;
+    this.changes = changes;
+  }
+
+  void written(ItemHead head) {
+    written.add(head);
+  }
+
+  void dealt(ItemHead head) {
+    dealt.add(head.position());
+  }
+
+  /// Whether a row that was read is still there, and under no lease.
+  boolean waits(ItemHead head) {
+    long position = head.position();
+    return !changes.takes(position)
+        && !memory.leases.holds(position)
+        && !dealt.contains(position)
+        && !memory.isCleared(head);
+  }
+
+  /// As [PartitionStore#firsts], for any number of ranges. Not each of the rows [#waits].
+  List<List<ItemHead>> firsts(List<DueRange> ranges, int each) {
+    written.forEach(head -> writtenByDue.put(Schedule.due(head), head));
+    written.clear();
+    List<List<ItemHead>> pages = new ArrayList<>();
+    while (pages.size() < ranges.size()) {
+      int to = Math.min(ranges.size(), pages.size() + PartitionStore.RANGES_MAX);
+      for (List<ItemHead> stored :
+          store.firsts(memory.opened(), ranges.subList(pages.size(), to), each)) {
+        pages.add(withWritten(stored, ranges.get(pages.size()), each));
+      }
+    }
+    return pages;
+  }
+
+  private List<ItemHead> withWritten(List<ItemHead> stored, DueRange range, int each) {
+    Due last = new Due(range.until(), Long.MAX_VALUE);
+    Collection<ItemHead> more = writtenByDue.subMap(range.after(), false, last, true).values();
+    return more.isEmpty()
+        ? stored
+        : Stream.concat(stored.stream(), more.stream().limit(each))
+            .sorted(Comparator.comparing(Schedule::due))
+            .limit(each)
+            .toList();
+  }
+
+  /// The first `max` stored rows of `range`.
+  List<ItemHead> heads(PositionRange range, int max) {
+    return store.heads(memory.opened(), range, max);
+  }
+
+  /// Those of the rows at `positions` that are stored, or inserted by this turn; by position.
+  Map<Long, ItemHead> heads(Collection<Long> positions) {
+    Map<Long, ItemHead> heads = new HashMap<>();
+    List<Long> stored = new ArrayList<>();
+    for (long position : positions) {
+      StoredItem inserted = changes.inserted(position);
+      if (inserted != null) {
+        heads.put(position, inserted.head());
+      } else {
+        stored.add(position);
+      }
+    }
+    inPages(
+        stored,
+        page ->
+            store.heads(memory.opened(), page).forEach(head -> heads.put(head.position(), head)));
+    return heads;
+  }
+
+  /// By position.
+  Map<Long, ItemContent> contents(Collection<Long> positions) {
+    Map<Long, ItemContent> contents = new HashMap<>();
+    Map<Long, Long> stored = storedAt(positions, contents::put);
+    inPages(
+        stored.keySet(),
+        page -> {
+          for (StoredItem row : store.items(memory.opened(), page)) {
+            long position = requireNonNull(stored.get(row.position()));
+            Move move = changes.movedTo(position);
+            contents.put(position, move == null ? row.content() : row.content().after(move));
+          }
+        });
+    return contents;
+  }
+
+  /// By position, the names of tenants and groups. No payload is read.
+  Map<Long, ItemFlow> flows(Collection<Long> positions) {
+    Map<Long, ItemFlow> flows = new HashMap<>();
+    Map<Long, Long> stored =
+        storedAt(
+            positions,
+            (position, content) -> flows.put(position, ItemExtra.decode(content.extra()).flow()));
+    inPages(
+        stored.keySet(),
+        page ->
+            store
+                .extras(memory.opened(), page)
+                .forEach((at, extra) -> flows.put(stored.get(at), ItemExtra.decode(extra).flow())));
+    return flows;
+  }
+
+  /// @param inserted gets those that are not stored yet
+  /// @return the others of `positions`, by where they are stored
+  private Map<Long, Long> storedAt(
+      Collection<Long> positions, BiConsumer<Long, ItemContent> inserted) {
+    Map<Long, Long> stored = new HashMap<>();
+    for (long position : positions) {
+      StoredItem item = changes.inserted(position);
+      Move move = changes.movedTo(position);
+      if (item != null) {
+        inserted.accept(position, item.content());
+      } else {
+        stored.put(move == null ? position : move.from(), position);
+      }
+    }
+    return stored;
+  }
+
+  /// The first `max` stored keys after `after`.
+  List<KeyEntry> keysAfter(KeyEntry after, int max) {
+    return store.keysAfter(memory.opened(), after, max);
+  }
+
+  private static void inPages(Collection<Long> positions, Consumer<long[]> read) {
+    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().distinct().toArray();
+    for (int from = 0; from < sorted.length; from += POSITIONS_MAX) {
+      read.accept(Arrays.copyOfRange(sorted, from, Math.min(sorted.length, from + POSITIONS_MAX)));
+    }
+  }
+}

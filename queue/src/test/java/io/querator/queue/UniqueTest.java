@@ -1,0 +1,139 @@
+package io.querator.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.Command.NewItem;
+import io.querator.storage.BatchBuilder;
+import io.querator.storage.ItemHead;
+import io.querator.storage.Micros;
+import io.querator.storage.QueueDefinition.Flow;
+import io.querator.storage.Strand;
+import io.querator.storage.TurnToken;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class UniqueTest {
+  private static final Duration NOW = Duration.ZERO;
+  private static final Duration DELAY = Duration.ofSeconds(10);
+  private static final Unique REPLACE = new Unique(Unique.While.WAITING, 0, true, 0);
+
+  private final FlowHarness queue = new FlowHarness(Flow.NONE);
+
+  @Test
+  void runsOnceMoreAfterTheOneThatRuns() {
+    Produced first = queue.produce(Unique.WAITING, NOW, "/a/1", "/a/2!");
+    List<LeasedItem> running = queue.loop.lease(10);
+
+    Produced meanwhile = queue.produce(Unique.WAITING, NOW, "/a/3", "t/a/1", "/a/4");
+
+    assertThat(first.ids()).hasSize(2).containsOnly(running.getFirst().id());
+    assertThat(meanwhile.duplicates()).containsExactly(2);
+    assertThat(queue.workOff(10)).containsExactly("t/a/1");
+    queue.complete(running);
+    assertThat(queue.workOff(10)).containsExactly("/a/3");
+  }
+
+  @Test
+  void takesOneUntilItIsDone() {
+    queue.produce(Unique.DONE, DELAY, "/a/1");
+    queue.loop.restart();
+    assertThat(queue.produce(Unique.DONE, NOW, "/a/2").duplicates()).containsExactly(0);
+    queue.loop.advance(DELAY);
+    List<LeasedItem> running = queue.loop.lease(10);
+    queue.loop.restart();
+
+    assertThat(queue.produce(Unique.DONE, NOW, "/a/3").duplicates()).containsExactly(0);
+    queue.complete(running);
+    assertThat(queue.produce(Unique.DONE, NOW, "/a/4").duplicates()).isEmpty();
+  }
+
+  @Test
+  void takesOneWithinATimeAndThenForgetsIt() {
+    Unique within = new Unique(Unique.While.WITHIN, Micros.of(DELAY), false, 0);
+    List<ItemId> first = queue.produce(within, NOW, "/a/1").ids();
+    queue.workOff(1);
+    queue.loop.restart();
+
+    assertThat(queue.produce(within, NOW, "/a/2").ids()).isEqualTo(first);
+    queue.loop.clock.advance(DELAY);
+    assertThat(queue.produce(within, NOW, "/a/3", "/a/4").duplicates()).containsExactly(1);
+    assertThat(queue.loop.storedKeys()).hasSize(1);
+    queue.loop.advance(DELAY);
+    assertThat(queue.loop.storedKeys()).isEmpty();
+  }
+
+  @Test
+  void replacesAnItemInItsTurn() {
+    long createdAt = queue.loop.clock.micros();
+    queue.produce("/a/1", "/b/1", "/a/2");
+    queue.loop.advance(DELAY);
+
+    queue.produce(REPLACE, NOW, "/a/3", "/a/4");
+    queue.loop.restart();
+
+    List<LeasedItem> first = queue.loop.lease(10);
+    assertThat(FlowHarness.texts(first)).containsExactly("/a/4", "/b/1");
+    assertThat(first.getFirst().createdAt()).isEqualTo(createdAt);
+    queue.complete(first);
+    assertThat(queue.workOff(10)).containsExactly("/a/2");
+  }
+
+  @Test
+  void debouncesUpToTheMaxDelay() {
+    Unique debounce = new Unique(Unique.While.WAITING, 0, true, Micros.of(Duration.ofSeconds(24)));
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(queue.workOff(10)).isEmpty();
+      queue.produce(debounce, DELAY, "/a/passing", "/a/" + i);
+      queue.loop.advance(Duration.ofSeconds(8));
+    }
+
+    assertThat(queue.workOff(10)).containsExactly("/a/2");
+    assertThat(queue.loop.storedRows()).isEmpty();
+  }
+
+  @Test
+  void findsDuplicatesThatMemoryDoesNotHold() {
+    FlowHarness small = new FlowHarness(Flow.NONE, LoopHarness.small(4, 4));
+    String[] texts = IntStream.range(0, 100).mapToObj(i -> "/g" + i + "/1").toArray(String[]::new);
+    List<ItemId> ids = small.produce(texts).ids();
+
+    assertThat(small.produce(Unique.WAITING, NOW, texts).ids()).isEqualTo(ids);
+  }
+
+  @Test
+  void dropsNothingForAnotherNameOfTheSameStrand() {
+    Map<Long, String> names = new HashMap<>();
+    String one = "";
+    String other = null;
+    while (other == null) {
+      one = "g" + names.size();
+      other = names.put(Strand.key("", one), one);
+    }
+    queue.produce("/" + one + "/1");
+
+    queue.produce(REPLACE, NOW, "/" + other + "/1");
+
+    assertThat(queue.workOff(10)).hasSize(2);
+  }
+
+  @Test
+  void dropsNothingOnTheWordOfADeposedOwner() {
+    long position = queue.produce("/a/1").ids().getFirst().position();
+    queue.loop.write(opened -> new BatchBuilder(opened, new TurnToken(1)).build());
+
+    Outcome<Produced> outcome =
+        queue.loop.call(
+            new Command.Produce(
+                List.of(new NewItem(FlowHarness.content("/a/2"), Command.AT_ONCE, Unique.WAITING)),
+                0,
+                null));
+
+    assertThat(outcome).isEqualTo(new Outcome.NotExecuted<>(Outcome.Reason.MOVED));
+    assertThat(queue.loop.storedRows()).extracting(ItemHead::position).containsExactly(position);
+  }
+}
