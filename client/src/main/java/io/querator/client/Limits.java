@@ -114,5 +114,11 @@ public final class Limits {
 
   public static final int PRIORITY_LAST = 5;
 
+  /// Of the name of a tenant or a group, in Unicode code points.
+  public static final int FLOW_NAME_CHARACTERS_MAX = 500;
+
+  /// The longest time for which an item can be `unique`.
+  public static final Duration UNIQUE_MAX = Duration.ofHours(24);
+
   private Limits() {}
 }

@@ -114,6 +114,19 @@ paths:
         - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 headers and delay are invalid; a node of the cluster is too old
         - 400 priority is invalid; must be between 1 and 5
+        - '400 tenant is invalid; cannot contain a NUL character'
+        - '400 tenant is invalid; cannot be greater than ''500'' characters'
+        - '400 group is invalid; cannot contain a NUL character'
+        - '400 group is invalid; cannot be greater than ''500'' characters'
+        - '400 max_delay is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 max_delay is invalid; cannot be negative
+        - 400 max_delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - '400 max_delay is invalid; cannot be less than ''1ms'''
+        - '400 max_delay is invalid; give it together with ''replace'''
+        - '400 group is invalid; ''unique'' and ''replace'' need one, which says what items are the same'
+        - '400 unique is invalid; a time must be between ''1ms'' and ''24h'''
+        - '400 unique is invalid; <go text> - expected format: waiting, done, 10m or 24h'
+        - '400 tenant and group are invalid; a node of the cluster is too old'
         - 400 priority is invalid; a node of the cluster is too old
         - 454 queue is paused; <note>
         - 454 queue is paused
@@ -1406,6 +1419,11 @@ paths:
         - 400 encoding is invalid; cannot contain a NUL character
         - 400 source_id is invalid; cannot contain a NUL character
         - 400 priority is invalid; must be between 1 and 5
+        - '400 tenant is invalid; cannot contain a NUL character'
+        - '400 tenant is invalid; cannot be greater than ''500'' characters'
+        - '400 group is invalid; cannot contain a NUL character'
+        - '400 group is invalid; cannot be greater than ''500'' characters'
+        - '400 tenant and group are invalid; a node of the cluster is too old'
         - 400 priority is invalid; a node of the cluster is too old
         - 400 lease_deadline is invalid; not within the years 1 to 9999
         - 400 expire_deadline is invalid; not within the years 1 to 9999
@@ -3030,6 +3048,13 @@ components:
           x-protobuf-name: repeated
           x-protobuf-number: 102
           x-protobuf-type: bool
+        duplicates:
+          description: Of a produce, which items, from 0, were not added since they are `unique`. `ids` has the one that stands for each.
+          type: array
+          items: {type: integer, format: int32}
+          x-protobuf-name: duplicates
+          x-protobuf-number: 120
+          x-protobuf-type: repeated int32
     QueueProduceRequest:
       type: object
       x-protobuf-message: querator.QueueProduceRequest
@@ -3125,6 +3150,39 @@ components:
           x-protobuf-name: priority
           x-protobuf-number: 120
           x-protobuf-type: int32
+        tenant:
+          description: Whose share and limits it falls under.
+          type: string
+          maxLength: 500
+          x-protobuf-name: tenant
+          x-protobuf-number: 121
+          x-protobuf-type: string
+        group:
+          description: Items of one tenant and group are worked on one after the other.
+          type: string
+          maxLength: 500
+          x-protobuf-name: group
+          x-protobuf-number: 122
+          x-protobuf-type: string
+        unique:
+          description: It is not added while one of its group is `waiting`, is not `done`, or was added within a time such as `10m` (1ms to 24h). Needs a `group`.
+          type: string
+          x-protobuf-name: unique
+          x-protobuf-number: 123
+          x-protobuf-type: string
+        replace:
+          description: It takes the place of the one of its group that waits. Needs a `group`; `unique` is `waiting` unless it is given.
+          type: boolean
+          x-protobuf-name: replace
+          x-protobuf-number: 124
+          x-protobuf-type: bool
+        max_delay:
+          description: With `replace`, how long it may be put off, counted from the first.
+          type: string
+          format: go-duration
+          x-protobuf-name: maxDelay
+          x-protobuf-number: 125
+          x-protobuf-type: string
     QueueLeaseRequest:
       type: object
       x-protobuf-message: querator.QueueLeaseRequest
@@ -3287,6 +3345,20 @@ components:
           x-protobuf-name: priority
           x-protobuf-number: 120
           x-protobuf-type: int32
+        tenant:
+          description: As its producer gave it.
+          type: string
+          maxLength: 500
+          x-protobuf-name: tenant
+          x-protobuf-number: 121
+          x-protobuf-type: string
+        group:
+          description: As its producer gave it.
+          type: string
+          maxLength: 500
+          x-protobuf-name: group
+          x-protobuf-number: 122
+          x-protobuf-type: string
     QueueCompleteRequest:
       type: object
       x-protobuf-message: querator.QueueCompleteRequest
@@ -4028,6 +4100,20 @@ components:
           x-protobuf-name: destructive
           x-protobuf-number: 5
           x-protobuf-type: bool
+        tenant:
+          description: Only the items of this tenant.
+          type: string
+          maxLength: 500
+          x-protobuf-name: tenant
+          x-protobuf-number: 121
+          x-protobuf-type: string
+        group:
+          description: Only the items of this group of `tenant`.
+          type: string
+          maxLength: 500
+          x-protobuf-name: group
+          x-protobuf-number: 122
+          x-protobuf-type: string
     ClusterNodeRequest:
       type: object
       x-protobuf-message: querator.ClusterNodeRequest
@@ -5177,6 +5263,20 @@ components:
           x-protobuf-name: limit
           x-protobuf-number: 4
           x-protobuf-type: int32
+        tenant:
+          description: Only the items of this tenant.
+          type: string
+          maxLength: 500
+          x-protobuf-name: tenant
+          x-protobuf-number: 121
+          x-protobuf-type: string
+        group:
+          description: Only the items of this group of `tenant`.
+          type: string
+          maxLength: 500
+          x-protobuf-name: group
+          x-protobuf-number: 122
+          x-protobuf-type: string
     StorageItemsListResponse:
       type: object
       x-protobuf-message: querator.StorageItemsListResponse
@@ -5572,6 +5672,20 @@ components:
           x-protobuf-name: priority
           x-protobuf-number: 120
           x-protobuf-type: int32
+        tenant:
+          description: As its producer gave it. An import takes it, too.
+          type: string
+          maxLength: 500
+          x-protobuf-name: tenant
+          x-protobuf-number: 121
+          x-protobuf-type: string
+        group:
+          description: As its producer gave it. An import takes it, too.
+          type: string
+          maxLength: 500
+          x-protobuf-name: group
+          x-protobuf-number: 122
+          x-protobuf-type: string
     Quota:
       type: object
       description: |

@@ -35,6 +35,10 @@ record FeatureLevel(ClusterMember member) {
     return all(SEARCHES);
   }
 
+  void checkTenantsAndGroups() {
+    check(PRIORITIES, "tenant and group are invalid");
+  }
+
   void checkPriorities() {
     check(PRIORITIES, "priority is invalid");
   }

@@ -76,6 +76,19 @@ final class IdempotencyKey {
     if (item.hasPriority() && item.getPriority() != Strand.PRIORITY_NORMAL) {
       add(digest, new byte[] {(byte) item.getPriority()});
     }
+    if (ItemFlows.isKeyed(item)) {
+      // no text has a NUL, and no header begins with one
+      String flow =
+          String.join(
+              "\0",
+              "",
+              item.getTenant(),
+              item.getGroup(),
+              item.getUnique(),
+              String.valueOf(item.getReplace()),
+              item.getMaxDelay());
+      add(digest, flow.getBytes(StandardCharsets.UTF_8));
+    }
     new TreeMap<>(item.getHeadersMap())
         .forEach(
             (name, value) -> add(digest, (name + '\0' + value).getBytes(StandardCharsets.UTF_8)));

@@ -22,13 +22,16 @@ import java.util.Optional;
 record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Quotas quotas)
     implements CallHandler<StorageItemsImportRequest, StorageItemsImportResponse> {
   /// `owner` behind a check on the node that the client asked: an older owner would pass over
-  /// priorities.
+  /// priorities, tenants and groups.
   static CallHandler<StorageItemsImportRequest, StorageItemsImportResponse> checked(
       FeatureLevel features,
       CallHandler<StorageItemsImportRequest, StorageItemsImportResponse> owner) {
     return (request, context) -> {
       if (request.getItemsList().stream().anyMatch(StorageItem::hasPriority)) {
         features.checkPriorities();
+      }
+      if (request.getItemsList().stream().anyMatch(ItemFlows::isKeyed)) {
+        features.checkTenantsAndGroups();
       }
       return owner.handle(request, context);
     };
@@ -59,14 +62,13 @@ record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Quotas quotas
   private static ImportItem given(StorageItem item) {
     Texts.checkItem(item.getKind(), item.getReference(), item.getEncoding());
     Texts.checkNoNul("source_id", item.getSourceId());
-    int priority = FlowFields.priority(item.hasPriority(), item.getPriority());
     ItemContent content =
         new ItemContent(
                 item.getKind(),
                 item.getReference(),
                 item.getEncoding(),
                 item.getPayload().toByteArray())
-            .with(ItemExtra.NONE.withPriority(priority));
+            .with(ItemExtra.NONE.with(ItemFlows.of(item)));
     boolean expires = item.hasExpireDeadline() && !item.getExpireDeadline().equals(Timestamps.ZERO);
     return new ImportItem(
         content,

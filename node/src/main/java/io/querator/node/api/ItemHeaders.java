@@ -4,20 +4,20 @@ import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.node.trace.TraceParent;
 import io.querator.storage.ItemExtra;
-import io.querator.storage.Strand;
+import io.querator.storage.ItemFlow;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What is kept with the items of one request: the priority and headers that their producer gives
-/// them, and its own [TraceParent] with those that have none.
+/// What is kept with the items of one request: the flow and headers that their producer gives them,
+/// and its own [TraceParent] with those that have none.
 final class ItemHeaders {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,64}");
 
   private final String trace;
 
-  /// Of all items without headers and priority.
+  /// Of all items without headers and flow.
   private final byte @Nullable [] common;
 
   /// @param trace empty: the request belongs to none
@@ -27,21 +27,22 @@ final class ItemHeaders {
   }
 
   /// @return an encoded [ItemExtra], or null if there is nothing to keep
-  byte @Nullable [] extra(Map<String, String> given, int priority) {
-    if (given.isEmpty() && priority == Strand.PRIORITY_NORMAL) {
+  byte @Nullable [] extra(Map<String, String> given, ItemFlow flow) {
+    boolean plain = flow.equals(ItemFlow.PLAIN);
+    if (given.isEmpty() && plain) {
       return common;
     }
-    if (common != null && given.size() == 1 && trace.equals(given.get(TraceParent.NAME))) {
+    if (plain && common != null && given.size() == 1 && trace.equals(given.get(TraceParent.NAME))) {
       // as the SDKs send the items of one caller
       return common;
     }
     check(given);
     if (trace.isEmpty() || given.containsKey(TraceParent.NAME)) {
-      return ItemExtra.of(given).withPriority(priority).encode();
+      return ItemExtra.of(given).with(flow).encode();
     }
     Map<String, String> headers = new HashMap<>(given);
     headers.put(TraceParent.NAME, trace);
-    return ItemExtra.of(headers).withPriority(priority).encode();
+    return ItemExtra.of(headers).with(flow).encode();
   }
 
   private static void check(Map<String, String> headers) {

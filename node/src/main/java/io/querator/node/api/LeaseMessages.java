@@ -36,6 +36,8 @@ record LeaseMessages(InstantSource clock) {
         message
             .setOrigin(extra.origin().isEmpty() ? message.getId() : extra.origin())
             .setError(extra.error())
+            .setTenant(extra.flow().tenant())
+            .setGroup(extra.flow().group())
             .setReleases(extra.releases())
             .setLeaseLeft(times.left());
         if (extra.priority() != Strand.PRIORITY_NORMAL) {

@@ -23,6 +23,7 @@ import io.querator.service.PartitionSlot;
 import io.querator.service.Placed;
 import io.querator.service.ServedQueue;
 import io.querator.storage.ItemContent;
+import io.querator.storage.ItemFlow;
 import io.querator.storage.Micros;
 import io.querator.storage.QueueDefinition.Pause;
 import java.nio.charset.StandardCharsets;
@@ -133,13 +134,15 @@ record ProduceHandler(
     List<NewItem> items = new ArrayList<>(request.getItemsCount());
     boolean later = false;
     boolean priorities = false;
+    boolean keyed = false;
     for (QueueProduceItem item : request.getItemsList()) {
       later |= item.getHeadersCount() > 0 || !item.getDelay().isEmpty();
       Texts.checkItem(item.getKind(), item.getReference(), item.getEncoding());
       long enqueueAt = enqueueAt(item);
-      int priority = FlowFields.priority(item.hasPriority(), item.getPriority());
+      ItemFlow flow = ItemFlows.of(item);
+      keyed |= ItemFlows.isKeyed(item);
       priorities |= item.hasPriority();
-      items.add(new NewItem(content(item, headers, priority), enqueueAt));
+      items.add(new NewItem(content(item, headers, flow), enqueueAt, ItemFlows.unique(item)));
     }
     if (later) {
       features.checkItemHeaders();
@@ -147,14 +150,17 @@ record ProduceHandler(
     if (priorities) {
       features.checkPriorities();
     }
+    if (keyed) {
+      features.checkTenantsAndGroups();
+    }
     return items;
   }
 
-  private static ItemContent content(QueueProduceItem item, ItemHeaders headers, int priority) {
+  private static ItemContent content(QueueProduceItem item, ItemHeaders headers, ItemFlow flow) {
     String kind = item.getKind();
     String reference = item.getReference();
     String encoding = item.getEncoding();
-    byte[] extra = headers.extra(item.getHeadersMap(), priority);
+    byte[] extra = headers.extra(item.getHeadersMap(), flow);
     return extra == null
         ? new ItemContent(kind, reference, encoding, payload(item))
         : new ItemContent(kind, reference, encoding, payload(item), extra);

@@ -14,6 +14,7 @@ final class ProducedItems {
     Reply.Builder reply =
         Refusals.DONE.toBuilder()
             .setPartition(partition)
+            .addAllDuplicates(produced.duplicates())
             .setRepeated(produced.result() == Result.REPEATED);
     produced.ids().forEach(id -> reply.addIds(id.toString()));
     return reply.build();
@@ -23,6 +24,7 @@ final class ProducedItems {
   static Produced of(Reply reply) {
     return new Produced(
         reply.getRepeated() ? Result.REPEATED : Result.ADDED,
-        reply.getIdsList().stream().map(ItemId::parse).toList());
+        reply.getIdsList().stream().map(ItemId::parse).toList(),
+        reply.getDuplicatesList());
   }
 }

@@ -37,6 +37,8 @@ final class StorageItems {
     item.putAllHeaders(extra.headers())
         .setOrigin(extra.origin().isEmpty() ? item.getId() : extra.origin())
         .setError(extra.error())
+        .setTenant(extra.flow().tenant())
+        .setGroup(extra.flow().group())
         .setReleases(extra.releases())
         .setDeadFrom(extra.death().from())
         .setDeadReason(extra.death().reason());

@@ -176,6 +176,33 @@ record Contract(
             "priority is invalid; must be between 1 and 5",
             "{'items':[{'priority':0}]}",
             "{'items':[{'priority':6}]}")
+        .refuses("tenant" + NUL, "{'items':[{'tenant':'\\u0000'}]}")
+        .refuses(
+            "tenant is invalid; cannot be greater than '500' characters",
+            "{'items':[{'tenant':'" + "é".repeat(501) + "'}]}")
+        .refuses("group" + NUL, "{'items':[{'group':'\\u0000'}]}")
+        .refuses(
+            "group is invalid; cannot be greater than '500' characters",
+            "{'items':[{'group':'" + "é".repeat(501) + "'}]}")
+        .refuses("max_delay" + NO_DURATION, "{'items':[{'max_delay':'soon'}]}")
+        .refuses("max_delay is invalid; cannot be negative", "{'items':[{'max_delay':'-1s'}]}")
+        .refuses("max_delay" + TOO_LONG, "{'items':[{'max_delay':'8761h'}]}")
+        .refuses(
+            "max_delay is invalid; cannot be less than '1ms'", "{'items':[{'max_delay':'0s'}]}")
+        .refuses(
+            "max_delay is invalid; give it together with 'replace'",
+            "{'items':[{'max_delay':'1s'}]}")
+        .refuses(
+            "group is invalid; 'unique' and 'replace' need one, which says what items are the same",
+            "{'items':[{'unique':'done'}]}",
+            "{'items':[{'tenant':'t','replace':true}]}")
+        .refuses(
+            "unique is invalid; a time must be between '1ms' and '24h'",
+            "{'items':[{'group':'g','unique':'0s'}]}",
+            "{'items':[{'group':'g','unique':'25h'}]}")
+        .refuses(
+            "unique" + NO_DURATION.replace("30s, 5m", "waiting, done, 10m"),
+            "{'items':[{'group':'g','unique':'soon'}]}")
         .refuses("idempotency key is invalid; cannot be blank", "{'idempotency_key':' '}")
         .refuses(
             "idempotency key is invalid; cannot be greater than '256' bytes",
@@ -648,6 +675,14 @@ record Contract(
             "priority is invalid; must be between 1 and 5",
             "{'items':[{'priority':0}]}",
             "{'items':[{'priority':6}]}")
+        .refuses("tenant" + NUL, "{'items':[{'tenant':'\\u0000'}]}")
+        .refuses(
+            "tenant is invalid; cannot be greater than '500' characters",
+            "{'items':[{'tenant':'" + "é".repeat(501) + "'}]}")
+        .refuses("group" + NUL, "{'items':[{'group':'\\u0000'}]}")
+        .refuses(
+            "group is invalid; cannot be greater than '500' characters",
+            "{'items':[{'group':'" + "é".repeat(501) + "'}]}")
         .build();
   }
 

@@ -267,6 +267,7 @@ class ContractIT {
           "headers and delay are invalid; a node of the cluster is too old",
           "delay and error are invalid; a node of the cluster is too old",
           "items cannot be searched; a node of the cluster is too old",
+          "tenant and group are invalid; a node of the cluster is too old",
           "priority is invalid; a node of the cluster is too old",
           "flow is invalid; a node of the cluster is too old",
           "redrive is invalid; a node of the cluster is too old",

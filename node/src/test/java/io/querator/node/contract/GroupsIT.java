@@ -1,0 +1,77 @@
+package io.querator.node.contract;
+
+import static io.querator.node.contract.TestQueue.payloads;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import io.querator.client.Call;
+import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.Reply;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Items with tenants and groups, through the calls that bring and show them.
+@ExtendWith(SharedServer.class)
+class GroupsIT {
+  private final TestServer server;
+
+  GroupsIT(TestServer server) {
+    this.server = server;
+  }
+
+  private <A extends Message> A all(Call<?, A> call, MessageOrBuilder request) {
+    Answer answer = server.api().send(call, request, Encoding.any(), "application/json;fields=all");
+    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+    return answer.as(call.answer());
+  }
+
+  private static QueueProduceItem.Builder item(String payload) {
+    return TestQueue.item(payload).toBuilder().setTenant("acme").setGroup("order");
+  }
+
+  @Test
+  void leasesOneOfAGroupAndTellsWhoseItIs() {
+    TestQueue queue = server.queue();
+    queue.produce(queue.produceRequest().addItems(item("a")).addItems(item("b")));
+
+    QueueLeaseResponse leased = all(Call.QUEUE_LEASE, queue.leaseRequest(10, "1m"));
+
+    assertThat(payloads(leased)).containsExactly("a");
+    assertThat(leased.getItems(0).getTenant()).isEqualTo("acme");
+    assertThat(leased.getItems(0).getGroup()).isEqualTo("order");
+  }
+
+  @Test
+  void namesDuplicatesAndWhatStandsForThem() {
+    TestQueue queue = server.queue();
+
+    Reply reply =
+        all(
+            Call.QUEUE_PRODUCE,
+            queue
+                .produceRequest()
+                .addItems(item("a"))
+                .addItems(item("b").setUnique("done"))
+                .addItems(item("c").setReplace(true)));
+
+    assertThat(reply.getDuplicatesList()).containsExactly(1);
+    assertThat(reply.getIds(1)).isEqualTo(reply.getIds(0));
+    assertThat(payloads(queue.lease(10))).containsExactly("c");
+  }
+
+  @Test
+  void refusesAKeyThatCameWithAnotherGroup() {
+    TestQueue queue = server.queue();
+    QueueProduceRequest.Builder request =
+        queue.produceRequest().addItems(item("a")).setIdempotencyKey("key");
+    queue.produce(request);
+
+    request.setItems(0, item("a").setGroup("other"));
+
+    assertThat(server.api().refused(Call.QUEUE_PRODUCE, request).getMessage())
+        .endsWith("a request with other items");
+  }
+}
