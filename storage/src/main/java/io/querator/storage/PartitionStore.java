@@ -95,13 +95,9 @@ public interface PartitionStore extends AutoCloseable {
   /// since 1970), in the order of [Due].
   List<ItemHead> due(Opened partition, Due after, long until, int max);
 
-  /// For each of `ranges` (at most [#RANGES_MAX], which do not overlap), its first `each` rows as
-  /// [#due] gives them.
-  default List<List<ItemHead>> firsts(Opened partition, List<DueRange> ranges, int each) {
-    return ranges.stream()
-        .map(range -> due(partition, range.after(), range.until(), each))
-        .toList();
-  }
+  /// For each of `ranges` (1 to [#RANGES_MAX], of strands), its first `each` rows as [#due] gives
+  /// them. A database reads no other rows for it.
+  List<List<ItemHead>> firsts(Opened partition, List<DueRange> ranges, int each);
 
   /// The rows of one [Strand] in the order of their positions, with content; at least one if there
   /// is one. A database reads no other rows for it.

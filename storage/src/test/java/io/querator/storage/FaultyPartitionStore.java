@@ -176,6 +176,11 @@ public final class FaultyPartitionStore implements PartitionStore {
   }
 
   @Override
+  public List<List<ItemHead>> firsts(Opened opened, List<DueRange> ranges, int each) {
+    return read(() -> store.firsts(opened, ranges, each));
+  }
+
+  @Override
   public List<StoredItem> strand(Opened partition, Due after, PageLimit limit) {
     return read(() -> store.strand(partition, after, limit));
   }

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.storage.OpenResult.Opened;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -62,6 +64,43 @@ abstract class StrandsContract {
     }
     assertThat(store().strand(opened, start(Strand.of(2)), ALL)).isEmpty();
     assertThat(store().due(opened, Due.FIRST, Strand.MIN - 1, 10)).isEmpty();
+  }
+
+  @Test
+  void readsTheFirstRowsOfManyRanges() {
+    Opened opened = opened();
+    int strands = PartitionStore.RANGES_MAX - 2;
+    List<StoredItem> rows =
+        IntStream.range(0, 4 * strands)
+            .mapToObj(i -> scheduled(opened, i, Strand.LAST - i % strands))
+            .toList();
+    write(batch(opened).items(rows));
+    List<DueRange> ranges = new ArrayList<>();
+    List<List<ItemHead>> expected = new ArrayList<>();
+    for (int i = 0; i < strands; i++) {
+      ranges.add(new DueRange(new Due(Strand.LAST - i, at(opened, i)), Strand.LAST - i));
+      expected.add(List.of(rows.get(i + strands).head(), rows.get(i + 2 * strands).head()));
+    }
+    ranges.add(new DueRange(Due.FIRST_STRAND, Strand.LAST - strands));
+    expected.add(List.of());
+    ranges.add(new DueRange(new Due(Strand.LAST - 1, at(opened, 1L + 2L * strands)), Strand.LAST));
+    expected.add(List.of(rows.get(1 + 3 * strands).head(), rows.getFirst().head()));
+
+    assertThat(store().firsts(opened, ranges, 2)).isEqualTo(expected);
+  }
+
+  @Test
+  void keepsANoteAndALeaseThatNameTheSameRow() {
+    Opened opened = opened();
+    long[] numbers = Samples.positions(opened, 1, 4);
+    StoredLease note =
+        new StoredLease(numbers[2], "", 0, Arrays.copyOf(numbers, 3), new int[] {0, 0, 1});
+    StoredLease lease =
+        new StoredLease(numbers[3], "worker", NOW, new long[] {numbers[1]}, new int[] {2});
+
+    write(batch(opened).items(scheduled(opened, 2, Strand.LAST)).leases(note, lease));
+
+    assertThat(store().leases(opened)).usingRecursiveComparison().isEqualTo(List.of(note, lease));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.querator.storage.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.Epoch;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
@@ -131,6 +132,12 @@ abstract class MysqlPartitionStoreSuite extends PartitionStoreContract {
 
       assertThat(rowsRead(connection) - before).as("rows read").isLessThan(300);
       assertThat(page).hasSize(10);
+
+      before = rowsRead(connection);
+      List<DueRange> ranges =
+          List.of(new DueRange(middle, middle.dueAt()), new DueRange(middle, Strand.LAST));
+      assertThat(new MysqlQueries(tables(), key).firsts(connection, ranges, 10)).hasSize(20);
+      assertThat(rowsRead(connection) - before).as("rows read for two ranges").isLessThan(300);
     }
   }
 

@@ -15,6 +15,7 @@ import io.querator.storage.Move;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OriginPage;
 import io.querator.storage.PageLimit;
+import io.querator.storage.Position;
 import io.querator.storage.PositionRange;
 import io.querator.storage.RowKind;
 import io.querator.storage.StoredItem;
@@ -22,8 +23,10 @@ import io.querator.storage.StoredLease;
 import io.querator.storage.Strand;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -38,6 +41,10 @@ final class MemoryPartition {
 
   private final Instant createdAt;
   private final TreeMap<Long, StoredItem> items = new TreeMap<>();
+
+  /// The rows that are not ready.
+  private final TreeMap<Due, StoredItem> byDue = new TreeMap<>();
+
   private final TreeMap<Long, StoredLease> leases = new TreeMap<>();
   private final Map<KeyHash, TreeMap<Integer, KeyEntry>> keys = new HashMap<>();
   private Epoch epoch = Epoch.NONE;
@@ -100,16 +107,16 @@ final class MemoryPartition {
     }
     long found = 0;
     for (long position : batch.removed()) {
-      found += items.remove(position) == null ? 0 : 1;
+      found += remove(position) == null ? 0 : 1;
     }
     for (Move move : batch.moves()) {
-      StoredItem item = items.remove(move.from());
+      StoredItem item = remove(move.from());
       if (item != null) {
         found++;
-        items.put(move.to(), new StoredItem(item.head().after(move), item.content().after(move)));
+        put(new StoredItem(item.head().after(move), item.content().after(move)));
       }
     }
-    batch.items().forEach(item -> items.put(item.position(), item));
+    batch.items().forEach(this::put);
     for (long id : batch.endedLeases()) {
       leases.remove(id);
     }
@@ -147,6 +154,27 @@ final class MemoryPartition {
     keys.values().removeIf(Map::isEmpty);
   }
 
+  private void put(StoredItem item) {
+    items.put(item.position(), item);
+    if (!Position.isReady(item.position())) {
+      byDue.put(placeOf(item.head()), item);
+    }
+  }
+
+  private @Nullable StoredItem remove(long position) {
+    StoredItem item = items.remove(position);
+    if (item != null && !Position.isReady(position)) {
+      byDue.remove(placeOf(item.head()));
+    }
+    return item;
+  }
+
+  private Collection<StoredItem> rows(Due after, long until) {
+    return after.dueAt() > until
+        ? List.of()
+        : byDue.subMap(after, false, new Due(until, Long.MAX_VALUE), true).values();
+  }
+
   private NavigableMap<Long, StoredItem> rows(PositionRange range) {
     return range.isEmpty() ? new TreeMap<>() : items.subMap(range.from(), true, range.to(), true);
   }
@@ -161,12 +189,7 @@ final class MemoryPartition {
   }
 
   List<StoredItem> strand(Due after, PageLimit limit) {
-    return page(
-        rows(new PositionRange(after.position() + 1, -1)).values().stream()
-            .filter(item -> item.head().dueAt() == after.dueAt())
-            .limit(limit.items())
-            .toList(),
-        limit);
+    return page(rows(after, after.dueAt()), limit);
   }
 
   Map<Long, byte[]> extras(long[] positions) {
@@ -221,12 +244,13 @@ final class MemoryPartition {
   }
 
   List<ItemHead> due(Due after, long until, int max) {
-    return rows(PositionRange.NOT_READY).values().stream()
-        .map(StoredItem::head)
-        .filter(head -> head.dueAt() <= until && placeOf(head).compareTo(after) > 0)
-        .sorted(Comparator.comparing(MemoryPartition::placeOf))
-        .limit(max)
-        .toList();
+    List<ItemHead> heads = new ArrayList<>();
+    // a stream would count the whole range first
+    for (Iterator<StoredItem> rows = rows(after, until).iterator();
+        heads.size() < max && rows.hasNext(); ) {
+      heads.add(rows.next().head());
+    }
+    return heads;
   }
 
   private static Due placeOf(ItemHead head) {

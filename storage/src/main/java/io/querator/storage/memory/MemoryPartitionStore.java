@@ -7,6 +7,7 @@ import io.querator.storage.Claim;
 import io.querator.storage.CommitResult;
 import io.querator.storage.Counting;
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.Epoch;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
@@ -180,6 +181,16 @@ public final class MemoryPartitionStore implements PartitionStore {
   @Override
   public List<ItemHead> due(Opened opened, Due after, long until, int max) {
     return read(opened, partition -> partition.due(after, until, max));
+  }
+
+  @Override
+  public List<List<ItemHead>> firsts(Opened opened, List<DueRange> ranges, int each) {
+    return read(
+        opened,
+        partition ->
+            ranges.stream()
+                .map(range -> partition.due(range.after(), range.until(), each))
+                .toList());
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.querator.storage.Claim;
 import io.querator.storage.CommitResult;
 import io.querator.storage.Counting;
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.Epoch;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
@@ -325,6 +326,16 @@ public final class MongoPartitionStore implements PartitionStore {
   @Override
   public List<ItemHead> due(Opened opened, Due after, long until, int max) {
     return read(opened, "read due items", view -> new ItemReads(view).due(after, until, max));
+  }
+
+  @Override
+  public List<List<ItemHead>> firsts(Opened opened, List<DueRange> ranges, int each) {
+    return read(
+        opened,
+        "read strands",
+        view ->
+            new Parallel()
+                .map(ranges, range -> new ItemReads(view).due(range.after(), range.until(), each)));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.querator.storage.mysql;
 
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.ItemContent;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
@@ -14,6 +15,7 @@ import io.querator.storage.StoredLease;
 import io.querator.storage.encoding.HeldItems;
 import io.querator.storage.sql.ExtraRow;
 import io.querator.storage.sql.PartitionQueries;
+import io.querator.storage.sql.RangeRow;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -166,6 +168,24 @@ final class MysqlQueries implements PartitionQueries {
     sql.add(" WHERE d.partition_key = ").add(partition).add(" AND ").add(condition.toString());
     sql.add(" ORDER BY d.due_at, d.position LIMIT ").add(max);
     return rows(connection, sql, MysqlQueries::head);
+  }
+
+  @Override
+  public List<RangeRow> firsts(Connection connection, List<DueRange> ranges, int each)
+      throws SQLException { // only constant bounds make a range of the index
+    SqlText sql = new SqlText().add("SELECT " + HEAD + ", d.n FROM (");
+    for (int i = 0; i < ranges.size(); i++) {
+      Due after = ranges.get(i).after();
+      sql.add(i == 0 ? "" : " UNION ALL ").add("(SELECT position, ").add(i).add(" AS n FROM ");
+      sql.add(tables.due()).add(" FORCE INDEX (PRIMARY) WHERE partition_key = ").add(partition);
+      sql.add(" AND (due_at = ").add(after.dueAt()).add(" AND position > ").add(after.position());
+      sql.add(" OR due_at > ").add(after.dueAt()).add(" AND due_at <= ").add(ranges.get(i).until());
+      sql.add(") ORDER BY due_at, position LIMIT ").add(each).add(")");
+    }
+    sql.add(") d STRAIGHT_JOIN ")
+        .add(table)
+        .add(" q FORCE INDEX (PRIMARY) ON q.position = d.position");
+    return rows(connection, sql, row -> new RangeRow(row.getInt("n"), head(row)));
   }
 
   @Override

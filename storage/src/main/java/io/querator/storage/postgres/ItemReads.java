@@ -1,6 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.ItemContent;
 import io.querator.storage.ItemHead;
 import io.querator.storage.OriginPage;
@@ -9,6 +10,7 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import io.querator.storage.sql.ExtraRow;
+import io.querator.storage.sql.RangeRow;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -111,6 +113,31 @@ final class ItemReads {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       new Parameters(statement).add(range.from()).add(range.to()).add(max);
       return rows(statement, ItemReads::head);
+    }
+  }
+
+  List<RangeRow> firsts(Connection connection, List<DueRange> ranges, int each)
+      throws SQLException {
+    String sql =
+        """
+        SELECT %s, n FROM unnest(?, ?, ?) WITH ORDINALITY AS r (first_due, after, last_due, n)
+        CROSS JOIN LATERAL (
+          SELECT position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id
+          FROM %s WHERE due_at IS NOT NULL AND (due_at, position) > (first_due, after) AND due_at <= last_due
+          ORDER BY due_at, position LIMIT ?) q
+        """
+            .formatted(HEAD, table);
+    ArrayParameter first = new ArrayParameter(ArrayParameter.Element.TIMESTAMPTZ, ranges.size());
+    ArrayParameter after = new ArrayParameter(ArrayParameter.Element.INT8, ranges.size());
+    ArrayParameter last = new ArrayParameter(ArrayParameter.Element.TIMESTAMPTZ, ranges.size());
+    for (DueRange range : ranges) {
+      first.add(Times.binary(range.after().dueAt()));
+      after.add(range.after().position());
+      last.add(Times.binary(range.until()));
+    }
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      new Parameters(statement).add(first).add(after).add(last).add(each);
+      return rows(statement, row -> new RangeRow(row.getInt("n") - 1, head(row)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
@@ -11,6 +12,7 @@ import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
 import io.querator.storage.sql.PartitionQueries;
+import io.querator.storage.sql.RangeRow;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -61,6 +63,12 @@ final class PostgresQueries implements PartitionQueries {
   public List<ItemHead> due(Connection connection, Due after, long until, int max)
       throws SQLException {
     return items.due(connection, after, until, max);
+  }
+
+  @Override
+  public List<RangeRow> firsts(Connection connection, List<DueRange> ranges, int each)
+      throws SQLException {
+    return items.firsts(connection, ranges, each);
   }
 
   @Override

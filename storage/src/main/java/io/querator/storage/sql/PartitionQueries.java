@@ -1,6 +1,7 @@
 package io.querator.storage.sql;
 
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
@@ -32,6 +33,9 @@ public interface PartitionQueries {
       throws SQLException;
 
   List<ItemHead> due(Connection connection, Due after, long until, int max) throws SQLException;
+
+  /// In no particular order.
+  List<RangeRow> firsts(Connection connection, List<DueRange> ranges, int each) throws SQLException;
 
   List<StoredItem> strand(Connection connection, Due after, PageLimit limit) throws SQLException;
 

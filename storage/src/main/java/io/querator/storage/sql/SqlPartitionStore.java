@@ -5,6 +5,7 @@ import io.querator.storage.Claim;
 import io.querator.storage.CommitResult;
 import io.querator.storage.Counting;
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.Epoch;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
@@ -24,6 +25,7 @@ import io.querator.storage.StoredLease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -188,6 +190,17 @@ public abstract class SqlPartitionStore implements PartitionStore {
   @Override
   public List<ItemHead> due(Opened opened, Due after, long until, int max) {
     return read(opened, "read due items", c -> rows(opened).due(c, after, until, max));
+  }
+
+  @Override
+  public List<List<ItemHead>> firsts(Opened opened, List<DueRange> ranges, int each) {
+    List<List<ItemHead>> pages = new ArrayList<>();
+    ranges.forEach(_ -> pages.add(new ArrayList<>()));
+    read(opened, "read strands", c -> rows(opened).firsts(c, ranges, each))
+        .forEach(row -> pages.get(row.range()).add(row.head()));
+    pages.forEach(page ->
+        page.sort(Comparator.comparingLong(ItemHead::dueAt).thenComparingLong(ItemHead::position)));
+    return pages;
   }
 
   @Override

@@ -1,0 +1,9 @@
+package io.querator.storage.sql;
+
+import io.querator.storage.ItemHead;
+
+/// A row of one of several ranges that are read together.
+///
+/// @param range which of them, from 0
+
+public record RangeRow(int range, ItemHead head) {}
