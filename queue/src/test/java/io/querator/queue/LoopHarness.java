@@ -54,6 +54,7 @@ final class LoopHarness {
   Runnable unserved = () -> {};
 
   final LeaseBudget leases;
+  final MemoryBudget memory = new MemoryBudget(1 << 20);
   final ArrayDeque<Runnable> background = new ArrayDeque<>();
   final List<DeadItem> dead = new ArrayList<>();
   final List<Map<DropReason, Integer>> dropped = new ArrayList<>();
@@ -95,7 +96,7 @@ final class LoopHarness {
             new DatabaseClocks(clock, Duration.ZERO),
             limits,
             leases,
-            new MemoryBudget(1 << 20),
+            memory,
             background::add,
             new Letters(),
             TurnObserver.NONE,

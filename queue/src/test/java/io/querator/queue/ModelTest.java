@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,20 +31,31 @@ final class ModelTest {
 
   @Test
   void holdsTheInvariantsInRandomHistories() {
+    run(HISTORIES, seed -> new History(seed).run(STEPS));
+  }
+
+  @Test
+  void holdsTheRulesOfFlowControlInRandomHistories() {
+    run(
+        Integer.getInteger("querator.flow.histories", 200),
+        seed -> new FlowHistory(seed).run(STEPS));
+  }
+
+  private static void run(int histories, LongConsumer history) {
     String given = System.getProperty("seed");
     long first = System.nanoTime();
     LongStream seeds =
         given == null
-            ? LongStream.range(first, first + HISTORIES)
+            ? LongStream.range(first, first + histories)
             : LongStream.of(Long.parseLong(given));
-    seeds.parallel().forEach(ModelTest::run);
-  }
-
-  private static void run(long seed) {
-    try {
-      new History(seed).run(STEPS);
-    } catch (RuntimeException | AssertionError e) {
-      throw new AssertionError("history failed, run again with -Dseed=" + seed, e);
-    }
+    seeds
+        .parallel()
+        .forEach(seed -> {
+          try {
+            history.accept(seed);
+          } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError("history failed, run again with -Dseed=" + seed, e);
+          }
+        });
   }
 }

@@ -1,0 +1,255 @@
+package io.querator.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.Command.NewItem;
+import io.querator.queue.FlowModel.State;
+import io.querator.storage.Faults.CommitFault;
+import io.querator.storage.FlowLimit;
+import io.querator.storage.QueueDefinition.Flow;
+import io.querator.storage.StorageException;
+import io.querator.storage.TenantRule;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Random calls, several a turn, with failed commits and new owners, beside a [FlowModel].
+final class FlowHistory {
+  private static final long SECOND = 1_000_000;
+  private static final List<String> TENANTS = List.of("", "", "free", "two", "slow", "paused");
+
+  private final SplittableRandom random;
+  private final FlowHarness queue;
+  private final LoopHarness loop;
+  private final FlowModel model;
+  private final boolean roomy;
+  private final int groups;
+  private final boolean manyTenants;
+
+  /// All that were ever leased.
+  private final List<ItemId> ids = new ArrayList<>();
+
+  private final List<Runnable> afterTurn = new ArrayList<>();
+  private int items;
+
+  FlowHistory(long seed) {
+    random = new SplittableRandom(seed);
+    roomy = oneIn(3);
+    groups = oneIn(2) ? 2 : 15;
+    manyTenants = oneIn(5);
+    Flow flow =
+        new Flow(
+            Duration.ofDays(1),
+            new FlowLimit(oneIn(4) ? 6 : 0, oneIn(8) ? 0.5 : 0, 4, false),
+            oneIn(2) ? 0 : 3,
+            List.of(
+                new TenantRule("two", 3, new FlowLimit(2, 0, 0, false)),
+                new TenantRule("slow", 0, new FlowLimit(0, 0.1, 2, false)),
+                new TenantRule("paused", 0, new FlowLimit(0, 0, 0, true))));
+    queue =
+        new FlowHarness(
+            flow, roomy ? PartitionLimits.DEFAULT : LoopHarness.small(4, random.nextInt(1, 5)));
+    loop = queue.loop;
+    model = new FlowModel(flow, loop.clock.micros());
+  }
+
+  void run(int steps) {
+    for (int i = 0; i < steps; i++) {
+      switch (random.nextInt(20)) {
+        case 0 -> loop.restart();
+        case 1, 2, 3 -> {
+          loop.advance(Duration.ofSeconds(random.nextInt(1, 30)));
+          model.passTo(loop.clock.micros());
+        }
+        case 4 -> leaseToNobody();
+        case 5 -> failARead();
+        default -> turn();
+      }
+      loop.settle();
+      PartitionStats stats = loop.loop.stats();
+      assertThat(stats.leased()).as("leased").isEqualTo(model.in(State.LEASED).count());
+      assertThat(stats.scheduled()).as("scheduled").isEqualTo(model.in(State.SCHEDULED).count());
+      assertThat(stats.waiting()).as("waiting").isEqualTo(model.in(State.WAITING).count());
+    }
+    finish();
+  }
+
+  private boolean oneIn(int n) {
+    return random.nextInt(n) == 0;
+  }
+
+  private void turn() {
+    for (int n = random.nextInt(4); n > 0; n--) {
+      command();
+    }
+    Waiter waiter = oneIn(3) ? null : loop.wait("worker", random.nextInt(1, 9));
+    loop.nextCommit = oneIn(15) ? CommitFault.NOT_COMMITTED : CommitFault.NONE;
+    boolean undisturbed = loop.nextCommit == CommitFault.NONE;
+    loop.settle();
+    loop.settle();
+    loop.nextCommit = CommitFault.NONE;
+    afterTurn.forEach(Runnable::run);
+    afterTurn.clear();
+    if (waiter != null && collect(waiter, roomy && undisturbed).isEmpty()) {
+      assertThat(model.due()).as("withheld").isEmpty();
+      assertThat(loop.loop.stats().ready()).as("published as ready").isZero();
+    }
+  }
+
+  private List<LeasedItem> collect(Waiter waiter, boolean byPriority) {
+    loop.room.leave(waiter, Outcome.Reason.TIMEOUT);
+    List<LeasedItem> lease = LoopHarness.items(waiter);
+    model.leased(lease, byPriority);
+    ids.addAll(FlowHarness.ids(lease));
+    return lease;
+  }
+
+  private void leaseToNobody() {
+    Waiter waiter = loop.wait("gone", 5);
+    loop.duringCommit = () -> loop.room.abandon(waiter);
+    loop.loop.step();
+    loop.duringCommit = () -> {};
+    loop.room.abandon(waiter);
+  }
+
+  /// Perhaps in the middle of dealing: the call must be left waiting.
+  private void failARead() {
+    Waiter waiter = loop.wait("worker", 8);
+    loop.duringRead =
+        () -> {
+          throw new StorageException.Unavailable("on purpose", null);
+        };
+    loop.loop.step();
+    loop.duringRead = () -> {};
+    if (loop.loop.stats().status() == PartitionStats.Status.FAILING) {
+      assertThat(loop.room.leave(waiter, Outcome.Reason.TIMEOUT)).isTrue();
+      loop.restart();
+    }
+    collect(waiter, false);
+  }
+
+  private <R> void submit(Command<R> command, Consumer<R> answered) {
+    Submission<R> submission = loop.submit(command);
+    afterTurn.add(() -> answered.accept(((Outcome.Done<R>) submission.outcome.join()).value()));
+  }
+
+  private void command() {
+    List<ItemId> named = someIds();
+    long delay = oneIn(3) ? random.nextInt(1, 40) * SECOND : 0;
+    long at = loop.clock.micros() + delay;
+    switch (named.isEmpty() ? 0 : random.nextInt(12)) {
+      case 0, 1, 2, 3 -> produce(at);
+      case 4, 5, 6 ->
+          submit(
+              new Command.Complete(named, true),
+              lost -> model.items.removeAll(model.named(named, lost)));
+      case 7, 8 ->
+          submit(
+              retry(named, at, false), lost -> model.cameBack(model.named(named, lost), at, true));
+      case 9 ->
+          submit(
+              new Command.Release(named, delay),
+              lost -> model.cameBack(model.named(named, lost), at, false));
+      case 10 ->
+          submit(
+              new Command.Extend(named, 0),
+              answers ->
+                  answers.stream()
+                      .filter(one -> !one.isLost())
+                      .forEach(one ->
+                          model.extended(
+                              model.named(List.of(one.id()), List.of()).getFirst(),
+                              one.deadline())));
+      default -> {
+        if (oneIn(6)) {
+          clear(new Command.Clear(oneIn(2), oneIn(2), oneIn(2)));
+        } else {
+          submit(retry(named, at, true), lost -> model.items.removeAll(model.named(named, lost)));
+        }
+      }
+    }
+  }
+
+  private static Command.Retry retry(List<ItemId> named, long at, boolean dead) {
+    return new Command.Retry(
+        named.stream().map(id -> new Command.RetryItem(id, at, dead)).toList(), true);
+  }
+
+  /// Some that are leased, and perhaps one that was.
+  private List<ItemId> someIds() {
+    Stream<ItemId> late =
+        ids.isEmpty() || oneIn(2) ? Stream.of() : Stream.of(ids.get(random.nextInt(ids.size())));
+    return Stream.concat(late, model.in(State.LEASED).filter(_ -> oneIn(3)).map(item -> item.id))
+        .distinct()
+        .toList();
+  }
+
+  private void clear(Command.Clear clear) {
+    submit(
+        clear,
+        _ ->
+            model.items.removeIf(item ->
+                switch (item.state) {
+                  case SCHEDULED -> clear.scheduled();
+                  case WAITING -> clear.ready();
+                  case LEASED -> clear.ready() && clear.leased();
+                }));
+  }
+
+  private void produce(long at) {
+    Unique.While during = Unique.While.values()[random.nextInt(3)];
+    Unique unique =
+        oneIn(3)
+            ? new Unique(during, during == Unique.While.WITHIN ? 45 * SECOND : 0, oneIn(2), 0)
+            : null;
+    int count = unique != null && unique.replace() ? 1 : random.nextInt(1, 8);
+    List<String> texts = Stream.generate(() -> text(unique != null)).limit(count).toList();
+    List<NewItem> given =
+        texts.stream().map(text -> new NewItem(FlowHarness.content(text), at, unique)).toList();
+    submit(
+        new Command.Produce(given, 0, null, true),
+        answer -> {
+          for (int i = 0; i < count; i++) {
+            model.produced(
+                texts.get(i), given.get(i), answer.ids().get(i), answer.duplicates().contains(i));
+          }
+        });
+  }
+
+  private String text(boolean needsGroup) {
+    String tenant =
+        manyTenants && !oneIn(4)
+            ? "t" + random.nextInt(40)
+            : TENANTS.get(random.nextInt(TENANTS.size()));
+    String group = !needsGroup && oneIn(3) ? "" : "g" + random.nextInt(groups);
+    items++;
+    return tenant + "/" + group + "/" + items + (oneIn(6) ? "!" : "");
+  }
+
+  /// Without limits everything comes once, or has expired; and nothing stays behind.
+  private void finish() {
+    queue.ask(new Command.Configure(FlowHarness.settings(Flow.NONE)));
+    loop.dead.clear();
+    loop.advance(Duration.ofMinutes(2));
+    List<String> rest = new ArrayList<>();
+    if (oneIn(2)) {
+      rest.addAll(queue.workOff(20));
+    }
+    for (int i = 0; i < 3; i++) {
+      loop.advance(FlowHarness.EXPIRY);
+    }
+    loop.dead.forEach(
+        item -> rest.add(new String(item.content().payload(), StandardCharsets.UTF_8)));
+
+    assertThat(rest)
+        .containsExactlyInAnyOrderElementsOf(model.items.stream().map(item -> item.text).toList());
+    assertThat(loop.storedRows()).isEmpty();
+    assertThat(loop.storedKeys()).isEmpty();
+    assertThat(loop.storedLeases()).noneMatch(Hold::is);
+    assertThat(loop.memory.usedBytes()).isZero();
+  }
+}

@@ -1,0 +1,267 @@
+package io.querator.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.Command.NewItem;
+import io.querator.storage.FlowLimit;
+import io.querator.storage.ItemExtra;
+import io.querator.storage.ItemFlow;
+import io.querator.storage.QueueDefinition.Flow;
+import io.querator.storage.TenantRule;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What a partition with tenants, groups, limits and unique items must do, as a plain list. Knows
+/// nothing of strands.
+final class FlowModel {
+  enum State {
+    SCHEDULED,
+    WAITING,
+    LEASED
+  }
+
+  static final class Item {
+    final String text;
+    final ItemFlow flow;
+    State state;
+
+    /// The last one that was told.
+    ItemId id;
+
+    /// When it is due, may go again, or its lease ends.
+    private long until;
+
+    private int attempts;
+    private int call;
+    private boolean seen;
+
+    private Item(String text, ItemId id, long dueAt, long now) {
+      this.text = text;
+      this.id = id;
+      flow = ItemExtra.decode(FlowHarness.content(text).extra()).flow();
+      state = dueAt > now ? State.SCHEDULED : State.WAITING;
+      until = dueAt;
+    }
+
+    private boolean sharesGroup(Item other) {
+      return !flow.group().isEmpty()
+          && flow.group().equals(other.flow.group())
+          && flow.tenant().equals(other.flow.tenant());
+    }
+
+    @Override
+    public String toString() {
+      return text + " " + state;
+    }
+  }
+
+  /// In the order of their places.
+  final List<Item> items = new ArrayList<>();
+
+  private final Flow flow;
+  private final Map<String, List<Long>> deliveries = new HashMap<>();
+  private final Map<ItemFlow, Long> windows = new HashMap<>();
+  private final Map<ItemFlow, Item> lastDelayed = new HashMap<>();
+  private long now;
+  private int calls;
+
+  FlowModel(Flow flow, long now) {
+    this.flow = flow;
+    this.now = now;
+  }
+
+  Stream<Item> in(State state) {
+    return items.stream().filter(item -> item.state == state);
+  }
+
+  void produced(String text, NewItem given, ItemId id, boolean duplicate) {
+    Item item = new Item(text, id, given.enqueueAt(), now);
+    Unique unique = given.unique();
+    int place = items.size();
+    if (unique != null) {
+      ItemFlow group = new ItemFlow(1, item.flow.tenant(), item.flow.group());
+      Optional<Item> waiting =
+          in(State.WAITING)
+              .filter(item::sharesGroup)
+              .min(Comparator.comparingInt(one -> one.flow.priority()))
+              .or(() ->
+                  in(State.SCHEDULED).filter(one -> one == lastDelayed.get(group)).findFirst());
+      boolean stands =
+          switch (unique.during()) {
+            case WAITING -> waiting.isPresent();
+            case NOT_DONE -> waiting.isPresent() || in(State.LEASED).anyMatch(item::sharesGroup);
+            case WITHIN -> windows.getOrDefault(group, 0L) > now;
+          };
+      boolean replaces = unique.replace() && waiting.isPresent();
+      assertThat(duplicate).as("%s is a duplicate", text).isEqualTo(stands && !replaces);
+      if (duplicate) {
+        return;
+      }
+      if (replaces) {
+        Item old = waiting.get();
+        boolean keeps =
+            old.state == State.WAITING && item.state == State.WAITING && old.flow.equals(item.flow);
+        place = keeps ? items.indexOf(old) : place - 1;
+        items.remove(old);
+      }
+      windows.merge(
+          group, now + unique.windowMicros(), (before, after) -> before > now ? before : after);
+      if (item.state == State.SCHEDULED || unique.during() == Unique.While.WITHIN) {
+        lastDelayed.put(group, item);
+      }
+    }
+    items.add(place, item);
+  }
+
+  /// @param byPriority whether memory has every strand, so that priorities are exact
+  void leased(List<LeasedItem> lease, boolean byPriority) {
+    calls++;
+    for (LeasedItem got : lease) {
+      String text = LoopHarness.payload(got);
+      Item item =
+          in(State.WAITING)
+              .filter(one -> one.text.equals(text))
+              .findFirst()
+              .orElseThrow(() -> new AssertionError(text + " does not wait"));
+      assertThat(obstacle(item)).as("what holds %s back", text).isEmpty();
+      assertThat(got.attempts()).as("attempts of %s", text).isEqualTo(++item.attempts);
+      if (byPriority) {
+        assertThat(due())
+            .as("passed over by %s", text)
+            .noneMatch(other ->
+                other.flow.priority() < item.flow.priority() && !other.flow.tenant().isEmpty());
+      }
+      if (item.seen && !item.flow.group().isEmpty()) {
+        assertThat(got.id()).isNotEqualTo(item.id);
+      }
+      item.state = State.LEASED;
+      item.id = got.id();
+      item.until = got.deadline();
+      item.call = calls;
+      item.seen = true;
+      checkRate("", flow.limit());
+      checkRate(item.flow.tenant(), limit(item));
+    }
+    calls++;
+  }
+
+  private void checkRate(String name, FlowLimit limit) {
+    if (limit.rate() > 0) {
+      List<Long> times = deliveries.computeIfAbsent(name, _ -> new ArrayList<>());
+      times.add(now);
+      for (int i = 0; i < times.size(); i++) {
+        assertThat(times.size() - i - 1e-6)
+            .as("deliveries of '%s'", name)
+            .isLessThan(limit.tokensMax() + limit.rate() * (now - times.get(i)) / 1e6);
+      }
+    }
+  }
+
+  /// What a new call could certainly get.
+  List<Item> due() {
+    return in(State.WAITING)
+        .filter(
+            item -> flow.limit().rate() == 0 && limit(item).rate() == 0 && obstacle(item).isEmpty())
+        .filter(item -> in(State.LEASED).noneMatch(item::sharesGroup))
+        .toList();
+  }
+
+  private String obstacle(Item item) {
+    int ofQueue = 0;
+    int ofTenant = 0;
+    int ofGroup = 0;
+    boolean before = true;
+    for (Item other : items) {
+      before &= other != item;
+      boolean group = other.sharesGroup(item);
+      if (other.state == State.LEASED) {
+        ofQueue++;
+        ofTenant += other.flow.tenant().equals(item.flow.tenant()) ? 1 : 0;
+        ofGroup += group ? 1 : 0;
+        if (group && other.call != calls) {
+          return "another call has its group";
+        }
+      } else if (other.state == State.WAITING) {
+        if (group && other.until > now) {
+          return "its group is held";
+        }
+        if (before && other.flow.equals(item.flow) && (group || !(other.seen || item.seen))) {
+          return other.text;
+        }
+      }
+    }
+    boolean full =
+        isAt(flow.limit(), ofQueue)
+            || isAt(limit(item), ofTenant)
+            || ofGroup >= Math.max(1, flow.groupBatch());
+    return full ? "a limit" : "";
+  }
+
+  private static boolean isAt(FlowLimit limit, int leased) {
+    return limit.paused() || (limit.maxLeased() > 0 && leased >= limit.maxLeased());
+  }
+
+  private FlowLimit limit(Item item) {
+    for (TenantRule rule : flow.tenants()) {
+      if (rule.name().equals(item.flow.tenant())) {
+        return rule.limit();
+      }
+    }
+    return FlowLimit.NONE;
+  }
+
+  /// The leased items among `ids`; all others must be `lost`.
+  List<Item> named(List<ItemId> ids, List<ItemId> lost) {
+    List<Item> held = in(State.LEASED).filter(item -> ids.contains(item.id)).toList();
+    assertThat(lost)
+        .as("lost")
+        .isEqualTo(
+            ids.stream()
+                .filter(id -> held.stream().noneMatch(item -> item.id.equals(id)))
+                .toList());
+    return held;
+  }
+
+  void extended(Item item, long deadline) {
+    item.until = deadline;
+  }
+
+  void cameBack(List<Item> back, long readyAt, boolean counted) {
+    for (Item item : back) {
+      item.attempts -= counted ? 0 : 1;
+      item.until = readyAt;
+      item.state = item.flow.group().isEmpty() && readyAt > now ? State.SCHEDULED : State.WAITING;
+    }
+    for (Item item : back) {
+      cameBack(
+          items.stream()
+              .dropWhile(other -> other != item)
+              .filter(other ->
+                  other.state == State.LEASED
+                      && other.sharesGroup(item)
+                      && other.flow.equals(item.flow))
+              .toList(),
+          0,
+          false);
+    }
+  }
+
+  void passTo(long time) {
+    now = time;
+    cameBack(in(State.LEASED).filter(item -> item.until < now).toList(), 0, true);
+    for (Item item :
+        in(State.SCHEDULED)
+            .filter(one -> one.until <= now)
+            .sorted(Comparator.comparingLong(one -> one.until))
+            .toList()) {
+      item.state = State.WAITING;
+      items.remove(item);
+      items.add(item);
+    }
+  }
+}
