@@ -178,8 +178,15 @@ final class MysqlQueries implements PartitionQueries {
       Due after = ranges.get(i).after();
       sql.add(i == 0 ? "" : " UNION ALL ").add("(SELECT position, ").add(i).add(" AS n FROM ");
       sql.add(tables.due()).add(" FORCE INDEX (PRIMARY) WHERE partition_key = ").add(partition);
+      // with one value of due_at, the optimizer may read its strand from the beginning: so the
+      // condition always has a second, if need be one that no row of this table has
+      long until = ranges.get(i).until();
       sql.add(" AND (due_at = ").add(after.dueAt()).add(" AND position > ").add(after.position());
-      sql.add(" OR due_at > ").add(after.dueAt()).add(" AND due_at <= ").add(ranges.get(i).until());
+      if (after.dueAt() < until) {
+        sql.add(" OR due_at > ").add(after.dueAt()).add(" AND due_at <= ").add(until);
+      } else {
+        sql.add(" OR due_at = ").add(ItemHead.READY);
+      }
       sql.add(") ORDER BY due_at, position LIMIT ").add(each).add(")");
     }
     sql.add(") d STRAIGHT_JOIN ")
