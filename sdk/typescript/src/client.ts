@@ -98,7 +98,7 @@ export class Client {
       });
       return true;
     } catch (error) {
-      if (error instanceof QueratorError && /^invalid queue; '.*' already exists/.test(error.message)) return false;
+      if (error instanceof QueratorError && error.reason === "queue-exists") return false;
       throw error;
     }
   }

@@ -86,6 +86,6 @@ function mayBlameOne(error: unknown): boolean {
     error instanceof QueratorError &&
     REFUSED_CONTENT.includes(error.code) &&
     error.outcome !== "unknown" &&
-    !error.message.startsWith("queue does not exist")
+    error.reason !== "no-queue"
   );
 }

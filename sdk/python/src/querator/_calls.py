@@ -33,4 +33,4 @@ def queue_info(
 
 
 def exists_already(error: QueratorError) -> bool:
-    return error.code == 400 and bool(re.match(r"invalid queue; '.*' already exists", str(error)))
+    return error.reason == "queue-exists"

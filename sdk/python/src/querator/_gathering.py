@@ -108,5 +108,5 @@ def _may_blame_one(error: Exception) -> bool:
         isinstance(error, QueratorError)
         and error.code in _REFUSED_CONTENT
         and error.outcome != "unknown"
-        and not str(error).startswith("queue does not exist")
+        and error.reason != "no-queue"
     )

@@ -3,6 +3,7 @@ package io.querator.access;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.client.Permission;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import java.util.Map;
 
@@ -36,6 +37,20 @@ public final class AccessRefusal extends RuntimeException {
         ReplyCode.REQUEST_FAILED, what + " does not exist; '" + name + "' was not found");
   }
 
+  /// 401
+  public static AccessRefusal unknownKey() {
+    return ofKey(RefusalCode.UNKNOWN_KEY, "api key does not exist");
+  }
+
+  /// 401
+  static AccessRefusal expiredKey() {
+    return ofKey(RefusalCode.EXPIRED_KEY, "api key has expired");
+  }
+
+  private static AccessRefusal ofKey(RefusalCode why, String text) {
+    return new AccessRefusal(ReplyCode.UNAUTHORIZED, text, Map.of(RefusalCode.DETAIL, why.text()));
+  }
+
   /// 403
   ///
   /// @param caller who was recognised
@@ -43,7 +58,13 @@ public final class AccessRefusal extends RuntimeException {
     return new AccessRefusal(
         ReplyCode.FORBIDDEN,
         "access denied",
-        Map.of("permission", permission.text(), "caller", caller));
+        Map.of(
+            RefusalCode.DETAIL,
+            RefusalCode.NO_PERMISSION.text(),
+            "permission",
+            permission.text(),
+            "caller",
+            caller));
   }
 
   public ReplyCode code() {

@@ -12,7 +12,6 @@ import io.querator.client.GoDuration;
 import io.querator.client.InvalidDurationException;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
-import io.querator.client.ReplyCode;
 import io.querator.client.Text;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.APIKeyCreateResponse;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The calls that change API keys.
 final class KeyCalls {
-  static final String UNKNOWN_KEY = "api key does not exist";
 
   private static final int QUEUES_MAX = 100;
 
@@ -152,7 +150,7 @@ final class KeyCalls {
     asking.check(Permission.APIKEY_DELETE, Limits.SYSTEM_NAMESPACE);
     ApiKey key = asking.book().keys().get(id);
     if (key == null) {
-      throw new AccessRefusal(ReplyCode.UNAUTHORIZED, UNKNOWN_KEY);
+      throw AccessRefusal.unknownKey();
     }
     return Decision.done(Edit.remove(key));
   }

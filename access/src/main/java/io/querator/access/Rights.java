@@ -68,14 +68,14 @@ public final class Rights {
   }
 
   /// Why the key in use is not good any more; null if it is.
-  public @Nullable String invalidity(Instant now) {
+  public @Nullable AccessRefusal invalidity(Instant now) {
     if (key == null) {
       return null;
     }
     if (book.keyByHash(key.hash()) == null) {
-      return KeyCalls.UNKNOWN_KEY;
+      return AccessRefusal.unknownKey();
     }
-    return key.isExpiredAt(now) ? "api key has expired" : null;
+    return key.isExpiredAt(now) ? AccessRefusal.expiredKey() : null;
   }
 
   /// For what concerns no single queue. A key that is good for some queues only has none of that,

@@ -83,7 +83,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +158,7 @@ public final class QueratorClient implements AutoCloseable {
           (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
     } catch (QueratorException e) {
       // not an error of a lease, but its way to say that nothing came
-      if (e.refusal().equals(Optional.of(RefusalCode.NO_ITEMS))) {
+      if (e.is(RefusalCode.NO_ITEMS)) {
         return QueueLeaseResponse.newBuilder().setQueueName(request.getQueueName()).build();
       }
       throw e;

@@ -54,11 +54,14 @@ public final class QueratorException extends RuntimeException {
     return details;
   }
 
-  /// Why the last answer refused the call, if it may be repeated; empty for any other failure.
+  /// Why the last answer refused the call; empty if it names no reason.
   public Optional<RefusalCode> refusal() {
-    return code == ReplyCode.RETRY_REQUEST.code() || code == ReplyCode.REQUEST_FAILED.code()
-        ? RefusalCode.of(details, requireNonNullElse(getMessage(), ""))
-        : Optional.empty();
+    return RefusalCode.of(details, requireNonNullElse(getMessage(), ""));
+  }
+
+  /// Whether the last answer refused the call for this reason.
+  public boolean is(RefusalCode reason) {
+    return refusal().equals(Optional.of(reason));
   }
 
   /// Whether the call may have been executed nevertheless.

@@ -5,10 +5,11 @@ import static java.util.Objects.requireNonNull;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Why a request was not executed, for programs: messages are for people. Stands in the details of
-/// every answer with [ReplyCode#RETRY_REQUEST], and of those with [ReplyCode#REQUEST_FAILED] that
-/// say that something shuts down.
+/// every 401, 403 and 454, of a 453 where something shuts down, and of the 400s that a program can
+/// act on.
 public enum RefusalCode {
   /// Nothing came while a lease call waited.
   NO_ITEMS("no-items", "request timeout; no items"),
@@ -33,18 +34,46 @@ public enum RefusalCode {
   /// No node leads the cluster now.
   NO_LEADER("no-leader", "cluster has no leader;"),
   /// The queue's namespace uses as much as it may.
-  QUOTA("quota", "namespace quota exceeded;");
+  QUOTA("quota", "namespace quota exceeded;"),
+  /// There is no queue of that name.
+  NO_QUEUE("no-queue", "queue does not exist"),
+  /// The queue that is to be the dead queue does not exist.
+  NO_DEAD_QUEUE("no-dead-queue", "dead_queue does not exist"),
+  /// A queue of that name exists already.
+  QUEUE_EXISTS("queue-exists", "invalid queue; '"),
+  /// Another lease call with this client id waits on the queue.
+  DUPLICATE_CLIENT("duplicate-client", "duplicate client id"),
+  /// The header `Authorization` holds no API key.
+  MALFORMED_KEY("malformed-key"),
+  /// The API key does not exist.
+  UNKNOWN_KEY("unknown-key"),
+  /// The API key has expired.
+  EXPIRED_KEY("expired-key"),
+  /// The node requires a client certificate.
+  NO_CERTIFICATE("no-certificate"),
+  /// The caller lacks the permission that `details.permission` names.
+  NO_PERMISSION("no-permission"),
+  /// A page of another site sent the request.
+  FOREIGN_SITE("foreign-site"),
+  /// The header `Host` is not a name of the node.
+  FOREIGN_HOST("foreign-host"),
+  /// The node is open to private addresses only.
+  PUBLIC_ADDRESS("public-address");
 
   /// The key in the details of an answer whose value is the [#text()] of a code.
   public static final String DETAIL = "reason";
 
   private final String text;
-  private final String beginning;
+  private final @Nullable String beginning;
+
+  RefusalCode(String text) {
+    this(text, null);
+  }
 
   /// @param beginning of the message of nodes that name no code, which tells theirs
-  RefusalCode(String text, String beginning) {
+  RefusalCode(String text, @Nullable String beginning) {
     this.text = requireNonNull(text, "text");
-    this.beginning = requireNonNull(beginning, "beginning");
+    this.beginning = beginning;
   }
 
   /// The code as it stands in answers.
@@ -56,8 +85,11 @@ public enum RefusalCode {
   public static Optional<RefusalCode> of(Map<String, String> details, String message) {
     String given = details.get(DETAIL);
     return Arrays.stream(values())
-        .filter(
-            code -> given == null ? message.startsWith(code.beginning) : code.text.equals(given))
+        .filter(code -> given == null ? code.begins(message) : code.text.equals(given))
         .findFirst();
+  }
+
+  private boolean begins(String message) {
+    return beginning != null && message.startsWith(beginning);
   }
 }

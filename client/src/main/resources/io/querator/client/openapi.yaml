@@ -2827,7 +2827,7 @@ components:
           schema: {$ref: '#/components/schemas/Reply'}
           examples:
             unknown-queue:
-              value: {"code": 400, "code_text": "Bad Request", "message": "queue does not exist; no such queue named 'email'"}
+              value: {"code": 400, "code_text": "Bad Request", "message": "queue does not exist; no such queue named 'email'", "details": {"reason": "no-queue"}}
             not-leased:
               value: {"code": 400, "code_text": "Bad Request", "message": "item(s) cannot be completed; '38j2WTwJsQKcKBGiDlBIgMHJnMb' is not marked as leased", "details": {"ids": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}}
         application/protobuf:
@@ -2840,7 +2840,7 @@ components:
           schema: {$ref: '#/components/schemas/Reply'}
           examples:
             no-key:
-              value: {"code": 401, "code_text": "Unauthorized", "message": "api key is invalid"}
+              value: {"code": 401, "code_text": "Unauthorized", "message": "api key is invalid", "details": {"reason": "malformed-key"}}
         application/protobuf:
           schema: {$ref: '#/components/schemas/Protobuf'}
           x-protobuf-message: querator.Reply
@@ -2851,11 +2851,11 @@ components:
           schema: {$ref: '#/components/schemas/Reply'}
           examples:
             no-permission:
-              value: {"code": 403, "code_text": "Forbidden", "message": "access denied", "details": {"permission": "queue.lease", "caller": "anonymous"}}
+              value: {"code": 403, "code_text": "Forbidden", "message": "access denied", "details": {"reason": "no-permission", "permission": "queue.lease", "caller": "anonymous"}}
             another-site:
-              value: {"code": 403, "code_text": "Forbidden", "message": "access denied; the request comes from another site"}
+              value: {"code": 403, "code_text": "Forbidden", "message": "access denied; the request comes from another site", "details": {"reason": "foreign-site"}}
             another-name:
-              value: {"code": 403, "code_text": "Forbidden", "message": "access denied; 'evil.example' is not a name of this node, see access.hosts"}
+              value: {"code": 403, "code_text": "Forbidden", "message": "access denied; 'evil.example' is not a name of this node, see access.hosts", "details": {"reason": "foreign-host"}}
         application/protobuf:
           schema: {$ref: '#/components/schemas/Protobuf'}
           x-protobuf-message: querator.Reply
@@ -2985,6 +2985,18 @@ components:
     paused: The queue is paused and takes nothing.
     no-leader: No node leads the cluster now.
     quota: The queue's namespace uses as much as it may; `details.quota` says of what. Wait a moment.
+    no-queue: With 400. There is no queue of that name.
+    no-dead-queue: With 400. The queue that is to be the dead queue does not exist.
+    queue-exists: With 400. A queue of that name exists already.
+    duplicate-client: With 400. Another lease call with this client id waits on the queue.
+    malformed-key: With 401. The header `Authorization` holds no API key.
+    unknown-key: With 401. The API key does not exist.
+    expired-key: With 401. The API key has expired.
+    no-certificate: With 401. The node requires a client certificate.
+    no-permission: With 403. The caller lacks the permission that `details.permission` names.
+    foreign-site: With 403. A page of another site sent the request.
+    foreign-host: With 403. The header `Host` is not a name of the node.
+    public-address: With 403. The node is open to private addresses only.
   schemas:
     Protobuf:
       type: string
@@ -3017,11 +3029,11 @@ components:
           x-protobuf-type: string
         details:
           description: |
-            `outcome` of a 454, and `reason`, a code of `x-reasons` for programs, also in a 453 where something shuts down. `ids`,
+            `outcome` of a 454. `reason`, a code of `x-reasons` for programs. `permission` and `caller` of a 403. `quota`. `ids`,
             parted by commas, of a refused complete or retry. For people, and only where it helps:
             `field`, the field or header that is wrong; `advice`, what is wrong and what to do; `example`, a right value.
           type: object
-          propertyNames: {enum: [outcome, reason, ids, field, advice, example]}
+          propertyNames: {enum: [outcome, reason, permission, caller, quota, ids, field, advice, example]}
           additionalProperties: {type: string}
           x-protobuf-name: details
           x-protobuf-number: 4

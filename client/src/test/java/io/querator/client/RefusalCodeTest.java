@@ -31,6 +31,10 @@ class RefusalCodeTest {
         "STOPPING | service is shutting down",
         "DELETED | queue is shutting down",
         "UNAVAILABLE | internal error, try your request again",
+        "NO_QUEUE | queue does not exist; no such queue named 'a'",
+        "NO_DEAD_QUEUE | dead_queue does not exist; 'a' was not found, create it first",
+        "QUEUE_EXISTS | invalid queue; 'a' already exists",
+        "DUPLICATE_CLIENT | duplicate client id; a client cannot make multiple leased requests",
         "NO_LEADER | cluster has no leader; try again later",
         "QUOTA | namespace quota exceeded; 'shop' allows 10 items, try again later"
       })

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// something is broken, it may have leased items that it was not told of: such a history is left
 /// out.
 final class Linearizability {
-  private static final String NO_QUEUE = "queue does not exist";
+  private static final String NO_QUEUE = "400 no-queue:";
 
   private final List<Call> calls;
   private final Set<String> tried = new HashSet<>();
@@ -116,7 +116,7 @@ final class Linearizability {
   /// of the queue; one because of the items does.
   private static boolean isJudged(Result result, @Nullable String answer) {
     return result == Result.OK
-        || (answer != null && answer.startsWith("400 ") && !answer.contains(NO_QUEUE));
+        || (answer != null && answer.startsWith("400 ") && !answer.startsWith(NO_QUEUE));
   }
 
   private boolean search(BitSet done, State state) {

@@ -53,7 +53,7 @@ public sealed interface Entry {
 
   /// @param key of idempotency; null: none
   /// @param dueAt in nanoseconds since the run began; 0: at once
-  /// @param answer the text of what refused it
+  /// @param answer what refused it: `CODE REASON: MESSAGE`, or `CODE MESSAGE` without a reason
   record Produce(
       Span span,
       int client,

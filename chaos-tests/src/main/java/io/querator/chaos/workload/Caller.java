@@ -34,7 +34,8 @@ final class Caller {
       return new Ended<>(new Span(start, clock.getAsLong()), Result.OK, value, null);
     } catch (QueratorException e) {
       Result result = e.outcome() == Outcome.UNKNOWN ? Result.UNKNOWN : Result.FAILED;
-      String text = e.code() + " " + e.getMessage();
+      String reason = e.refusal().map(why -> why.text() + ": ").orElse("");
+      String text = e.code() + " " + reason + e.getMessage();
       return new Ended<>(new Span(start, clock.getAsLong()), result, null, text);
     }
   }

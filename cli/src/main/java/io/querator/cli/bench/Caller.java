@@ -3,26 +3,27 @@ package io.querator.cli.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.cli.bench.HttpConnection.Answer;
+import io.querator.client.RefusalCode;
+import io.querator.client.message.Reply;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 
 /// Makes the calls of one worker on its connection, one at a time, and notes how long they take.
 /// Used by one thread.
 final class Caller {
   private static final int OK = 200;
   private static final int RETRY_REQUEST = 454;
-  private static final String NO_ITEMS = "no items are in the queue";
 
   private final HttpConnection connection;
-  private final String type;
+  private final Codec codec;
   private final Latencies latencies;
   private final Map<Timed, byte[]> heads = new EnumMap<>(Timed.class);
 
-  /// @param type the media type of all bodies
-  Caller(HttpConnection connection, String type, Latencies latencies) {
+  Caller(HttpConnection connection, Codec codec, Latencies latencies) {
     this.connection = connection;
-    this.type = type;
+    this.codec = codec;
     this.latencies = latencies;
   }
 
@@ -45,15 +46,20 @@ final class Caller {
   byte[] lease(byte[] body) throws IOException {
     long begun = System.nanoTime();
     Answer answer = post(Timed.LEASE, body);
-    if (answer.status() == RETRY_REQUEST && text(answer).contains(NO_ITEMS)) {
+    if (answer.status() == RETRY_REQUEST && saysNoItems(codec.refusal(answer.body()))) {
       return new byte[0];
     }
     latencies.record(Timed.LEASE, System.nanoTime() - begun);
     return checked(Timed.LEASE, answer);
   }
 
+  private static boolean saysNoItems(Reply reply) {
+    return RefusalCode.of(reply.getDetailsMap(), reply.getMessage())
+        .equals(Optional.of(RefusalCode.NO_ITEMS));
+  }
+
   private Answer post(Timed kind, byte[] body) throws IOException {
-    byte[] head = heads.computeIfAbsent(kind, one -> connection.head(one.path(), type));
+    byte[] head = heads.computeIfAbsent(kind, one -> connection.head(one.path(), codec.type()));
     return connection.post(head, body);
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.UnsafeByteOperations;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueLeaseItem;
@@ -15,6 +16,7 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRetryItem;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -148,6 +150,22 @@ final class JsonCodec implements Codec {
       }
     }
     return answer.build();
+  }
+
+  @Override
+  public Reply refusal(byte[] body) throws IOException {
+    Reply.Builder reply = Reply.newBuilder();
+    try (JsonParser json = factory.createParser(body)) {
+      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+        if (token == JsonToken.VALUE_STRING && "message".equals(json.currentName())) {
+          reply.setMessage(json.getText());
+        } else if (token == JsonToken.VALUE_STRING
+            && RefusalCode.DETAIL.equals(json.currentName())) {
+          reply.putDetails(RefusalCode.DETAIL, json.getText());
+        }
+      }
+    }
+    return reply.build();
   }
 
   @Override

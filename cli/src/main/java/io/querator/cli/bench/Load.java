@@ -185,7 +185,7 @@ final class Load implements AutoCloseable {
         () -> {
           try (HttpConnection connection = new HttpConnection(node, SILENCE)) {
             connections.add(connection);
-            work.run(new Caller(connection, codec.type(), latencies));
+            work.run(new Caller(connection, codec, latencies));
           } catch (IOException e) {
             failed.completeExceptionally(
                 new BenchException("no answer from " + node.uri() + ": " + e, e));

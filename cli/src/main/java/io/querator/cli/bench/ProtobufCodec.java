@@ -9,6 +9,7 @@ import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.Reply;
 import java.io.IOException;
 
 /// Binary protobuf.
@@ -51,6 +52,11 @@ final class ProtobufCodec implements Codec {
   @Override
   public byte[] extend(QueueExtendRequest request) {
     return request.toByteArray();
+  }
+
+  @Override
+  public Reply refusal(byte[] body) throws IOException {
+    return Reply.parseFrom(body);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueOverview;
@@ -82,7 +83,7 @@ public final class QueuesCommand extends NodeCommand {
     try {
       withDeadQueue(queue, client()::createQueue);
     } catch (QueratorException e) {
-      if (!ifAbsent || !isThereAlready(e)) {
+      if (!ifAbsent || !e.is(RefusalCode.QUEUE_EXISTS)) {
         throw e;
       }
       changed(name, name + " is there already");
@@ -110,7 +111,7 @@ public final class QueuesCommand extends NodeCommand {
       save.accept(queue);
       return;
     } catch (QueratorException e) {
-      if (!String.valueOf(e.getMessage()).startsWith("dead_queue does not exist")) {
+      if (!e.is(RefusalCode.NO_DEAD_QUEUE)) {
         throw e;
       }
     }
@@ -134,15 +135,11 @@ public final class QueuesCommand extends NodeCommand {
       client().createQueue(queue);
       return true;
     } catch (QueratorException e) {
-      if (isThereAlready(e)) {
+      if (e.is(RefusalCode.QUEUE_EXISTS)) {
         return false;
       }
       throw e;
     }
-  }
-
-  private static boolean isThereAlready(QueratorException refusal) {
-    return String.valueOf(refusal.getMessage()).endsWith("already exists");
   }
 
   @Command(description = "print the settings of a queue")

@@ -18,7 +18,7 @@ final class Failures {
     return isOfAccess(failure)
         || failure.code() == ReplyCode.NOT_IMPLEMENTED.code()
         // A node may learn late that a lease call was cut.
-        || (isOfContent(failure) && !says(failure, "duplicate client id"));
+        || (isOfContent(failure) && !failure.is(RefusalCode.DUPLICATE_CLIENT));
   }
 
   /// Whether more time may help: nodes were away or busy, or a proxy did not reach them.
@@ -27,7 +27,8 @@ final class Failures {
         || failure.code() == TIMED_OUT
         || failure.code() == TOO_MANY
         || failure.code() > ReplyCode.NOT_IMPLEMENTED.code()
-        || failure.refusal().filter(reason -> reason != RefusalCode.DELETED).isPresent();
+        || failure.code() == ReplyCode.RETRY_REQUEST.code()
+        || failure.is(RefusalCode.STOPPING);
   }
 
   static boolean isOfAccess(QueratorException failure) {
@@ -39,13 +40,5 @@ final class Failures {
     return failure.code() == ReplyCode.BAD_REQUEST.code()
         || failure.code() == TOO_LARGE
         || failure.code() == ReplyCode.CLIENT_CONTENT_ERROR.code();
-  }
-
-  static boolean isNoQueue(QueratorException failure) {
-    return says(failure, "queue does not exist");
-  }
-
-  private static boolean says(QueratorException failure, String beginning) {
-    return String.valueOf(failure.getMessage()).startsWith(beginning);
   }
 }

@@ -7,6 +7,7 @@ import io.querator.client.GoDuration;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.TraceParent;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
@@ -137,7 +138,9 @@ final class GatheringProducer implements Producer {
       answer(parcels, call(parcels));
     } catch (QueratorException e) {
       boolean ofOne =
-          Failures.isOfContent(e) && !Failures.isNoQueue(e) && e.outcome() == Outcome.NOT_EXECUTED;
+          Failures.isOfContent(e)
+              && !e.is(RefusalCode.NO_QUEUE)
+              && e.outcome() == Outcome.NOT_EXECUTED;
       if (ofOne && parcels.size() > 1) {
         // Halving finds whose items are refused.
         send(parcels.subList(0, parcels.size() / 2));

@@ -4,6 +4,7 @@ import io.querator.client.Backoff;
 import io.querator.client.Limits;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueLeaseResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -181,7 +182,9 @@ final class Polls {
       return;
     }
     boolean lasting =
-        Failures.isNoQueue(failure) ? settings.failWithoutQueue() : Failures.isLasting(failure);
+        failure.is(RefusalCode.NO_QUEUE)
+            ? settings.failWithoutQueue()
+            : Failures.isLasting(failure);
     if (lasting || calls.client().isClosed()) {
       giveUp(failure);
       return;

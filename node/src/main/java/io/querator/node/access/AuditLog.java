@@ -2,10 +2,12 @@ package io.querator.node.access;
 
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.access.KeyText;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.node.http.AccessObserver;
 import io.querator.node.http.CallAccess;
 import io.querator.node.http.ChangingCalls;
+import io.querator.node.http.ReplyException;
 import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.Set;
@@ -63,8 +65,10 @@ public final class AuditLog implements AccessObserver {
 
   @Override
   public void answered(Event event) {
-    if (event.code() == ReplyCode.UNAUTHORIZED || event.code() == ReplyCode.FORBIDDEN) {
-      counter.count(reason(event.code(), event.reason()), true);
+    ReplyException answer = event.refusal();
+    if (answer != null
+        && (answer.code() == ReplyCode.UNAUTHORIZED || answer.code() == ReplyCode.FORBIDDEN)) {
+      counter.count(label(answer.why().orElse(RefusalCode.MALFORMED_KEY)), true);
       refused(event);
       return;
     }
@@ -72,10 +76,9 @@ public final class AuditLog implements AccessObserver {
     if (access == null) {
       return;
     }
-    String refusal = event.caller().refusal();
+    RefusalCode refusal = event.caller().refusal();
     if (refusal != null || access.missing() != null) {
-      counter.count(
-          refusal == null ? "permission" : reason(ReplyCode.UNAUTHORIZED, refusal), false);
+      counter.count(label(refusal == null ? RefusalCode.NO_PERMISSION : refusal), false);
       if (tellsPassed && isNew(event.from())) {
         line(event).log("let through, but not if keys were needed");
       }
@@ -127,7 +130,8 @@ public final class AuditLog implements AccessObserver {
     line = add(line, "forwarded_for", event.forwardedFor());
     line = add(line, "namespace", access == null ? "" : access.namespace());
     line = add(line, "name", access == null ? "" : access.name());
-    return add(line.addKeyValue("code", event.code().code()), "reason", event.reason());
+    line = line.addKeyValue("code", event.code().code());
+    return add(line, "reason", event.refusal() == null ? "" : event.refusal().text());
   }
 
   private static LoggingEventBuilder add(LoggingEventBuilder line, String name, String value) {
@@ -140,18 +144,17 @@ public final class AuditLog implements AccessObserver {
     return safe.length() <= TEXT_MAX ? safe : safe.substring(0, TEXT_MAX) + "...";
   }
 
-  private static String reason(ReplyCode code, String text) {
-    if (code == ReplyCode.UNAUTHORIZED) {
-      return switch (text) {
-        case "client certificate is required" -> "certificate";
-        case "api key has expired" -> "expired";
-        case "api key does not exist" -> "key";
-        default -> "format";
-      };
-    }
-    if (text.endsWith("another site")) {
-      return "site";
-    }
-    return text.equals("access denied") ? "permission" : "host";
+  /// The reason as the metric names it.
+  private static String label(RefusalCode why) {
+    return switch (why) {
+      case NO_CERTIFICATE -> "certificate";
+      case EXPIRED_KEY -> "expired";
+      case UNKNOWN_KEY -> "key";
+      case MALFORMED_KEY -> "format";
+      case FOREIGN_SITE -> "site";
+      case FOREIGN_HOST, PUBLIC_ADDRESS -> "host";
+      case NO_PERMISSION -> "permission";
+      default -> why.text();
+    };
   }
 }

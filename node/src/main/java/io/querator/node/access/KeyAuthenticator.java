@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.querator.access.AccessData;
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.access.AccessRecord.User;
+import io.querator.access.AccessRefusal;
 import io.querator.access.KeyText;
 import io.querator.access.Rights;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.node.api.Refusals;
 import io.querator.node.http.Authenticator;
@@ -61,7 +63,7 @@ public final class KeyAuthenticator implements Authenticator {
     }
     Matcher bearer = BEARER.matcher(given);
     if (!bearer.matches()) {
-      throw refused("invalid authorization header format");
+      throw malformed("invalid authorization header format");
     }
     String key = bearer.group(1);
     if (key == null) {
@@ -78,7 +80,7 @@ public final class KeyAuthenticator implements Authenticator {
     ApiKey key = known.book().keyByHash(hash);
     // only here, as it takes longer than all the rest
     if (key == null && !KeyText.isKey(text)) {
-      throw refused("api key is invalid");
+      throw malformed("api key is invalid");
     }
     if (key == null && rules.needed() && !known.book().isDeletedKey(hash)) {
       // another node may have made it just now
@@ -88,12 +90,12 @@ public final class KeyAuthenticator implements Authenticator {
       key = known.book().keyByHash(hash);
     }
     if (key == null) {
-      throw refused("api key does not exist");
+      throw new ReplyException(AccessRefusal.unknownKey());
     }
     Caller caller = caller(known, key);
-    String invalidity = caller.rights().invalidity(clock.instant());
+    AccessRefusal invalidity = caller.rights().invalidity(clock.instant());
     if (invalidity != null) {
-      throw refused(invalidity);
+      throw new ReplyException(invalidity);
     }
     known.uses().note(key.id());
     return caller;
@@ -115,11 +117,11 @@ public final class KeyAuthenticator implements Authenticator {
     try {
       return recognised(known, given);
     } catch (ReplyException e) {
-      return anonymous(known).refusedWithKeys(e.text());
+      return anonymous(known).refusedWithKeys(e.why().orElseThrow());
     }
   }
 
-  private static ReplyException refused(String why) {
-    return new ReplyException(ReplyCode.UNAUTHORIZED, why);
+  private static ReplyException malformed(String message) {
+    return new ReplyException(ReplyCode.UNAUTHORIZED, RefusalCode.MALFORMED_KEY, message);
   }
 }

@@ -2,6 +2,7 @@ package io.querator.node.api;
 
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.client.Limits;
+import io.querator.client.RefusalCode;
 import io.querator.client.Text;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
@@ -85,6 +86,7 @@ record LeaseHandler(
     return switch (refused) {
       case LeaseResult.DuplicateClient _ ->
           Refusals.invalid(
+              RefusalCode.DUPLICATE_CLIENT,
               "duplicate client id; a client cannot make multiple leased requests to the same"
                   + " queue");
       case LeaseResult.Full _ -> Refusals.overloaded();

@@ -4,6 +4,7 @@ import io.querator.access.RequestChecks;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
+import io.querator.client.RefusalCode;
 import io.querator.client.Text;
 import io.querator.client.message.QueueInfo;
 import io.querator.node.http.CallAccess;
@@ -114,6 +115,7 @@ record QueueChecks(NodeService service) {
     ServedQueue dead = new QueueLookup(service).known(deadQueue);
     if (dead == null) {
       throw Refusals.invalid(
+          RefusalCode.NO_DEAD_QUEUE,
           "dead_queue does not exist; '" + deadQueue + "' was not found, create it first");
     }
     if (!dead.record().definition().deadQueue().isEmpty()) {

@@ -33,6 +33,10 @@ public final class Refusals {
     return new ReplyException(ReplyCode.BAD_REQUEST, message, details);
   }
 
+  static ReplyException invalid(RefusalCode why, String message) {
+    return new ReplyException(ReplyCode.BAD_REQUEST, why, message);
+  }
+
   /// The value of a command that was done.
   ///
   /// @param partition the number of the partition that was asked
@@ -84,8 +88,7 @@ public final class Refusals {
       case OVERLOADED -> new Outcome.NotExecuted<>(Reason.OVERLOADED);
       case NOT_FINISHED -> new Outcome.NotExecuted<>(Reason.TIMEOUT);
       case FAILING -> new Outcome.NotExecuted<>(Reason.FAILING);
-      case NO_ITEMS, STARTING, STOPPING, DELETED, UNAVAILABLE, PAUSED, NO_LEADER, QUOTA ->
-          throw refusal;
+      default -> throw refusal;
     };
   }
 
@@ -134,8 +137,7 @@ public final class Refusals {
   }
 
   private static ReplyException ended(RefusalCode why, String message) {
-    return new ReplyException(
-        ReplyCode.REQUEST_FAILED, message, Map.of(RefusalCode.DETAIL, why.text()));
+    return new ReplyException(ReplyCode.REQUEST_FAILED, why, message);
   }
 
   /// The node does not serve yet.
@@ -158,16 +160,17 @@ public final class Refusals {
     try {
       return work.get();
     } catch (AccessRefusal e) {
-      throw new ReplyException(e.code(), e.text(), e.details());
+      throw new ReplyException(e);
     }
   }
 
   static ReplyException noSuchQueue(String name) {
-    return invalid("queue does not exist; no such queue named '" + name + "'");
+    return invalid(
+        RefusalCode.NO_QUEUE, "queue does not exist; no such queue named '" + name + "'");
   }
 
   static ReplyException exists(String name) {
-    return invalid("invalid queue; '" + name + "' already exists");
+    return invalid(RefusalCode.QUEUE_EXISTS, "invalid queue; '" + name + "' already exists");
   }
 
   /// The answer to a change of a queue's definition.

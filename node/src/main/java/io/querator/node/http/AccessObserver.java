@@ -16,21 +16,22 @@ public interface AccessObserver {
   /// @param access what was asked for; null if it did not come to that
   /// @param from the address of the connection
   /// @param forwardedFor where it comes from, as proxies or the caller claim; or empty
-  /// @param reason the message of a refusal; empty for success
+  /// @param refusal null for success
   record Event(
       String path,
       Caller caller,
       @Nullable CallAccess access,
       @Nullable InetAddress from,
       String forwardedFor,
-      ReplyCode code,
-      String reason) {
+      @Nullable ReplyException refusal) {
     public Event {
       requireNonNull(path, "path");
       requireNonNull(caller, "caller");
       requireNonNull(forwardedFor, "forwardedFor");
-      requireNonNull(code, "code");
-      requireNonNull(reason, "reason");
+    }
+
+    public ReplyCode code() {
+      return refusal == null ? ReplyCode.OK : refusal.code();
     }
   }
 

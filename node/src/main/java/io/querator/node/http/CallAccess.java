@@ -2,14 +2,12 @@ package io.querator.node.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
-import io.querator.client.ReplyCode;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -116,9 +114,9 @@ public final class CallAccess {
   ///
   /// @throws ReplyException with 401 or 403
   public void recheck(String namespace, String queue, Instant now) {
-    String invalidity = caller.enforced() ? caller.rights().invalidity(now) : null;
+    AccessRefusal invalidity = caller.enforced() ? caller.rights().invalidity(now) : null;
     if (invalidity != null) {
-      throw new ReplyException(ReplyCode.UNAUTHORIZED, invalidity);
+      throw new ReplyException(invalidity);
     }
     check(namespace, queue);
   }
@@ -180,10 +178,7 @@ public final class CallAccess {
       return;
     }
     if (caller.enforced()) {
-      Map<String, String> details = new LinkedHashMap<>();
-      details.put("permission", needed.text());
-      details.put("caller", caller.name());
-      throw new ReplyException(ReplyCode.FORBIDDEN, "access denied", details);
+      throw new ReplyException(AccessRefusal.denied(needed, caller.name()));
     }
     missing = needed;
   }

@@ -3,6 +3,7 @@ package io.querator.node.http;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.access.Rights;
+import io.querator.client.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /// Who sent a request.
@@ -17,7 +18,7 @@ public record Caller(
     @Nullable Forwarded forwarded,
     Rights rights,
     boolean enforced,
-    @Nullable String refusal) {
+    @Nullable RefusalCode refusal) {
   /// Everybody, as long as there is no authentication.
   public static final Caller ANYONE = new Caller("anyone");
 
@@ -35,7 +36,7 @@ public record Caller(
   }
 
   /// Let in, but only since keys are not needed here.
-  public Caller refusedWithKeys(String why) {
+  public Caller refusedWithKeys(RefusalCode why) {
     return new Caller(name, forwarded, rights, enforced, why);
   }
 

@@ -160,7 +160,7 @@ final class Dispatcher implements HttpRouting {
       exchange.checkCertificate();
       if (page != null) {
         Answer answer = Answer.page(page.content(exchange));
-        tell(exchange, ReplyCode.OK, "");
+        tell(exchange, null);
         return answer;
       }
       if (!exchange.has(Method.POST)) {
@@ -180,10 +180,10 @@ final class Dispatcher implements HttpRouting {
         throw new ReplyException(ReplyCode.NOT_IMPLEMENTED, "no such method; " + exchange.path());
       }
       Answer answer = call(route, accepted, exchange);
-      tell(exchange, ReplyCode.OK, "");
+      tell(exchange, null);
       return answer;
     } catch (ReplyException e) {
-      tell(exchange, e.code(), e.text());
+      tell(exchange, e);
       return Answer.refusal(e, accepted);
     } catch (CloseConnectionException | RequestException e) {
       throw e;
@@ -192,7 +192,7 @@ final class Dispatcher implements HttpRouting {
     }
   }
 
-  private void tell(Exchange exchange, ReplyCode code, String reason) {
+  private void tell(Exchange exchange, @Nullable ReplyException refusal) {
     access.answered(
         new AccessObserver.Event(
             exchange.path(),
@@ -200,8 +200,7 @@ final class Dispatcher implements HttpRouting {
             exchange.access(),
             exchange.address(),
             Objects.requireNonNullElse(exchange.list(HeaderNames.X_FORWARDED_FOR), ""),
-            code,
-            reason));
+            refusal));
   }
 
   private @Nullable Page page(String path) {

@@ -12,6 +12,7 @@ import io.helidon.webserver.ServerConnectionException;
 import io.helidon.webserver.http.RoutingRequest;
 import io.helidon.webserver.http.RoutingResponse;
 import io.querator.client.BodyLimit;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -118,7 +119,8 @@ final class Exchange implements RequestHeaders, AutoCloseable {
   /// @throws ReplyException with 401 if the client has shown no certificate, and needs one
   void checkCertificate() {
     if (!connection.isCertified()) {
-      throw new ReplyException(ReplyCode.UNAUTHORIZED, "client certificate is required");
+      throw new ReplyException(
+          ReplyCode.UNAUTHORIZED, RefusalCode.NO_CERTIFICATE, "client certificate is required");
     }
   }
 

@@ -2,6 +2,7 @@ package io.querator.node.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.access.AccessRefusal;
 import io.querator.client.Outcome;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
@@ -32,6 +33,14 @@ public class ReplyException extends RuntimeException {
     this(code, message, Map.of());
   }
 
+  public ReplyException(ReplyCode code, RefusalCode why, String message) {
+    this(code, message, Map.of(RefusalCode.DETAIL, why.text()));
+  }
+
+  public ReplyException(AccessRefusal refusal) {
+    this(refusal.code(), refusal.text(), refusal.details());
+  }
+
   /// 454: the client may repeat the request, knowing the outcome of this one.
   ///
   /// @param why for programs
@@ -43,7 +52,7 @@ public class ReplyException extends RuntimeException {
     return new ReplyException(ReplyCode.RETRY_REQUEST, message, details);
   }
 
-  /// Why it is refused, if it may be repeated; empty for any other refusal.
+  /// Why it is refused; empty if it names no reason.
   public Optional<RefusalCode> why() {
     return RefusalCode.of(details, text());
   }

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -57,7 +58,9 @@ public final class SiteRules {
   /// @throws ReplyException with 403
   public void checkAddress(@Nullable InetAddress caller) {
     if (privateOnly && (caller == null || !PrivateAddresses.contains(caller))) {
-      throw denied("this node is open to private addresses only, see access.mode");
+      throw denied(
+          RefusalCode.PUBLIC_ADDRESS,
+          "this node is open to private addresses only, see access.mode");
     }
   }
 
@@ -76,7 +79,9 @@ public final class SiteRules {
   /// @throws ReplyException with 403
   void checkName(@Nullable Authority host) {
     if (ownNamesOnly && host != null && !isOwn(host)) {
-      throw denied("'" + host.host() + "' is not a name of this node, see access.hosts");
+      throw denied(
+          RefusalCode.FOREIGN_HOST,
+          "'" + host.host() + "' is not a name of this node, see access.hosts");
     }
   }
 
@@ -91,7 +96,7 @@ public final class SiteRules {
                 .allMatch(origin -> isOwn(origin, exchange.host()))
             : OWN.containsAll(sites);
     if (!own) {
-      throw denied("the request comes from another site");
+      throw denied(RefusalCode.FOREIGN_SITE, "the request comes from another site");
     }
   }
 
@@ -120,7 +125,7 @@ public final class SiteRules {
         || host != null && host.host().equals(site.host()) && host.port(port) == site.port(port);
   }
 
-  private static ReplyException denied(String why) {
-    return new ReplyException(ReplyCode.FORBIDDEN, "access denied; " + why);
+  private static ReplyException denied(RefusalCode why, String detail) {
+    return new ReplyException(ReplyCode.FORBIDDEN, why, "access denied; " + detail);
   }
 }

@@ -2,18 +2,22 @@ package io.querator.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.access.AccessRefusal;
 import io.querator.client.Call;
 import io.querator.client.Permission;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.node.http.AccessObserver.Event;
 import io.querator.node.http.CallAccess;
 import io.querator.node.http.Caller;
+import io.querator.node.http.ReplyException;
 import io.querator.node.log.HeardLog;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,10 +37,10 @@ class AuditLogTest {
     log.close();
   }
 
-  private static Event event(Call<?, ?> call, ReplyCode code, String reason) {
+  private static Event event(Call<?, ?> call, @Nullable ReplyException refusal) {
     CallAccess access = CallAccess.of(Caller.ANYONE, Permission.QUEUE_UPDATE);
     access.about("shop", "orders");
-    return new Event(call.path(), Caller.ANYONE, access, ADDRESS, "", code, reason);
+    return new Event(call.path(), Caller.ANYONE, access, ADDRESS, "", refusal);
   }
 
   /// The work of programs goes without, and whoever only looks.
@@ -45,7 +49,7 @@ class AuditLogTest {
     List<String> quiet = new ArrayList<>();
     for (Call<?, ?> call : Call.all()) {
       int before = log.lines().size();
-      audit.answered(event(call, ReplyCode.OK, ""));
+      audit.answered(event(call, null));
       if (log.lines().size() == before) {
         quiet.add(call.path().replaceFirst("/v1/", ""));
       }
@@ -88,13 +92,20 @@ class AuditLogTest {
   @Test
   void hasTenLinesASecondOfRefusalsAndSaysHowManyItLeavesOut() {
     for (int i = 0; i < 25; i++) {
-      audit.answered(event(Call.QUEUE_PRODUCE, ReplyCode.FORBIDDEN, "access denied"));
+      audit.answered(
+          event(
+              Call.QUEUE_PRODUCE,
+              new ReplyException(ReplyCode.FORBIDDEN, RefusalCode.NO_PERMISSION, "access denied")));
     }
     assertThat(log.lines()).hasSize(10);
     assertThat(log.lines()).allMatch(line -> line.endsWith("code=403 reason=access denied"));
 
     clock.updateAndGet(now -> now.plusSeconds(1));
-    audit.answered(event(Call.QUEUE_PRODUCE, ReplyCode.UNAUTHORIZED, "api key has expired"));
+    audit.answered(
+        event(
+            Call.QUEUE_PRODUCE,
+            new ReplyException(
+                ReplyCode.UNAUTHORIZED, RefusalCode.EXPIRED_KEY, "api key has expired")));
 
     assertThat(log.lines()).hasSize(11);
     assertThat(log.lines().getLast()).endsWith("code=401 reason=api key has expired left_out=15");
@@ -102,20 +113,18 @@ class AuditLogTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "FORBIDDEN | access denied; 'evil.example' is not a name of this node, see access.hosts | host",
-        "FORBIDDEN | access denied; the request comes from another site | site",
-        "FORBIDDEN | access denied | permission",
-        "UNAUTHORIZED | client certificate is required | certificate",
-        "UNAUTHORIZED | invalid authorization header format | format",
-        "UNAUTHORIZED | api key is invalid | format",
-        "UNAUTHORIZED | api key does not exist | key",
-        "UNAUTHORIZED | api key has expired | expired",
-      })
-  void countsRefusalsByTheirReasons(ReplyCode code, String message, String reason) {
-    audit.answered(event(Call.QUEUE_PRODUCE, code, message));
+  @CsvSource({
+    "FORBIDDEN, FOREIGN_HOST, host",
+    "FORBIDDEN, PUBLIC_ADDRESS, host",
+    "FORBIDDEN, FOREIGN_SITE, site",
+    "FORBIDDEN, NO_PERMISSION, permission",
+    "UNAUTHORIZED, NO_CERTIFICATE, certificate",
+    "UNAUTHORIZED, MALFORMED_KEY, format",
+    "UNAUTHORIZED, UNKNOWN_KEY, key",
+    "UNAUTHORIZED, EXPIRED_KEY, expired",
+  })
+  void countsRefusalsByTheirReasons(ReplyCode code, RefusalCode why, String reason) {
+    audit.answered(event(Call.QUEUE_PRODUCE, new ReplyException(code, why, "any text")));
 
     assertThat(counted).containsExactly(reason);
   }
@@ -124,10 +133,9 @@ class AuditLogTest {
   @Test
   void countsWhoShowsABadKeyWhereNoneIsNeeded() {
     CallAccess access = CallAccess.of(Caller.ANYONE, Permission.QUEUE_UPDATE);
-    Caller expired = Caller.ANYONE.refusedWithKeys("api key has expired");
+    Caller expired = Caller.ANYONE.refusedWithKeys(RefusalCode.EXPIRED_KEY);
 
-    audit.answered(
-        new Event(Call.QUEUE_PRODUCE.path(), expired, access, ADDRESS, "", ReplyCode.OK, ""));
+    audit.answered(new Event(Call.QUEUE_PRODUCE.path(), expired, access, ADDRESS, "", null));
 
     assertThat(counted).containsExactly("expired");
   }
@@ -144,8 +152,7 @@ class AuditLogTest {
             access,
             ADDRESS,
             "",
-            ReplyCode.UNAUTHORIZED,
-            "api key does not exist"));
+            new ReplyException(AccessRefusal.unknownKey())));
 
     assertThat(log.lines().getFirst())
         .contains("name=qtr-live-AAAAAAAA... ")

@@ -3,6 +3,7 @@ package io.querator.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.access.AccessData;
+import io.querator.client.RefusalCode;
 import io.querator.node.http.Caller;
 import io.querator.storage.memory.MemoryAccessLog;
 import java.time.InstantSource;
@@ -17,12 +18,12 @@ class KeyAuthenticatorTest {
   @CsvSource({
     ",",
     "Bearer,",
-    "Basic YTpi, invalid authorization header format",
-    "Bearer nothing, api key is invalid",
-    "Bearer qtr-live-0123456789012345678901234567890123456789012, api key does not exist",
+    "Basic YTpi, MALFORMED_KEY",
+    "Bearer nothing, MALFORMED_KEY",
+    "Bearer qtr-live-0123456789012345678901234567890123456789012, UNKNOWN_KEY",
   })
   void letsEverybodyInWhereNoKeyIsNeededAndNotesWhoShowsABadOne(
-      @Nullable String header, @Nullable String refusal) {
+      @Nullable String header, @Nullable RefusalCode refusal) {
     try (AccessData data =
         new AccessData(new MemoryAccessLog(), List::of, InstantSource.system())) {
       KeyAuthenticator open =

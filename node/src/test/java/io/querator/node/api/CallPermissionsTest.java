@@ -169,6 +169,7 @@ class CallPermissionsTest {
 
     assertThat(without).as("without").matches(CallPermissionsTest::isDenied);
     assertThat(without.message()).isEqualTo("access denied");
+    assertThat(without.detail("reason")).isEqualTo("no-permission");
     assertThat(without.detail("permission")).isEqualTo(permission(call).text());
     assertThat(elsewhere).as("elsewhere").matches(CallPermissionsTest::isDenied);
     assertThat(nobody).as("without a key").matches(CallPermissionsTest::isDenied);

@@ -177,6 +177,7 @@ class ItemCallsIT {
     node.produce(queue, "a");
 
     assertThat(second.status()).isEqualTo(400);
+    assertThat(second.detail("reason")).isEqualTo("duplicate-client");
     assertThat(second.message())
         .isEqualTo(
             "duplicate client id; a client cannot make multiple leased requests to the same queue");

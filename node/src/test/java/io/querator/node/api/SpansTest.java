@@ -105,7 +105,7 @@ final class SpansTest {
             span -> span.getStatus().getStatusCode(),
             span -> span.getAttributes().get(stringKey("error.type")))
         .containsExactly(
-            tuple("queue.produce", StatusCode.ERROR, "400"),
+            tuple("queue.produce", StatusCode.ERROR, "no-queue"),
             tuple("queue.lease " + queue, StatusCode.UNSET, null));
   }
 

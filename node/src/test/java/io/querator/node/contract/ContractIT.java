@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.Reply;
@@ -173,7 +174,12 @@ class ContractIT {
     if (reply.getMessage().startsWith("invalid storage id") || reply.getMessage().contains("(s)")) {
       return; // the ids are in the details of some calls, which has a test of its own
     }
-    assertThat(reply.getDetailsMap().keySet()).isSubsetOf("field", "advice", "example");
+    assertThat(reply.getDetailsMap().keySet()).isSubsetOf("reason", "field", "advice", "example");
+    if (rule.code() == ReplyCode.BAD_REQUEST.code()) {
+      assertThat(reply.getDetailsMap().get("reason"))
+          .as("the reason that clients assume where an earlier node sends this message")
+          .isEqualTo(RefusalCode.of(Map.of(), rule.message()).map(RefusalCode::text).orElse(null));
+    }
   }
 
   /// How an answer is asked for.

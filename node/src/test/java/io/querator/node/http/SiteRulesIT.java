@@ -49,7 +49,8 @@ class SiteRulesIT {
     assertThat(answer.header("Content-Type")).isEqualTo("application/json");
     assertThat(answer.body())
         .isEqualTo(
-            "{\"code\":403,\"code_text\":\"Forbidden\",\"message\":\"%s\"}".formatted(message));
+            "{\"code\":403,\"code_text\":\"Forbidden\",\"message\":\"%s\",\"details\":{\"reason\":\"%s\"}}"
+                .formatted(message, message.equals(OTHER_SITE) ? "foreign-site" : "foreign-host"));
   }
 
   @ParameterizedTest
