@@ -978,6 +978,21 @@ paths:
         - 400 patience is invalid; cannot be negative
         - 400 patience is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 patience is invalid; cannot be less than '1ms'
+        - 400 flow is invalid; max_leased cannot be negative
+        - 400 flow is invalid; rate must be between 0.0001 and 1000000 items a second
+        - 400 flow is invalid; burst cannot be negative
+        - 400 flow is invalid; burst needs a rate
+        - 400 flow is invalid; group_batch must be between 1 and 1000
+        - 400 tenants is invalid; at most 1000 can be listed, and one without a name stands for all others
+        - 400 tenant is invalid; cannot contain a NUL character
+        - 400 tenant is invalid; cannot be greater than '500' characters
+        - 400 tenant '<t>' is invalid; weight must be between 0.001 and 1000
+        - 400 tenant '<t>' is invalid; max_leased cannot be negative
+        - 400 tenant '<t>' is invalid; rate must be between 0.0001 and 1000000 items a second
+        - 400 tenant '<t>' is invalid; burst cannot be negative
+        - 400 tenant '<t>' is invalid; burst needs a rate
+        - 400 tenants is invalid; '<t>' is listed twice
+        - 400 tenants is invalid; '<t>' and '<u>' have the same hash and count as one tenant, rename one of them
         - 400 reference field is invalid; cannot be greater than '2000' characters
         - 400 reference is invalid; cannot contain a NUL character
         - 400 max attempts is invalid; cannot be greater than 65536
@@ -1065,6 +1080,21 @@ paths:
         - 400 patience is invalid; cannot be negative
         - 400 patience is invalid; maximum is '8760h0m0s' but '<d>' was requested
         - 400 patience is invalid; cannot be less than '1ms'
+        - 400 flow is invalid; max_leased cannot be negative
+        - 400 flow is invalid; rate must be between 0.0001 and 1000000 items a second
+        - 400 flow is invalid; burst cannot be negative
+        - 400 flow is invalid; burst needs a rate
+        - 400 flow is invalid; group_batch must be between 1 and 1000
+        - 400 tenants is invalid; at most 1000 can be listed, and one without a name stands for all others
+        - 400 tenant is invalid; cannot contain a NUL character
+        - 400 tenant is invalid; cannot be greater than '500' characters
+        - 400 tenant '<t>' is invalid; weight must be between 0.001 and 1000
+        - 400 tenant '<t>' is invalid; max_leased cannot be negative
+        - 400 tenant '<t>' is invalid; rate must be between 0.0001 and 1000000 items a second
+        - 400 tenant '<t>' is invalid; burst cannot be negative
+        - 400 tenant '<t>' is invalid; burst needs a rate
+        - 400 tenants is invalid; '<t>' is listed twice
+        - 400 tenants is invalid; '<t>' and '<u>' have the same hash and count as one tenant, rename one of them
         - 400 reference field is invalid; cannot be greater than '2000' characters
         - 400 reference is invalid; cannot contain a NUL character
         - 400 max attempts is invalid; cannot be greater than 65536
@@ -4762,6 +4792,40 @@ components:
       x-protobuf-message: querator.QueueFlow
       additionalProperties: false
       properties:
+        max_leased:
+          description: How many items may be leased at a time. Absent is no limit.
+          minimum: 0
+          type: integer
+          format: int32
+          x-protobuf-name: maxLeased
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        rate:
+          description: Deliveries a second. Absent is no limit.
+          minimum: 0.0001
+          maximum: 1000000
+          type: number
+          format: double
+          x-protobuf-name: rate
+          x-protobuf-number: 2
+          x-protobuf-type: double
+        burst:
+          description: Deliveries at once; needs `rate`. Absent is one second's worth, at least 1.
+          minimum: 0
+          type: integer
+          format: int32
+          x-protobuf-name: burst
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        group_batch:
+          description: How many items of one group a lease call may get. Absent is 1.
+          minimum: 0
+          maximum: 1000
+          type: integer
+          format: int32
+          x-protobuf-name: groupBatch
+          x-protobuf-number: 4
+          x-protobuf-type: int32
         patience:
           description: Items that have waited longer get every eighth delivery, although others have a higher priority. From 1ms to 8760h. Absent is `5m`.
           type: string
@@ -4769,6 +4833,67 @@ components:
           x-protobuf-name: patience
           x-protobuf-number: 5
           x-protobuf-type: string
+        tenants:
+          description: Each name once.
+          maxItems: 1000
+          type: array
+          items: {$ref: '#/components/schemas/QueueTenant'}
+          x-protobuf-name: tenants
+          x-protobuf-number: 6
+          x-protobuf-type: repeated querator.QueueTenant
+    QueueTenant:
+      description: The share and the limits of a tenant.
+      type: object
+      x-protobuf-message: querator.QueueTenant
+      additionalProperties: false
+      properties:
+        name:
+          description: Absent stands for each tenant that is not listed.
+          maxLength: 500
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        weight:
+          description: Its share of worker time. Absent is 1.
+          minimum: 0.001
+          maximum: 1000
+          type: number
+          format: double
+          x-protobuf-name: weight
+          x-protobuf-number: 2
+          x-protobuf-type: double
+        max_leased:
+          description: How many items may be leased at a time. Absent is no limit.
+          minimum: 0
+          type: integer
+          format: int32
+          x-protobuf-name: maxLeased
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        rate:
+          description: Deliveries a second. Absent is no limit.
+          minimum: 0.0001
+          maximum: 1000000
+          type: number
+          format: double
+          x-protobuf-name: rate
+          x-protobuf-number: 4
+          x-protobuf-type: double
+        burst:
+          description: Deliveries at once; needs `rate`. Absent is one second's worth, at least 1.
+          minimum: 0
+          type: integer
+          format: int32
+          x-protobuf-name: burst
+          x-protobuf-number: 5
+          x-protobuf-type: int32
+        paused:
+          description: None of its items is leased.
+          type: boolean
+          x-protobuf-name: paused
+          x-protobuf-number: 6
+          x-protobuf-type: bool
     QueuePaused:
       type: object
       description: See queue.pause.

@@ -67,10 +67,20 @@ public abstract class CatalogueContract {
                 : new RetryRule(Duration.ofNanos(3_000), Duration.ofDays(1), 1.7, true),
             partitions == 0 ? Pause.NONE : new Pause(true, false, "'until' \"four\" \\ 😀"),
             partitions == 0 ? null : redrive(partitions),
-            new Flow(Duration.ofMillis(partitions))),
+            flow(partitions)),
         records,
         partitions + 1,
         Instant.EPOCH);
+  }
+
+  private static Flow flow(int tenants) {
+    List<TenantRule> rules = new ArrayList<>();
+    for (int i = 0; i < tenants; i++) {
+      String name = i == 0 ? "" : i + "'\"\\" + "😀".repeat(494);
+      rules.add(new TenantRule(name, i / 3.0, new FlowLimit(i, i / 7.0, 2 * i, i % 2 == 1)));
+    }
+    FlowLimit limit = new FlowLimit(2 * tenants, tenants / 9.0, 3 * tenants, false);
+    return new Flow(Duration.ofMillis(tenants), limit, tenants, rules);
   }
 
   private static Redrive redrive(int partitions) {
@@ -100,7 +110,7 @@ public abstract class CatalogueContract {
   }
 
   @Test
-  void keepsAThousandPartitions() {
+  void keepsAThousandPartitionsAndTenants() {
     QueueRecord queue = queue("large", 1, 1_000);
 
     catalogue().create(queue);

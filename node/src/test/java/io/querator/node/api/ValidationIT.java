@@ -92,6 +92,7 @@ class ValidationIT {
             namesOnly(),
             create(),
             update(),
+            flow(),
             delete(),
             list(),
             overview(),
@@ -368,6 +369,18 @@ class ValidationIT {
         .refused("partitions is invalid; cannot be less than 1")
         .with("requested_partitions", "1001")
         .refused("partitions is invalid; cannot be greater than 1000");
+  }
+
+  private static List<Row> flow() {
+    return new Rows(Call.QUEUES_UPDATE)
+        .with("queue_name", quoted(queue))
+        .with("flow", "{'rate':-1,'group_batch':-1,'tenants':[{'burst':1},{}]}")
+        .refused("flow is invalid; rate must be between 0.0001 and 1000000 items a second")
+        .with("flow", "{'group_batch':-1,'tenants':[{'burst':1},{}]}")
+        .refused("flow is invalid; group_batch must be between 1 and 1000")
+        .with("flow", "{'tenants':[{'burst':1},{}]}")
+        .refused("tenant '' is invalid; burst needs a rate")
+        .rows;
   }
 
   private static List<Row> create() {

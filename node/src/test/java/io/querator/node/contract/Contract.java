@@ -555,8 +555,9 @@ record Contract(
         .refuses(
             "retry delay max is invalid; cannot be less than the retry delay",
             "{'retry_delay':'2s','retry_delay_max':'1s'}");
-    return delay(rules, "patience", "{'flow':{'patience':'%s'}}")
-        .refuses("patience is invalid; cannot be less than '1ms'", "{'flow':{'patience':'0s'}}")
+    delay(rules, "patience", "{'flow':{'patience':'%s'}}")
+        .refuses("patience is invalid; cannot be less than '1ms'", "{'flow':{'patience':'0s'}}");
+    return FlowRules.add(rules)
         .refuses(
             "reference field is invalid; cannot be greater than '2000' characters",
             "{'reference':'" + "é".repeat(1001) + "'}",

@@ -31,16 +31,14 @@ public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive re
     ObjectNode json = JSON.createObjectNode();
     put(json, "retry_delay_micros", retries.delay());
     put(json, "retry_delay_max_micros", retries.delayMax());
-    if (retries.factor() != 0) {
-      json.put("retry_factor", retries.factor());
-    }
+    put(json, "retry_factor", retries.factor());
     put(json, "count_retries", retries.counted());
     put(json, "lease_paused", pause.lease());
     put(json, "produce_paused", pause.produce());
     if (!pause.note().isEmpty()) {
       json.put("pause_note", pause.note());
     }
-    put(json, "patience_micros", flow.patience());
+    FlowJson.write(flow, json);
     if (redrive != null) {
       RedriveJson.write(redrive, json.putObject("redrive"));
     }
@@ -51,15 +49,27 @@ public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive re
     }
   }
 
-  private static void put(ObjectNode json, String name, Duration value) {
+  static void put(ObjectNode json, String name, Duration value) {
     if (!value.isZero()) {
       json.put(name, Micros.of(value));
     }
   }
 
-  private static void put(ObjectNode json, String name, boolean value) {
+  static void put(ObjectNode json, String name, boolean value) {
     if (value) {
       json.put(name, true);
+    }
+  }
+
+  static void put(ObjectNode json, String name, long value) {
+    if (value != 0) {
+      json.put(name, value);
+    }
+  }
+
+  static void put(ObjectNode json, String name, double value) {
+    if (value != 0) {
+      json.put(name, value);
     }
   }
 
@@ -85,6 +95,6 @@ public record LaterSettings(RetryRule retries, Pause pause, @Nullable Redrive re
             json.path("produce_paused").asBoolean(),
             json.path("pause_note").asText()),
         RedriveJson.read(json.path("redrive")),
-        new Flow(Micros.duration(json.path("patience_micros").asLong())));
+        FlowJson.read(json));
   }
 }
