@@ -5596,6 +5596,20 @@ components:
           x-protobuf-name: from
           x-protobuf-number: 9
           x-protobuf-type: string
+        tenant:
+          description: |
+            The whole name.
+          type: string
+          x-protobuf-name: tenant
+          x-protobuf-number: 121
+          x-protobuf-type: string
+        group:
+          description: |
+            The whole name. Without `tenant`: of any tenant.
+          type: string
+          x-protobuf-name: group
+          x-protobuf-number: 122
+          x-protobuf-type: string
     StorageItemsSearchResponse:
       type: object
       x-protobuf-message: querator.StorageItemsSearchResponse

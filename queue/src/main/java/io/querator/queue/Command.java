@@ -361,6 +361,26 @@ public sealed interface Command<R> {
     }
   }
 
+  /// Removes a page of the items that a clear by tenant or group has found.
+  ///
+  /// @param leased whether those go, too, that are leased
+  record ClearPage(List<ItemId> ids, boolean leased) implements Command<ClearedPage> {
+    public ClearPage {
+      ids = List.copyOf(ids);
+    }
+
+    @Override
+    public int items() {
+      return Math.max(1, ids.size());
+    }
+  }
+
+  /// What a [ClearPage] came to.
+  ///
+  /// @param changed whether any of its rows was removed, or had left its place
+  /// @param placedBy no row has a later [ItemHead#placedAt] so far
+  record ClearedPage(boolean changed, long placedBy) {}
+
   /// Tells which of `positions` are leased, and what was released there.
   record Describe(long[] positions) implements Command<Description> {}
 

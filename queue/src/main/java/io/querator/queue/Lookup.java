@@ -44,6 +44,7 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
     for (Submission<?> submission : commands) {
       addKeys(submission.command, hashes);
       switch (submission.command) {
+        case Command.ClearPage(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Delete(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Redrive(var items) ->
             items.forEach(item -> addPosition(item.id(), memory, positions));
@@ -90,6 +91,7 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
           Command.Next _,
           Command.GiveBack _,
           Command.Clear _,
+          Command.ClearPage _,
           Command.ForgetDead _,
           Command.Delete _,
           Command.Redrive _,

@@ -38,6 +38,22 @@ final class Removals {
     return true;
   }
 
+  Command.ClearedPage clear(Command.ClearPage page) {
+    boolean changed = false;
+    for (ItemId id : page.ids()) {
+      ItemHead head = stored.get(id.position());
+      if (head == null) {
+        changed = true;
+      } else if (memory.leases.holds(id.position())
+          ? page.leased()
+          : moves.changes.takes(id.position()) || !memory.isCleared(head)) {
+        delete(id);
+        changed = true;
+      }
+    }
+    return new Command.ClearedPage(changed, memory.placedAt(moves.now));
+  }
+
   boolean delete(Command.Delete delete) {
     for (ItemId id : delete.ids()) {
       if (id.partition().equals(memory.key())) {

@@ -133,6 +133,7 @@ final class Turn {
           case Command.Holders _ -> new Inquiries(moves).holders();
           case Command.Locate(var id) -> new Inquiries(moves).locate(id);
           case Command.Clear clear -> removals.clear(clear);
+          case Command.ClearPage page -> removals.clear(page);
           case Command.Delete delete -> removals.delete(delete);
           case Command.Redrive redrive -> removals.redrive(redrive);
           case Command.ForgetDead(var keys) -> {

@@ -5,13 +5,11 @@ import io.querator.queue.Command.Description;
 import io.querator.queue.Command.LeaseState;
 import io.querator.queue.Command.Locate;
 import io.querator.queue.ItemId;
-import io.querator.queue.Marks;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
-import io.querator.queue.PartitionStats;
 import io.querator.queue.Whereabouts;
 import io.querator.storage.ItemHead;
 import io.querator.storage.Micros;
@@ -79,15 +77,14 @@ public final class ItemReader {
       @Nullable ItemId pivot,
       long deadline,
       Predicate<ListedItem> sink) {
-    return listUpTo(Long.MAX_VALUE, queue, slot, kind, pivot, deadline, sink);
+    return list(queue, slot, new Selection(kind, null, false), pivot, deadline, sink);
   }
 
-  /// As [#list], without the items whose [io.querator.storage.Position#number] is above `last`.
-  public Outcome<Boolean> listUpTo(
-      long last,
+  /// The same of some items.
+  public Outcome<Boolean> list(
       ServedQueue queue,
       PartitionSlot slot,
-      Kind kind,
+      Selection selection,
       @Nullable ItemId pivot,
       long deadline,
       Predicate<ListedItem> sink) {
@@ -103,8 +100,10 @@ public final class ItemReader {
             pivot == null
                 ? range.from()
                 : new PivotSearch(slot.key(), store, opened, range).firstNotBefore(pivot);
+    // a few leased items may be followed by millions that wait
+    long last = selection.leasedOnly() ? lastLeased(partition) : Long.MAX_VALUE;
     MergedPages pages =
-        new MergedPages(slot.key(), sources(partition, description.marks(), kind, from), last);
+        new MergedPages(slot.key(), selection.sources(partition, description.marks(), from), last);
     try (ListBudget.Share memory = budget.open()) {
       while (true) {
         if (!memory.resize(Math.max(RowPages.BYTES, pages.heldBytes()), MEMORY_WAIT_MICROS)) {
@@ -131,36 +130,12 @@ public final class ItemReader {
   }
 
   /// The number of a position after which no item is leased now.
-  ///
-  /// @throws StorageException if its storage is away
-  public long lastLeased(PartitionSlot slot, long deadline) {
-    Partition partition = slot.partition(deadline);
-    return partition == null
-        ? Long.MAX_VALUE
-        : partition.store().leases(partition.opened()).stream()
-            .filter(lease -> lease.deadline() != 0) // else it is a note
-            .flatMapToLong(lease -> Arrays.stream(lease.positions()))
-            .max()
-            .orElse(Long.MIN_VALUE);
-  }
-
-  /// @param from gives the first position that is wanted of a range
-  private static List<RowPages.Source> sources(
-      Partition partition, Marks marks, Kind kind, ToLongFunction<PositionRange> from) {
-    RowPages pages = new RowPages(partition.store(), partition.opened(), marks);
-    if (kind == Kind.SCHEDULED) {
-      PartitionStats stats = partition.stats();
-      boolean onlyStrands = marks.hasStrands() && stats.exact() && stats.scheduled() == 0;
-      return onlyStrands
-          ? List.of()
-          : List.of(pages.notQueued(from.applyAsLong(PositionRange.NOT_READY)));
-    }
-    List<RowPages.Source> sources = new ArrayList<>();
-    sources.add(pages.ready(from.applyAsLong(PositionRange.READY)));
-    if (marks.hasStrands()) {
-      sources.addAll(pages.strands(from.applyAsLong(PositionRange.NOT_READY)));
-    }
-    return sources;
+  private static long lastLeased(Partition partition) {
+    return partition.store().leases(partition.opened()).stream()
+        .filter(lease -> lease.deadline() != 0) // else it is a note
+        .flatMapToLong(lease -> Arrays.stream(lease.positions()))
+        .max()
+        .orElse(Long.MIN_VALUE);
   }
 
   /// The item that has this id now, if there is one.

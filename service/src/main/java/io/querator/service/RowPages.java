@@ -2,6 +2,7 @@ package io.querator.service;
 
 import io.querator.queue.Marks;
 import io.querator.storage.Due;
+import io.querator.storage.DueRange;
 import io.querator.storage.ItemHead;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PageLimit;
@@ -17,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Rows of one kind in pages, in the order of their positions. Used by one thread.
@@ -63,17 +65,58 @@ final class RowPages {
     };
   }
 
-  /// One for each strand, and one for what is leased below their mark.
+  /// The rows of all strands.
   List<Source> strands(long from) {
     List<Source> sources = new ArrayList<>();
     sources.add(leased(from, marks.strands()));
     long first = Math.max(from, marks.strands() + 1); // no row is at the mark itself
+    if (hasKeyed()) {
+      sources.add(of(new HeadPages(store, opened).byPosition(HeadPages.STRANDS, first)));
+      return sources;
+    }
     for (long strand : Strand.ALL) {
       sources.add(
           following(
               first, -1, range -> store.strand(opened, new Due(strand, range.from() - 1), limit)));
     }
     return sources;
+  }
+
+  /// Whether any row waits with a tenant or a group.
+  private boolean hasKeyed() {
+    List<DueRange> keyed =
+        IntStream.rangeClosed(Strand.PRIORITY_FIRST, Strand.PRIORITY_LAST)
+            .mapToObj(priority ->
+                HeadPages.range(
+                    Strand.of(priority, 1), Strand.of(priority, Strand.key(Strand.LAST))))
+            .toList();
+    return !store.firsts(opened, keyed, 1).stream().allMatch(List::isEmpty);
+  }
+
+  /// The rows of strands that leases or holds name.
+  Source leasedInStrands(long from) {
+    return leased(from, -1);
+  }
+
+  /// @param heads in the order of their positions
+  Source of(HeadPages.Source heads) {
+    return new Source() {
+      private Source page = List::of;
+
+      @Override
+      public List<StoredItem> next() {
+        List<StoredItem> rows = page.next();
+        while (rows.isEmpty()) {
+          long[] positions = heads.next().stream().mapToLong(ItemHead::position).toArray();
+          if (positions.length == 0) {
+            break;
+          }
+          page = at(positions);
+          rows = page.next();
+        }
+        return rows;
+      }
+    };
   }
 
   /// The rows that are scheduled, or on their way to other queues.

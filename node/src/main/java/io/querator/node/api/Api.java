@@ -222,6 +222,7 @@ public final class Api {
         call,
         element,
         (request, context, elements) -> {
+          new NameFilters(routed.queues().service()).check(request.getTenant(), request.getGroup());
           try {
             there.handle(request, context, elements);
           } catch (StorageException.Unavailable | StorageException.Fenced e) {

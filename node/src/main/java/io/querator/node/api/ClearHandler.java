@@ -6,8 +6,10 @@ import io.querator.client.message.Reply;
 import io.querator.node.http.CallContext;
 import io.querator.node.http.CallHandler;
 import io.querator.queue.Command.Clear;
+import io.querator.service.NamedClear;
 import io.querator.service.Placed;
 import io.querator.service.ServedQueue;
+import io.querator.service.Whose;
 
 /// queue.clear
 record ClearHandler(QueueLookup queues, Deadlines deadlines, EachPartition each)
@@ -20,8 +22,17 @@ record ClearHandler(QueueLookup queues, Deadlines deadlines, EachPartition each)
     }
     Clear command = new Clear(request.getQueue(), request.getScheduled(), request.getDestructive());
     long deadline = deadlines.byDefault(context);
+    NameFilters names = new NameFilters(queues.service());
+    names.check(request.getTenant(), request.getGroup());
+    Whose whose = names.of(queue, request.getTenant(), request.getGroup());
     Placed<Boolean> placed =
-        each.execute(queue, Call.QUEUE_CLEAR, context, slot -> queue.call(slot, command, deadline));
+        each.execute(
+            queue,
+            Call.QUEUE_CLEAR,
+            context,
+            whose == null
+                ? slot -> queue.call(slot, command, deadline)
+                : new NamedClear(queue, whose, command, deadlines.clock(), deadline)::execute);
     Refusals.value(placed.partition(), placed.outcome());
     return Refusals.DONE;
   }

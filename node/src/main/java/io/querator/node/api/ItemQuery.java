@@ -9,6 +9,7 @@ import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.service.ItemReader;
 import io.querator.service.ListedItem;
 import io.querator.service.PartitionFigures;
+import io.querator.storage.ItemExtra;
 import io.querator.storage.Micros;
 import io.querator.storage.StoredItem;
 import java.time.Duration;
@@ -45,6 +46,8 @@ record ItemQuery(
           "texts is invalid; at most %d texts of %d bytes each"
               .formatted(TEXTS_MAX, TEXT_BYTES_MAX));
     }
+    ItemFlows.checkName("tenant", request.getTenant());
+    ItemFlows.checkName("group", request.getGroup());
     Duration age = Durations.delay("older_than", request.getOlderThan());
     if (request.getLimit() < 0 || request.getLimit() > LIMIT_MAX) {
       throw Refusals.invalid("limit is invalid; must be 0 to " + LIMIT_MAX);
@@ -101,10 +104,13 @@ record ItemQuery(
 
   boolean matches(ListedItem listed) {
     StoredItem item = listed.item();
+    ItemExtra extra = item.extra();
     return item.head().createdAt() <= cameBefore
         && item.content().kind().contains(request.getKind())
         && item.content().reference().contains(request.getReference())
-        && hasError(item.extra().error())
+        && hasError(extra.error())
+        && (request.getTenant().isEmpty() || request.getTenant().equals(extra.flow().tenant()))
+        && (request.getGroup().isEmpty() || request.getGroup().equals(extra.flow().group()))
         && (texts.isEmpty() || hasTexts(listed));
   }
 

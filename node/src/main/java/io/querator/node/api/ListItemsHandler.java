@@ -10,7 +10,9 @@ import io.querator.queue.ItemId;
 import io.querator.service.ItemReader;
 import io.querator.service.ListedItem;
 import io.querator.service.PartitionSlot;
+import io.querator.service.Selection;
 import io.querator.service.ServedQueue;
+import io.querator.service.Whose;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,10 @@ record ListItemsHandler(
     if (limit >= 0) {
       Upto sink = new Upto(limit == 0 ? Limits.LIST_LIMIT_DEFAULT : limit, elements);
       long deadline = deadlines.byDefault(context);
-      Refusals.value(slot.index(), items.list(queue, slot, kind, pivot, deadline, sink));
+      Whose whose =
+          new NameFilters(queues.service()).of(queue, request.getTenant(), request.getGroup());
+      Selection selection = new Selection(kind, whose, false);
+      Refusals.value(slot.index(), items.list(queue, slot, selection, pivot, deadline, sink));
     }
   }
 

@@ -12,7 +12,9 @@ import io.querator.service.NodeService;
 import io.querator.service.PartitionFigures;
 import io.querator.service.PartitionSlot;
 import io.querator.service.QueueFigures;
+import io.querator.service.Selection;
 import io.querator.service.ServedQueue;
+import io.querator.service.Whose;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -91,16 +93,18 @@ record SearchItemsHandler(
       CallContext context) {
     ItemQuery query = ItemQuery.of(request, service.clock().instant());
     long deadline = deadlines.of(context, ItemSearches.TIMEOUT);
-    // a few leased items may be followed by millions that wait
-    long last =
-        query.state() == ItemQuery.State.LEASED
-            ? service.items().lastLeased(slot, deadline)
-            : Long.MAX_VALUE;
+    boolean leased = query.state() == ItemQuery.State.LEASED;
+    // the leases say faster where their items are; and a group alone may be any tenant's
+    Whose whose =
+        leased || request.getTenant().isEmpty()
+            ? null
+            : new NameFilters(service).of(queue, request.getTenant(), request.getGroup());
+    Selection selection = new Selection(query.list(), whose, leased);
     Findings findings = new Findings(slot.index(), query, new ReadBudget(service.clock()));
     ItemId pivot = SearchPlace.of(request.getFrom()).pivot();
     Refusals.value(
         slot.index(),
-        service.items().listUpTo(last, queue, slot, query.list(), pivot, deadline, findings::take));
+        service.items().list(queue, slot, selection, pivot, deadline, findings::take));
     return findings.answer.build();
   }
 
