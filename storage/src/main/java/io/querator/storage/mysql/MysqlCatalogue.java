@@ -46,7 +46,8 @@ public final class MysqlCatalogue implements Catalogue {
   }
 
   /// A row for each partition, or one where there is none. Texts in JSON have the database's
-  /// character set if none is named, MariaDB's default is `latin1`.
+  /// character set if none is named, MariaDB's default is `latin1`. Only the first row of a queue
+  /// has `extra`, which may be large.
   private SqlText select() {
     return new SqlText()
         .add(
@@ -54,7 +55,7 @@ public final class MysqlCatalogue implements Catalogue {
             SELECT q.name, q.version, q.namespace, q.created_at, q.updated_at, q.dead_queue, q.reference,
               q.lease_timeout_micros, q.expire_timeout_micros, q.max_attempts, q.requested_partitions,
               q.previous_partitions, q.repartitioned_at, p.number, p.bits, p.storage, p.state,
-              p.location, p.move_to, p.copy, q.extra
+              p.location, p.move_to, p.copy, IF(p.place > 1, NULL, q.extra)
             FROM \
             """)
         .add(tables.queue())
