@@ -1,5 +1,7 @@
 package io.querator.benchmarks;
 
+import io.querator.benchmarks.sides.FlowTableSide;
+import io.querator.benchmarks.sides.FlowWork;
 import io.querator.benchmarks.sides.Measured;
 import io.querator.benchmarks.sides.QueratorSide;
 import io.querator.benchmarks.sides.Server;
@@ -85,11 +87,16 @@ final class Comparison implements AutoCloseable {
                 Runtime.version(),
                 Files.getFileStore(directory).type()));
     facts.add("database: " + server.settings());
+    FlowWork flow = options.flow();
+    String clients =
+        flow == null
+            ? "%1$d producers and %1$d consumers, at most four batches for each of them waiting"
+                .formatted(options.connections())
+            : options.connections() + " workers; " + flow.text();
     facts.add(
-        "load: %d producers and %d consumers, %d-byte payloads, at most four batches for each of them waiting; %d s of warm-up, %d s measured"
+        "load: %s; %d-byte payloads; %d s of warm-up, %d s measured"
             .formatted(
-                options.connections(),
-                options.connections(),
+                clients,
                 options.payloadBytes(),
                 options.warmUp().toSeconds(),
                 options.measured().toSeconds()));
@@ -98,6 +105,12 @@ final class Comparison implements AutoCloseable {
   private void open(Server server) throws IOException, InterruptedException {
     try {
       QueratorSide json = QueratorSide.start(server, options.jar(), directory, cleanUp);
+      FlowWork flow = options.flow();
+      if (flow != null) {
+        add(json.under(flow));
+        add(new FlowTableSide(flow, server));
+        return;
+      }
       add(json);
       add(json.withProtobuf());
       add(json.withNext());

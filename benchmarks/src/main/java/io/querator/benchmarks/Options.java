@@ -1,5 +1,6 @@
 package io.querator.benchmarks;
 
+import io.querator.benchmarks.sides.FlowWork;
 import io.querator.cli.text.NumberArgument;
 import io.querator.cli.text.UsageException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param directory where a temporary directory is made
 /// @param jar the packaged node
 /// @param install whether programs that are missing are to be installed
+/// @param flow what is compared instead of plain queues, or null
 record Options(
     List<Integer> batches,
     int rounds,
@@ -32,10 +34,12 @@ record Options(
     @Nullable Path json,
     Path directory,
     Path jar,
-    boolean install) {
+    boolean install,
+    @Nullable FlowWork flow) {
   /// The server that the sides share has 100 connections, of which each side takes two of these.
   private static final int CONNECTIONS_MAX = 40;
 
+  private static final int FLOW_BACKLOG = 1_000_000;
   private static final String INSTALL = "--install";
 
   static final String USAGE =
@@ -53,6 +57,8 @@ record Options(
                            database is not PostgreSQL. Querator is always measured, with JSON, with
                            Protobuf, with queue.next besides, and through the Java client, by single
                            calls and gathering
+        --flow WHICH       order (per key) or shares, at 1,000 tenants of which one has a million items
+                           waiting: Querator beside tables that do the same by SQL, and no other side
         --batch N,N,…      items in each call, 1 to 1000; 1,10,100 without it
         --rounds N         1 to 100; 5 without it
         --payload BYTES    of each item, 1 to 100000; 100 without it
@@ -88,6 +94,7 @@ record Options(
     Path directory = Path.of(System.getProperty("java.io.tmpdir"));
     Path jar = builtJar();
     boolean install = false;
+    FlowWork flow = null;
     for (Argument argument : Argument.parse(arguments, Set.of(INSTALL))) {
       String name = argument.name();
       String text = argument.value();
@@ -101,6 +108,7 @@ record Options(
           }
           batches = given;
         }
+        case "--flow" -> flow = flow(text);
         case INSTALL -> install = true;
         case "--rounds" -> rounds = NumberArgument.parse(name, text, 1, 100);
         case "--payload" -> payload = NumberArgument.parse(name, text, 1, 100_000);
@@ -112,6 +120,9 @@ record Options(
         case "--jar" -> jar = Path.of(text);
         default -> throw new UsageException("there is no option '" + name + "'; see --help");
       }
+    }
+    if (flow != null && storage != Storage.POSTGRES) {
+      throw new UsageException("--flow needs --storage postgres");
     }
     return new Options(
         batches,
@@ -125,7 +136,15 @@ record Options(
         json,
         directory,
         jar,
-        install);
+        install,
+        flow);
+  }
+
+  private static FlowWork flow(String text) {
+    if (!text.equals("order") && !text.equals("shares")) {
+      throw new UsageException("--flow must be order or shares, not '" + text + "'");
+    }
+    return new FlowWork(text.equals("order"), FLOW_BACKLOG);
   }
 
   private static Kind kind(String text) {

@@ -6,10 +6,13 @@ import io.querator.queue.Command.Produce;
 import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
 import io.querator.storage.ItemContent;
+import io.querator.storage.ItemExtra;
+import io.querator.storage.ItemFlow;
 import io.querator.storage.KeyHash;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.Strand;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -42,6 +45,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 public class TurnBenchmark {
   private static final int ITEMS = 400;
+  private static final int GROUPS = 5;
   private static final PartitionKey KEY = new PartitionKey(7);
 
   /// Items in each call.
@@ -51,6 +55,11 @@ public class TurnBenchmark {
   /// Calls in each turn.
   @Param({"1", "4"})
   public int calls;
+
+  /// 0: plain items. Else so many tenants have five groups each, with an item waiting in each
+  /// group.
+  @Param("0")
+  public int tenants;
 
   private final InstantSource clock = InstantSource.system();
   private final WaitingRoom room = new WaitingRoom(1_000);
@@ -86,6 +95,12 @@ public class TurnBenchmark {
     for (int i = 0; i < batch; i++) {
       items.add(new NewItem(content, Command.AT_ONCE));
     }
+    for (int i = 0; i < GROUPS * tenants; i++) {
+      ItemFlow flow = new ItemFlow(Strand.PRIORITY_NORMAL, "t" + i % tenants, "g" + i / tenants);
+      items = List.of(new NewItem(content.with(ItemExtra.NONE.with(flow)), Command.AT_ONCE));
+      offer(new Produce(items, 0, null), Long.MAX_VALUE);
+      step();
+    }
   }
 
   @Benchmark
@@ -115,8 +130,11 @@ public class TurnBenchmark {
     int completed = 0;
     for (Waiter waiter : waiters) {
       LeaseAnswer answer = waiter.answer().join();
-      List<ItemId> ids =
-          ((LeaseAnswer.Leased) answer).items().stream().map(LeasedItem::id).toList();
+      List<LeasedItem> leased = ((LeaseAnswer.Leased) answer).items();
+      List<ItemId> ids = leased.stream().map(LeasedItem::id).toList();
+      if (tenants > 0) {
+        items = leased.stream().map(item -> new NewItem(item.content(), Command.AT_ONCE)).toList();
+      }
       completed += ids.size();
       offer(new Complete(ids), deadline);
     }

@@ -2,11 +2,13 @@ package io.querator.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.benchmarks.sides.FlowWork;
 import io.querator.storage.embedded.TestPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +36,10 @@ final class ComparisonIT {
   }
 
   private Options options(Storage storage, Kind... kinds) {
+    return options(storage, List.of(kinds), null);
+  }
+
+  private Options options(Storage storage, List<Kind> kinds, @Nullable FlowWork flow) {
     return new Options(
         List.of(10),
         1,
@@ -42,11 +48,26 @@ final class ComparisonIT {
         Duration.ZERO,
         Duration.ofSeconds(1),
         storage,
-        List.of(kinds),
+        kinds,
         null,
         directory,
         JAR,
-        false);
+        false,
+        flow);
+  }
+
+  @Test
+  void measuresOrderAndSharesBesideSql() throws Exception {
+    for (boolean ordered : List.of(true, false)) {
+      Result result =
+          Comparison.of(
+              options(Storage.POSTGRES, List.of(), new FlowWork(ordered, 10_000)), _ -> {});
+
+      assertThat(result.rounds())
+          .allMatch(round -> round.measured().items() > 0)
+          .extracting(Round::side)
+          .containsExactly("Querator", "SQL");
+    }
   }
 
   @Test

@@ -104,7 +104,7 @@ record JavaClientSide(Server server, ChildNode node, boolean gathering) implemen
     return load.run(this::nodeCpu);
   }
 
-  private static int complete(QueratorClient client, QueueLeaseResponse leased) {
+  static int complete(QueratorClient client, QueueLeaseResponse leased) {
     if (leased.getItemsCount() > 0) {
       client.complete(
           QueueCompleteRequest.newBuilder()
@@ -117,6 +117,10 @@ record JavaClientSide(Server server, ChildNode node, boolean gathering) implemen
   }
 
   private Duration nodeCpu() {
+    return cpu(node);
+  }
+
+  static Duration cpu(ChildNode node) {
     return ProcessHandle.of(node.pid())
         .flatMap(process -> process.info().totalCpuDuration())
         .orElse(Duration.ZERO);

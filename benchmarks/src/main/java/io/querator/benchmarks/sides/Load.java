@@ -42,6 +42,7 @@ final class Load {
 
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean over;
+  private long stepMillis = END_STEP_MILLIS;
 
   /// @param server how much processor time the server has used so far
   Load(Work work, Supplier<Duration> server) {
@@ -57,6 +58,12 @@ final class Load {
   /// With so many items waiting that a consumer which polls seldom finds enough.
   static Load polled(Work work, Supplier<Duration> server) {
     return new Load(work, server, POLLED_BACKLOG + work.backlog());
+  }
+
+  /// No step is cut off in the end, so that no lease is left for the next round.
+  Load finishingSteps() {
+    stepMillis = END_MILLIS;
+    return this;
   }
 
   /// Adds a thread whose step adds a batch.
@@ -187,7 +194,7 @@ final class Load {
     long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(END_MILLIS);
     // interrupted only after what it is at: a driver may close its connection otherwise
     for (Thread thread : threads) {
-      thread.join(END_STEP_MILLIS);
+      thread.join(stepMillis);
     }
     for (Thread thread : threads) {
       thread.interrupt();

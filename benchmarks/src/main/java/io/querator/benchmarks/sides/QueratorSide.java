@@ -126,6 +126,11 @@ public final class QueratorSide implements Side {
     return new JavaClientSide(server, node, true);
   }
 
+  /// The same node under a load for flow control, in the place of this side.
+  public Side under(FlowWork flow) {
+    return new FlowSide(flow, server, node, this);
+  }
+
   private QueratorSide with(Clients others) {
     return new QueratorSide(server, jar, directory, node, others, cleanUp, false);
   }

@@ -11,7 +11,7 @@ public interface Side extends AutoCloseable {
   /// Its version, and what makes it as durable as the others.
   String settings();
 
-  /// Does the work with an empty queue.
+  /// Does the work with an empty queue, or with the backlogs of its [FlowWork].
   Measured run(Work work) throws IOException, SQLException, InterruptedException;
 
   @Override
