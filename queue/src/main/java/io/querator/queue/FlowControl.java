@@ -5,6 +5,8 @@ import io.querator.storage.Position;
 import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.StoredItem;
 import io.querator.storage.Strand;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ final class FlowControl {
 
   private final PartitionMemory memory;
   private final StrandRoom room;
+  private final List<Hold> newHolds = new ArrayList<>();
   private Flow flow = Flow.NONE;
   private long now;
 
@@ -66,9 +69,12 @@ final class FlowControl {
   /// Finds out who may go, after what the turn has changed.
   void catchUp(TurnRows rows) {
     if (groups.countHolds()) {
-      reader.openHeld(rows);
+      reader.openHeld(groups.holds(), rows);
       strands.fileAll();
+    } else if (groups.isFull()) {
+      reader.openHeld(newHolds, rows);
     }
+    newHolds.clear();
     for (Line line : memory.lines.all()) {
       file(line);
     }
@@ -185,6 +191,7 @@ final class FlowControl {
     Hold hold = new Hold(memory.nextLease(), place, head, until);
     changes.lease(hold.stored(memory.clockOffset));
     groups.add(hold, now);
+    newHolds.add(hold);
     strands.fileGroup(head.dueAt());
   }
 

@@ -109,6 +109,8 @@ class GroupsTest {
     assertThat(small.loop.storedLeases()).filteredOn(Hold::is).hasSize(160);
     small.loop.restart();
     small.loop.advance(DELAY);
+    small.loop.lease(200).forEach(item -> small.retry(item, DELAY));
+    small.loop.advance(DELAY);
     assertThat(small.workOff(10)).hasSize(200);
   }
 
