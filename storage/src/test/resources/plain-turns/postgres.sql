@@ -1,0 +1,5 @@
+WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? FOR SHARE), i AS (INSERT INTO querator.q_aaaaaaaaaaaah (position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference, encoding, payload, extra) SELECT unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?) FROM f RETURNING 1) SELECT (SELECT count(*) FROM f), 0
+
+WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? FOR SHARE), l AS (INSERT INTO querator.lease (partition, id, client, deadline, first_position, last_position, items, held) SELECT ?, unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?) FROM f RETURNING 1) SELECT (SELECT count(*) FROM f), 0
+
+WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? FOR SHARE), d AS (DELETE FROM querator.q_aaaaaaaaaaaah USING f WHERE position = ANY (?) RETURNING 1) SELECT (SELECT count(*) FROM f), 0 + (SELECT count(*) FROM d)
