@@ -1186,7 +1186,8 @@ paths:
             asked. `stuck`: there are consumers and items, and for five minutes nothing was completed. `failing`: in the last
             minute more tries failed than succeeded, and ten at least. `late`: the first item has waited for ten lease timeouts, and
             five minutes at least. `growing`: more items wait
-            at the end of each of the last five minutes than at its beginning. Of a dead queue, only
+            at the end of each of the last five minutes than at its beginning. `held_back`: in place of these two where limits or
+            groups are the cause. Of a dead queue, only
             `not_served` and `paused` are told.
           content:
             application/json:
@@ -4387,6 +4388,13 @@ components:
           x-protobuf-name: waitingClients
           x-protobuf-number: 121
           x-protobuf-type: repeated string
+        lineup:
+          description: |
+            Only where items wait with a tenant or a group, or for a limit. With `id`: of that item's tenant and group.
+          $ref: '#/components/schemas/QueueLineup'
+          x-protobuf-name: lineup
+          x-protobuf-number: 122
+          x-protobuf-type: querator.QueueLineup
     QueuePartition:
       type: object
       x-protobuf-message: querator.QueuePartition
@@ -4484,6 +4492,237 @@ components:
           x-protobuf-name: seconds
           x-protobuf-number: 3
           x-protobuf-type: double
+    QueueLineup:
+      description: Who is next, and why the others wait.
+      type: object
+      x-protobuf-message: querator.QueueLineup
+      additionalProperties: false
+      properties:
+        tenants:
+          description: |
+            With waiting items: up to 20 that may go, in the order in which they are next, then up to 20 that are held back.
+          type: array
+          items: {$ref: '#/components/schemas/LineupTenant'}
+          x-protobuf-name: tenants
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.LineupTenant
+        more_tenants:
+          description: |
+            How many others have waiting items, as far as the owners have read.
+          type: integer
+          format: int32
+          x-protobuf-name: moreTenants
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        groups:
+          description: |
+            Up to 20 that wait for one of their items, those with the most attempts first.
+          type: array
+          items: {$ref: '#/components/schemas/LineupGroup'}
+          x-protobuf-name: groups
+          x-protobuf-number: 3
+          x-protobuf-type: repeated querator.LineupGroup
+        more_groups:
+          description: |
+            As `more_tenants`.
+          type: integer
+          format: int32
+          x-protobuf-name: moreGroups
+          x-protobuf-number: 4
+          x-protobuf-type: int32
+        held_by:
+          description: |
+            The queue's own limit, where it holds items back: `max_leased` or `rate`.
+          type: string
+          x-protobuf-name: heldBy
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        seconds:
+          description: |
+            With `rate`: until the next item may go.
+          type: number
+          format: double
+          x-protobuf-name: seconds
+          x-protobuf-number: 6
+          x-protobuf-type: double
+        too_many_holds:
+          description: |
+            So many items of groups have come back in a partition that only their groups go on.
+          type: boolean
+          x-protobuf-name: tooManyHolds
+          x-protobuf-number: 7
+          x-protobuf-type: bool
+        incomplete:
+          description: |
+            A node or a partition did not answer.
+          type: boolean
+          x-protobuf-name: incomplete
+          x-protobuf-number: 8
+          x-protobuf-type: bool
+    LineupTenant:
+      description: A tenant with waiting items.
+      type: object
+      x-protobuf-message: querator.LineupTenant
+      additionalProperties: false
+      properties:
+        name:
+          description: |
+            Empty: the items without a tenant.
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        partition:
+          description: |
+            Where its items wait; one of them if there are several.
+          type: integer
+          format: int32
+          x-protobuf-name: partition
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        priority:
+          description: |
+            Of its next item.
+          type: integer
+          format: int32
+          x-protobuf-name: priority
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        weight:
+          type: number
+          format: double
+          x-protobuf-name: weight
+          x-protobuf-number: 4
+          x-protobuf-type: double
+        leased:
+          type: integer
+          format: int32
+          x-protobuf-name: leased
+          x-protobuf-number: 5
+          x-protobuf-type: int32
+        max_leased:
+          description: |
+            Absent: no limit. Likewise `rate`.
+          type: integer
+          format: int32
+          x-protobuf-name: maxLeased
+          x-protobuf-number: 6
+          x-protobuf-type: int32
+        rate:
+          type: number
+          format: double
+          x-protobuf-name: rate
+          x-protobuf-number: 7
+          x-protobuf-type: double
+        waiting:
+          type: integer
+          format: int32
+          x-protobuf-name: waiting
+          x-protobuf-number: 8
+          x-protobuf-type: int32
+        at_least:
+          description: |
+            More may wait than the owner has read.
+          type: boolean
+          x-protobuf-name: atLeast
+          x-protobuf-number: 9
+          x-protobuf-type: bool
+        held_by:
+          description: |
+            `paused`, `max_leased`, `rate`, or `groups` if each of its items waits for its group. Absent: it may go.
+          type: string
+          x-protobuf-name: heldBy
+          x-protobuf-number: 10
+          x-protobuf-type: string
+        seconds:
+          description: |
+            With `rate`: until its next item may go. With `max_leased`: how long its longest lease has lasted, if that is known.
+          type: number
+          format: double
+          x-protobuf-name: seconds
+          x-protobuf-number: 11
+          x-protobuf-type: double
+        client_id:
+          description: |
+            Who has that lease.
+          type: string
+          x-protobuf-name: clientId
+          x-protobuf-number: 12
+          x-protobuf-type: string
+    LineupGroup:
+      description: A group that waits for one of its items.
+      type: object
+      x-protobuf-message: querator.LineupGroup
+      additionalProperties: false
+      properties:
+        tenant:
+          type: string
+          x-protobuf-name: tenant
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        group:
+          type: string
+          x-protobuf-name: group
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        partition:
+          type: integer
+          format: int32
+          x-protobuf-name: partition
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        id:
+          description: |
+            Of the item that it waits for.
+          type: string
+          x-protobuf-name: id
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        attempt:
+          description: |
+            Which that item is in, or will be in next.
+          type: integer
+          format: int32
+          x-protobuf-name: attempt
+          x-protobuf-number: 5
+          x-protobuf-type: int32
+        is_leased:
+          description: |
+            Else it came back with a delay.
+          type: boolean
+          x-protobuf-name: isLeased
+          x-protobuf-number: 6
+          x-protobuf-type: bool
+        client_id:
+          description: |
+            Who has leased it.
+          type: string
+          x-protobuf-name: clientId
+          x-protobuf-number: 7
+          x-protobuf-type: string
+        seconds:
+          description: |
+            Until the lease or the delay ends.
+          type: number
+          format: double
+          x-protobuf-name: seconds
+          x-protobuf-number: 8
+          x-protobuf-type: double
+        behind:
+          description: |
+            How many other items of the group wait.
+          type: integer
+          format: int32
+          x-protobuf-name: behind
+          x-protobuf-number: 9
+          x-protobuf-type: int32
+        at_least:
+          description: |
+            More may wait than the owner has read.
+          type: boolean
+          x-protobuf-name: atLeast
+          x-protobuf-number: 10
+          x-protobuf-type: bool
     QueueHistory:
       type: object
       x-protobuf-message: querator.QueueHistory
@@ -4540,7 +4779,8 @@ components:
         code:
           description: |
             `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `scheduled`, `dying` (on the way
-            to the dead queue) or `no_items`; of an item also `waiting`, `redriven` and `gone`. There may be more later.
+            to the dead queue), `no_items`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds` or `held_back`;
+            of an item also `waiting`, `redriven` and `gone`. There may be more later.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -5183,7 +5423,7 @@ components:
           x-protobuf-type: int32
         notices:
           description: |
-            The worst first: `not_served`, `paused`, `no_consumer`, `stuck`, `failing`, `growing`, `late`.
+            The worst first: `not_served`, `paused`, `no_consumer`, `stuck`, `failing`, `growing`, `late`, `held_back`.
           type: array
           items: {type: string}
           x-protobuf-name: notices

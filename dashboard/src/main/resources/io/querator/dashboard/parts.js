@@ -30,6 +30,7 @@ export const NOTICES = {
   failing: ['dead', 'most tries fail'],
   growing: ['dead', 'falls behind'],
   late: ['warn', 'items wait long'],
+  held_back: ['warn', 'held back'],
 };
 
 /** @param {string} [notice] */

@@ -21,6 +21,7 @@ const TOGETHER = {
   failing: ['fail in most of their tries', 'Look at what their errors have in common.'],
   late: ['keep their items waiting long', 'Start more workers.'],
   growing: ['fall behind', 'Start more workers.'],
+  held_back: ['are held back by limits or groups', 'More workers would not help.'],
   paused: ['are paused', 'They go on when somebody says so.'],
 };
 
@@ -67,6 +68,14 @@ const PROBLEMS = {
     state: 'warn',
     title: `Items wait long in ${line.queue_name}`,
     text: `The first of ${count(line.waiting, 'item')} has waited for ${span(line.oldest_seconds)}.`,
+  }),
+  held_back: line => ({
+    ...PROBLEMS.growing(line),
+    state: 'warn',
+    title: `Limits or groups hold items back in ${line.queue_name}`,
+    text: `${count(line.waiting, 'item')} ${line.waiting === 1 ? 'waits' : 'wait'}${line.oldest_seconds > 0 ? `, the first for ${span(line.oldest_seconds)}` : ''}.`,
+    advice: 'More workers would not help.',
+    link: 'See who waits',
   }),
   growing: line => ({
     state: 'dead',

@@ -405,6 +405,9 @@ public sealed interface Command<R> {
   /// Tells who holds items, those first that have done so for the longest time; a hundred at most.
   record Holders() implements Command<List<LeaseHolder>> {}
 
+  /// Tells who is next, and why the others wait.
+  record WhoIsNext() implements Command<Lineup> {}
+
   /// Tells where an item of this partition is.
   record Locate(ItemId id) implements Command<Whereabouts> {
     public Locate {

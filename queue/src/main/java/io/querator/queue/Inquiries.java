@@ -1,6 +1,7 @@
 package io.querator.queue;
 
 import io.querator.storage.ItemHead;
+import io.querator.storage.Position;
 import io.querator.storage.StoredItem;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,11 +14,13 @@ final class Inquiries {
   /// How many clients an answer names.
   private static final int HOLDERS_MAX = 100;
 
+  private final ItemMoves moves;
   private final PartitionMemory memory;
   private final QueueSettings settings;
   private final long now;
 
   Inquiries(ItemMoves moves) {
+    this.moves = moves;
     memory = moves.memory;
     settings = moves.settings;
     now = moves.now;
@@ -40,10 +43,14 @@ final class Inquiries {
 
   /// Of a lease that was read from the store, it is known when it ends: it began so much earlier
   /// unless it was extended.
-  private long since(Lease lease) {
+  long since(Lease lease) {
     return lease.since != Lease.BEFORE_MEMORY
         ? lease.since
         : Math.min(now, lease.deadline - settings.leaseMicros());
+  }
+
+  Lineup lineup() {
+    return memory.hasFlow() ? new FlowInquiries(moves).lineup() : Lineup.NONE;
   }
 
   Whereabouts locate(ItemId id) {
@@ -57,12 +64,15 @@ final class Inquiries {
     long higher = 0;
     boolean exact = true;
     for (Line line : memory.lines.all()) {
+      // how many of these are first depends on the shares
+      int keyed = memory.hasFlow() ? memory.flow().strands.ranking(line.priority()).rows() : 0;
+      exact &= keyed == 0;
       StoredItem waiting = line.window.get(position);
       if (waiting != null && id.names(waiting.head())) {
         return new Whereabouts.Waiting(higher + line.window.countBefore(position), higher, exact);
       }
       known.put(line.priority(), line.window.size());
-      higher += line.window.size();
+      higher += line.window.size() + (long) keyed;
       exact &= !line.hasBeyond();
     }
     ItemHead scheduled = memory.schedule.get(position);
@@ -74,8 +84,12 @@ final class Inquiries {
       return new Whereabouts.Redriven();
     }
     ItemHead dead = memory.dead.get(position);
-    return dead != null && id.names(dead)
-        ? new Whereabouts.Dying()
-        : new Whereabouts.NotInMemory(known);
+    if (dead != null && id.names(dead)) {
+      return new Whereabouts.Dying();
+    }
+    Whereabouts unknown = new Whereabouts.NotInMemory(known);
+    return memory.hasFlow() && !Position.isReady(position)
+        ? new FlowInquiries(moves).locate(id).orElse(unknown)
+        : unknown;
   }
 }

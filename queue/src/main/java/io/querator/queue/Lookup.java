@@ -97,6 +97,7 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
           Command.Redrive _,
           Command.Describe _,
           Command.Holders _,
+          Command.WhoIsNext _,
           Command.Locate _,
           Command.Configure _,
           Command.WakeDead _,

@@ -109,6 +109,12 @@ public final class Partition {
     return loop.stats();
   }
 
+  /// Since when the oldest item has waited that no limit or group holds back, in microseconds since
+  /// 1970, or [Long#MAX_VALUE]. Empty where there are neither strands nor limits.
+  public OptionalLong freeSince() {
+    return loop.freeSince();
+  }
+
   /// When the next scheduled item is due, in microseconds since 1970, or [Long#MAX_VALUE].
   public long firstDue() {
     return loop.firstDue();

@@ -89,6 +89,10 @@ final class PartitionLoop {
   }
 
   /// When the next scheduled item is due, or [Long#MAX_VALUE]; for any thread.
+  OptionalLong freeSince() {
+    return publisher.freeSince();
+  }
+
   long firstDue() {
     return publisher.firstDue();
   }

@@ -2,16 +2,18 @@ package io.querator.queue;
 
 import io.querator.queue.PartitionStats.Status;
 import io.querator.storage.PartitionKey;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Tells other threads how a partition is after each turn. Owned by the partition loop; only
-/// [#stats], [#firstDue] and [#countDue] are for any thread.
+/// [#stats], [#freeSince], [#firstDue] and [#countDue] are for any thread.
 final class Publisher {
   private final PartitionKey key;
   private final WaitingRoom room;
   private final Mailbox mailbox;
   private volatile PartitionStats stats = PartitionStats.of(Status.OPENING);
   private volatile @Nullable Schedule schedule;
+  private volatile OptionalLong freeSince = OptionalLong.empty();
 
   Publisher(PartitionKey key, WaitingRoom room, Mailbox mailbox) {
     this.key = key;
@@ -21,6 +23,10 @@ final class Publisher {
 
   PartitionStats stats() {
     return stats;
+  }
+
+  OptionalLong freeSince() {
+    return freeSince;
   }
 
   long firstDue() {
@@ -37,6 +43,11 @@ final class Publisher {
   /// @param paused whether nothing is leased: no call shall look here then
   void publish(Status status, @Nullable PartitionMemory memory, Totals totals, boolean paused) {
     schedule = memory == null ? null : memory.schedule;
+    if (memory != null && memory.hasFlow()) {
+      freeSince = OptionalLong.of(FlowInquiries.freeSince(memory));
+    } else if (freeSince.isPresent()) {
+      freeSince = OptionalLong.empty();
+    }
     stats = memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused);
     room.sawPriority(stats.priority());
     room.changed();

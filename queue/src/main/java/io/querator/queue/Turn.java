@@ -131,6 +131,7 @@ final class Turn {
           case Command.GiveBack lease -> leased.giveBack(lease);
           case Command.Describe describe -> leased.describe(describe);
           case Command.Holders _ -> new Inquiries(moves).holders();
+          case Command.WhoIsNext _ -> new Inquiries(moves).lineup();
           case Command.Locate(var id) -> new Inquiries(moves).locate(id);
           case Command.Clear clear -> removals.clear(clear);
           case Command.ClearPage page -> removals.clear(page);

@@ -1,5 +1,6 @@
 package io.querator.queue;
 
+import io.querator.storage.ItemFlow;
 import io.querator.storage.Strand;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -12,6 +13,14 @@ public sealed interface Whereabouts {
   /// @param higher how many of these have a higher priority
   /// @param exact false: there are more
   record Waiting(long before, long higher, boolean exact) implements Whereabouts {}
+
+  /// It waits with a tenant or a group.
+  ///
+  /// @param before the waiting items with the same names that are dealt before it
+  /// @param tenantsBefore how many other tenants get an item before its own does
+  /// @param own of its tenant and its group alone
+  record InStrand(ItemFlow names, Lineup.Tally before, long tenantsBefore, Lineup own)
+      implements Whereabouts {}
 
   /// A client holds it.
   ///

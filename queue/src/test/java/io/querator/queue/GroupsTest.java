@@ -107,6 +107,7 @@ class GroupsTest {
         .forEach(items -> small.retry(items.getFirst(), DELAY));
 
     assertThat(small.loop.storedLeases()).filteredOn(Hold::is).hasSize(160);
+    assertThat(small.ask(new Command.WhoIsNext()).tooManyHolds()).isTrue();
     small.loop.restart();
     small.loop.advance(DELAY);
     small.loop.lease(200).forEach(item -> small.retry(item, DELAY));

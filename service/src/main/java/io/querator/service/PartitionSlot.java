@@ -118,6 +118,7 @@ public final class PartitionSlot {
   private @Nullable PartitionFigures figures(Partition partition, long now, boolean stalled) {
     PartitionStats stats = partition.stats();
     boolean schedules = stats.scheduled() > 0;
+    OptionalLong free = partition.freeSince();
     return switch (stats.status()) {
       case SERVING ->
           new PartitionFigures(
@@ -131,7 +132,10 @@ public final class PartitionSlot {
               stats.scheduled(),
               schedules ? partition.countDue(now + PartitionFigures.SOON_MICROS) : 0,
               schedules ? partition.firstDue() : PartitionFigures.NEVER,
-              stats.headSince());
+              stats.headSince(),
+              free.isEmpty()
+                  ? null
+                  : new PartitionFigures.Flow(free.getAsLong(), !stats.hasReady()));
       case FAILING -> PartitionFigures.notServed(index());
       case OPENING, CLOSED -> null;
     };

@@ -114,8 +114,21 @@ public record QueueFigures(
   ///
   /// @param now microseconds since 1970
   public double oldestSeconds(long now) {
-    return known.headSince() == PartitionFigures.NEVER
-        ? 0
-        : Math.max(0, now - known.headSince()) / 1e6;
+    return seconds(known.headSince(), now);
+  }
+
+  /// The same of the items that no limit or group holds back.
+  public double oldestFreeSeconds(long now) {
+    return seconds(known.freeSince(), now);
+  }
+
+  private static double seconds(long since, long now) {
+    return since == PartitionFigures.NEVER ? 0 : Math.max(0, now - since) / 1e6;
+  }
+
+  /// Whether items wait, and limits or groups hold back all of them. Says nothing of a paused
+  /// queue.
+  public boolean isHeldBack() {
+    return waiting() > 0 && known.heldBack() == waiting();
   }
 }

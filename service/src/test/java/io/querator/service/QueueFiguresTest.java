@@ -45,7 +45,8 @@ class QueueFiguresTest {
         0,
         0,
         PartitionFigures.NEVER,
-        NOW - waiting * 1_000_000);
+        NOW - waiting * 1_000_000,
+        null);
   }
 
   private static QueueFigures figures(Set<Long> consumers, PartitionFigures... partitions) {

@@ -52,7 +52,9 @@ public final class QueueList {
           "failing",
           "most tries fail",
           "late",
-          "items wait long");
+          "items wait long",
+          "held_back",
+          "held back");
 
   private QueueList() {}
 

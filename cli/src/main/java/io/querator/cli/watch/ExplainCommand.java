@@ -50,6 +50,9 @@ public final class ExplainCommand extends NodeCommand {
         .getReasonsList()
         .forEach(
             reason -> output().line(("- " + reason.getText() + " " + reason.getAdvice()).strip()));
+    if (answer.hasFigures()) {
+      LineupTable.print(answer.getLineup(), output());
+    }
     String error = answer.getItem().getItem().getError();
     if (!error.isEmpty()) {
       output().line("Its last error:");

@@ -66,6 +66,11 @@ record Notice(Severity severity, String title, String advice) {
           new Notice(Severity.WARNING, "Items wait long in " + name, "Start more workers.");
       case "growing" ->
           new Notice(Severity.CRITICAL, name + " falls behind", "Start more workers.");
+      case "held_back" ->
+          new Notice(
+              Severity.WARNING,
+              "Limits or groups hold items back in " + name,
+              "More workers would not help. See querator explain.");
       case "paused" ->
           new Notice(
               Severity.WARNING,

@@ -140,7 +140,12 @@ public final class Api {
     on(
         calls,
         Call.QUEUE_EXPLAIN,
-        new ExplainHandler(service, queues, items.handler(Call.QUEUE_EXPLAIN, item), find));
+        new ExplainHandler(
+            service,
+            queues,
+            new Lineups(service, forwarding),
+            items.handler(Call.QUEUE_EXPLAIN, item),
+            find));
     onChange(
         calls,
         Call.QUEUES_CREATE,

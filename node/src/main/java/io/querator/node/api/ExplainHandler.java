@@ -4,6 +4,7 @@ import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueItem;
+import io.querator.client.message.QueueLineup;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.node.http.CallAccess;
@@ -29,6 +30,7 @@ import java.util.Optional;
 record ExplainHandler(
     NodeService service,
     QueueLookup queues,
+    Lineups lineups,
     CallHandler<QueueExplainRequest, QueueExplainResponse> item,
     CallHandler<StorageItemsFindRequest, QueueItem> finder)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
@@ -39,12 +41,19 @@ record ExplainHandler(
       return item(request, context);
     }
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    if (context.caller().forwarded() != null) {
+      return QueueExplainResponse.newBuilder().setLineup(lineups.here(queue)).build();
+    }
     Situation situation = situation(queue);
-    Reasons reasons = new Reasons(situation);
+    QueueLineup lineup = lineups.of(queue, situation.figures(), context);
+    Reasons reasons = reasons(queue, situation, lineup);
     QueueExplainResponse.Builder answer =
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
     new QueueDetails(queue, situation, service.member().node())
         .write(lines(queues, queue, situation.figures(), context.access()), answer);
+    if (!lineup.equals(Lineups.NONE)) {
+      answer.setLineup(lineup);
+    }
     if (reach != null) {
       Histories.write(QueueActivity.of(queue, reach, service.peers()), reach, answer);
     }
@@ -82,7 +91,7 @@ record ExplainHandler(
       if (forwarded || e.code() != ReplyCode.RETRY_REQUEST) {
         throw e;
       }
-      return notServed(request, e);
+      return notServed(request, context, e);
     }
     String code = found.getReasons(0).getCode();
     if (forwarded || code.equals(ItemReason.GONE)) {
@@ -91,7 +100,7 @@ record ExplainHandler(
     QueueExplainResponse.Builder answer =
         found.toBuilder().setInfo(QueueInfos.of(queues.find(request.getQueueName()).record()));
     if (code.equals(ItemReason.WAITING)) {
-      answer.addAllReasons(blocking(request));
+      answer.addAllReasons(blocking(request, context, found.getReasonsCount() == 1));
     }
     read(request, context).ifPresent(answer::setItem);
     return answer.build();
@@ -112,12 +121,23 @@ record ExplainHandler(
     }
   }
 
-  private List<QueueReason> blocking(QueueExplainRequest request) {
-    return new Reasons(situation(queues.find(request.getQueueName()))).blocking();
+  /// @param free see [Reasons#blockingItem]
+  private List<QueueReason> blocking(
+      QueueExplainRequest request, CallContext context, boolean free) {
+    ServedQueue queue = queues.find(request.getQueueName());
+    Situation situation = situation(queue);
+    return reasons(queue, situation, lineups.of(queue, situation.figures(), context))
+        .blockingItem(free);
   }
 
-  private QueueExplainResponse notServed(QueueExplainRequest request, ReplyException refusal) {
-    List<QueueReason> blocking = blocking(request);
+  private static Reasons reasons(ServedQueue queue, Situation situation, QueueLineup lineup) {
+    return new Reasons(
+        situation, new FlowReasons(lineup, queue.record().definition()).all(situation.figures()));
+  }
+
+  private QueueExplainResponse notServed(
+      QueueExplainRequest request, CallContext context, ReplyException refusal) {
+    List<QueueReason> blocking = blocking(request, context, true);
     if (blocking.isEmpty()) {
       throw refusal;
     }

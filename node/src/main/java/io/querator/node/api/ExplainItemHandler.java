@@ -2,6 +2,7 @@ package io.querator.node.api;
 
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
+import io.querator.client.message.QueueLineup;
 import io.querator.client.message.QueueReason;
 import io.querator.node.http.CallContext;
 import io.querator.node.http.CallHandler;
@@ -14,6 +15,7 @@ import io.querator.service.NodeService;
 import io.querator.service.PartitionSlot;
 import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
+import io.querator.storage.QueueDefinition;
 import io.querator.storage.StorageException;
 import java.time.Duration;
 import java.util.Optional;
@@ -40,24 +42,29 @@ record ExplainItemHandler(NodeService service, QueueLookup queues, Deadlines dea
   @Override
   public QueueExplainResponse handle(QueueExplainRequest request, CallContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    QueueReason reason =
-        reason(queue, ItemSearches.id(request.getId()), deadlines.of(context, TIMEOUT));
+    ItemId id = ItemSearches.id(request.getId());
+    QueueDefinition definition = queue.record().definition();
+    PartitionSlot slot = queue.partition(id.partition());
+    if (slot == null) {
+      return answer(queue, ItemReason.gone(definition.deadQueue())).build();
+    }
+    Optional<Whereabouts> found =
+        Refusals.value(slot.index(), located(queue, slot, id, deadlines.of(context, TIMEOUT)));
+    long now = Micros.of(service.clock().instant());
+    QueueExplainResponse.Builder answer =
+        answer(queue, ItemReason.of(found, slot.index(), definition.deadQueue(), now));
+    if (found.orElse(null) instanceof Whereabouts.InStrand strand) {
+      QueueLineup own = LineupMessages.of(strand.own(), slot.index());
+      answer.setLineup(own).addAllReasons(new FlowReasons(own, definition).ofNames());
+    }
+    return answer.build();
+  }
+
+  private static QueueExplainResponse.Builder answer(ServedQueue queue, QueueReason reason) {
     return QueueExplainResponse.newBuilder()
         .setQueueName(queue.name())
         .setAnswer(reason.getText())
-        .addReasons(reason)
-        .build();
-  }
-
-  private QueueReason reason(ServedQueue queue, ItemId id, long deadline) {
-    String deadQueue = queue.record().definition().deadQueue();
-    PartitionSlot slot = queue.partition(id.partition());
-    if (slot == null) {
-      return ItemReason.gone(deadQueue);
-    }
-    Optional<Whereabouts> found = Refusals.value(slot.index(), located(queue, slot, id, deadline));
-    long now = Micros.of(service.clock().instant());
-    return ItemReason.of(found, slot.index(), deadQueue, now);
+        .addReasons(reason);
   }
 
   private Outcome<Optional<Whereabouts>> located(

@@ -1,6 +1,7 @@
 package io.querator.node.api;
 
 import io.querator.client.message.QueueReason;
+import io.querator.queue.Lineup;
 import io.querator.queue.Whereabouts;
 import io.querator.queue.Whereabouts.Dying;
 import io.querator.queue.Whereabouts.Leased;
@@ -32,6 +33,7 @@ final class ItemReason {
   private static QueueReason there(Whereabouts found, int partition, String deadQueue, long now) {
     return switch (found) {
       case Waiting waiting -> waiting(partition, waiting);
+      case Whereabouts.InStrand strand -> inStrand(partition, strand);
       case NotInMemory beyond -> waiting(partition, beyond.waiting(Strand.PRIORITY_NORMAL));
       case Leased leased ->
           Reasons.reason(
@@ -92,6 +94,35 @@ final class ItemReason {
         before,
         text + ".",
         "It is delivered after those. Start more workers if that is too slow.");
+  }
+
+  private static QueueReason inStrand(int partition, Whereabouts.InStrand item) {
+    Lineup.Tally before = item.before();
+    String names = FlowReasons.names(item.names().tenant(), item.names().group());
+    String place;
+    if (before.items() > 0) {
+      place =
+          "behind "
+              + (before.more() ? "at least " : "")
+              + Words.count(before.items(), "waiting item");
+    } else {
+      place = before.more() ? "among the items" : "as the next item";
+    }
+    String others =
+        item.tenantsBefore() == 0
+            ? ""
+            : " Before its tenant, it is the turn of "
+                + Words.count(item.tenantsBefore(), "other")
+                + ".";
+    String advice =
+        item.names().group().isEmpty()
+            ? "Tenants take turns; a higher weight in flow.tenants gives one more of them."
+            : "The items of a group go one after the other, however many workers there are.";
+    return Reasons.reason(
+        WAITING,
+        before.items(),
+        "It waits in partition %s %s of %s.%s".formatted(partition, place, names, others),
+        advice);
   }
 
   static QueueReason gone(String deadQueue) {

@@ -23,14 +23,17 @@ enum Notice {
   /// In the last minute more tries failed than succeeded, and ten at least.
   FAILING(Notice::fails),
   /// More items wait at the end of each of the last five minutes than at its beginning.
-  GROWING(Notice::grows),
-  /// The first item has waited for ten lease timeouts, and five minutes at least.
-  LATE(Notice::isLate);
+  GROWING(queue -> grows(queue) && !queue.isBraked()),
+  /// The first item that may go has waited for ten lease timeouts, and five minutes at least.
+  LATE(queue -> isLate(queue, queue.oldestSeconds())),
+  /// It would be growing or late, but because of limits or groups: more workers would not help.
+  HELD_BACK(Notice::isHeldBack);
 
   private static final List<Notice> ALL = List.of(values());
   private static final int GROWTH_MIN = 10;
   private static final int FAILURES_MIN = 10;
   private static final int LATE_LEASES = 10;
+  private static final int KEEPS_UP_SECONDS = 30;
 
   private final Predicate<Subject> holds;
 
@@ -49,8 +52,16 @@ enum Notice {
       return !dead && !definition.pause().lease();
     }
 
+    /// Of the items that no limit or group holds back.
     double oldestSeconds() {
-      return figures.oldestSeconds(now);
+      return figures.oldestFreeSeconds(now);
+    }
+
+    /// Whether the workers keep up with the items that may go, while older ones may not.
+    boolean isBraked() {
+      return figures.isHeldBack()
+          || (oldestSeconds() < KEEPS_UP_SECONDS
+              && figures.oldestSeconds(now) > oldestSeconds() + KEEPS_UP_SECONDS);
     }
   }
 
@@ -100,7 +111,10 @@ enum Notice {
     long failedFirst =
         recent.points(Kind.FAILED).limit(RecentWork.MINUTE_POINTS).asLongStream().sum();
     boolean fails = failedFirst > 0 && recent.sum(Kind.FAILED, RecentWork.MINUTE_POINTS) > 0;
-    return fails || queue.oldestSeconds() > patience;
+    // workers that hang keep their groups and use up the limits
+    boolean hangs = queue.figures().leased() > 0 && recent.sum(Kind.LEASED, RecentWork.POINTS) == 0;
+    return fails
+        || (hangs ? queue.figures().oldestSeconds(queue.now()) : queue.oldestSeconds()) > patience;
   }
 
   private static boolean grows(Subject queue) {
@@ -124,9 +138,17 @@ enum Notice {
     return failed >= FAILURES_MIN && failed > recent.sum(Kind.COMPLETED, RecentWork.MINUTE_POINTS);
   }
 
-  private static boolean isLate(Subject queue) {
+  private static boolean isHeldBack(Subject queue) {
+    double oldest = queue.figures().oldestSeconds(queue.now());
+    // a new owner does not read the items of a paused tenant, so their age is not known
+    boolean unread = queue.isLeasedFrom() && oldest == 0 && queue.figures().leased() == 0;
+    return queue.isBraked()
+        ? unread || grows(queue) || isLate(queue, oldest)
+        : isLate(queue, oldest) && !isLate(queue, queue.oldestSeconds());
+  }
+
+  private static boolean isLate(Subject queue, double seconds) {
     long leases = LATE_LEASES * queue.definition().leaseTimeout().toSeconds();
-    return queue.isLeasedFrom()
-        && queue.oldestSeconds() > Math.max(Duration.ofMinutes(5).toSeconds(), leases);
+    return queue.isLeasedFrom() && seconds > Math.max(Duration.ofMinutes(5).toSeconds(), leases);
   }
 }

@@ -18,7 +18,9 @@ import java.util.TreeMap;
 
 /// Why a queue delivers nothing, for somebody who was woken at night: what blocks all of it first,
 /// then where its items are.
-record Reasons(Situation queue) {
+///
+/// @param heldBack see [FlowReasons]
+record Reasons(Situation queue, List<QueueReason> heldBack) {
   static final String PAUSED = "paused";
   static final String STORAGE_AWAY = "storage_away";
   static final String NOT_SERVED = "not_served";
@@ -53,6 +55,9 @@ record Reasons(Situation queue) {
           ? "No item is ready, and nobody waits for one."
           : "No item is ready, and " + waits(figures.leaseCalls()) + ".";
     }
+    if (figures.isHeldBack()) {
+      return "Limits or groups hold back all items that wait: more workers would not help.";
+    }
     if (queue.isAsked()) {
       return "Items are being delivered.";
     }
@@ -68,6 +73,14 @@ record Reasons(Situation queue) {
   List<QueueReason> all() {
     List<QueueReason> reasons = new ArrayList<>(blocking());
     QueueFigures figures = queue.figures();
+    if (figures.isHeldBack() && heldBack.isEmpty() && !queue.pause().lease()) {
+      reasons.add(
+          reason(
+              FlowReasons.HELD_BACK,
+              figures.waiting(),
+              "Which limit or group it is cannot be told right now.",
+              "Ask again in a few seconds."));
+    }
     if (figures.leased() > 0) {
       reasons.add(leased());
     }
@@ -82,7 +95,20 @@ record Reasons(Situation queue) {
   }
 
   /// What keeps items that are ready from being delivered.
-  List<QueueReason> blocking() {
+  private List<QueueReason> blocking() {
+    return blocking(heldBack, true);
+  }
+
+  /// What keeps one waiting item from being delivered, besides its tenant and group.
+  ///
+  /// @param free whether these let it go
+  List<QueueReason> blockingItem(boolean free) {
+    return blocking(
+        heldBack.stream().filter(one -> one.getCode().equals(FlowReasons.QUEUE_LIMIT)).toList(),
+        free);
+  }
+
+  private List<QueueReason> blocking(List<QueueReason> limits, boolean free) {
     List<QueueReason> reasons = new ArrayList<>();
     Pause pause = queue.pause();
     if (pause.lease() || pause.produce()) {
@@ -106,7 +132,10 @@ record Reasons(Situation queue) {
               "Ask again in a few seconds."));
     }
     if (queue.figures().waiting() > 0 && !pause.lease()) {
-      reasons.add(ready());
+      if (free && !queue.figures().isHeldBack()) {
+        reasons.add(ready());
+      }
+      reasons.addAll(limits);
     }
     return reasons;
   }
@@ -162,7 +191,10 @@ record Reasons(Situation queue) {
   private QueueReason ready() {
     QueueFigures figures = queue.figures();
     long waiting = figures.waiting();
-    String ready = Words.count(waiting, "item") + (waiting == 1 ? " is" : " are") + " ready";
+    String ready =
+        heldBack.isEmpty()
+            ? Words.count(waiting, "item") + (waiting == 1 ? " is" : " are") + " ready"
+            : "Of " + Words.count(waiting, "waiting item") + " some may go";
     if (queue.isAsked()) {
       double rate = figures.recent().completedPerSecond();
       String last =
@@ -172,7 +204,11 @@ record Reasons(Situation queue) {
       return reason(
           BUSY,
           waiting,
-          ready + ", and consumers take them: " + leasedLately() + "." + last,
+          ready
+              + ", and consumers take them: "
+              + leasedLately()
+              + "."
+              + (heldBack.isEmpty() ? last : ""),
           "Start more workers if that is too slow.");
     }
     if (!queue.holders().isEmpty()) {
@@ -192,7 +228,7 @@ record Reasons(Situation queue) {
         waiting,
         ready
             + ", and no consumer asks for them. The first has waited for "
-            + time(figures.oldestSeconds(queue.now()))
+            + time(figures.oldestFreeSeconds(queue.now()))
             + ".",
         "Start a worker. If one runs, look whether it leases from this queue.");
   }
@@ -204,7 +240,7 @@ record Reasons(Situation queue) {
         : Words.number(leased) + " in the last minute";
   }
 
-  private static String time(double seconds) {
+  static String time(double seconds) {
     return Words.time(Duration.ofMillis((long) (seconds * 1_000)));
   }
 

@@ -39,6 +39,10 @@ final class FiguresCodec {
     if (figures.headSince() != PartitionFigures.NEVER) {
       message.setOldest(Math.max(0, now - figures.headSince()));
     }
+    PartitionFigures.Flow flow = figures.flow();
+    if (flow != null) {
+      message.setOldestFree(Math.max(0, now - flow.freeSince())).setHeldBack(flow.heldBack());
+    }
     return message
         .setPartition(figures.index())
         .setEpoch(figures.epoch())
@@ -106,6 +110,13 @@ final class FiguresCodec {
         message.getScheduled(),
         message.getDueSoon(),
         message.hasNextDue() ? now + message.getNextDue() : PartitionFigures.NEVER,
-        message.getOldest() == 0 ? PartitionFigures.NEVER : now - message.getOldest());
+        since(message.getOldest(), now),
+        message.hasOldestFree()
+            ? new PartitionFigures.Flow(since(message.getOldestFree(), now), message.getHeldBack())
+            : null);
+  }
+
+  private static long since(long age, long now) {
+    return age == 0 ? PartitionFigures.NEVER : now - age;
   }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class NoticeTest {
@@ -29,6 +30,8 @@ class NoticeTest {
   private Pause pause = Pause.NONE;
   private int notServed;
   private boolean dead;
+  private long leased;
+  private PartitionFigures.@Nullable Flow flow;
   private final Map<Kind, int[]> recent = new EnumMap<>(Kind.class);
 
   /// @param at what there was in each of the sixty points
@@ -38,7 +41,7 @@ class NoticeTest {
 
   private List<Notice> notices() {
     PartitionFigures partition =
-        new PartitionFigures(0, 1, true, false, true, waiting, 0, 0, 0, 0, NOW - oldest);
+        new PartitionFigures(0, 1, true, false, true, waiting, leased, 0, 0, 0, NOW - oldest, flow);
     QueueFigures figures =
         new QueueFigures(
             "queue",
@@ -136,5 +139,29 @@ class NoticeTest {
     assertThat(notices()).isEmpty();
     oldest = 6_001 * SECOND;
     assertThat(notices()).containsExactly(Notice.LATE);
+  }
+
+  @Test
+  void blamesNoWorkerForWhatLimitsOrGroupsHoldBack() {
+    flow = new PartitionFigures.Flow(PartitionFigures.NEVER, true);
+    assertThat(notices()).isEmpty();
+
+    oldest = 7_000 * SECOND;
+    assertThat(notices()).containsExactly(Notice.HELD_BACK);
+
+    consumers = Set.of();
+    lately(Kind.WAITING, point -> point);
+    assertThat(notices()).containsExactly(Notice.HELD_BACK);
+  }
+
+  @Test
+  void seesSlowOrHangingWorkersAlthoughItemsAreHeldBack() {
+    oldest = 9_000 * SECOND;
+    flow = new PartitionFigures.Flow(NOW - 7_000 * SECOND, false);
+    assertThat(notices()).containsExactly(Notice.STUCK, Notice.LATE);
+
+    flow = new PartitionFigures.Flow(PartitionFigures.NEVER, true);
+    leased = 1;
+    assertThat(notices()).containsExactly(Notice.STUCK, Notice.HELD_BACK);
   }
 }

@@ -39,10 +39,21 @@ class ReasonsTest {
   private Reasons reasons() {
     PartitionFigures partition =
         new PartitionFigures(
-            2, 1, served, false, exact, waiting, leased, scheduled, 0, nextDue, NOW - 31 * MINUTE);
+            2,
+            1,
+            served,
+            false,
+            exact,
+            waiting,
+            leased,
+            scheduled,
+            0,
+            nextDue,
+            NOW - 31 * MINUTE,
+            null);
     QueueFigures figures =
         new QueueFigures("queue", List.of(partition), leaseCalls, Set.of(), recent);
-    return new Reasons(new Situation(figures, pause, holders, NOW, unserved));
+    return new Reasons(new Situation(figures, pause, holders, NOW, unserved), List.of());
   }
 
   /// The answer, then each reason with its code and number, and what to do.

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
+import io.querator.client.message.LineupTenant;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
+import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueHolder;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueuePartition;
@@ -14,7 +16,9 @@ import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.QueueReleaseRequest;
+import io.querator.client.message.QueueTenant;
 import io.querator.client.message.Reply;
+import io.querator.client.message.StorageItem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -146,5 +150,51 @@ class ExplainIT {
     queue.complete(queue.lease(2));
     assertThat(codes(queue, second)).containsExactly("gone");
     assertThat(codes(queue, Contract.FOREIGN_ID)).containsExactly("gone");
+  }
+
+  @Test
+  void saysWhichLimitOrGroupHoldsItemsBack() {
+    TestQueue queue =
+        server.queue(info ->
+            info.setLeaseTimeout("5m")
+                .setFlow(
+                    QueueFlow.newBuilder()
+                        .addTenants(QueueTenant.newBuilder().setName("off").setPaused(true))
+                        .addTenants(QueueTenant.newBuilder().setName("full").setMaxLeased(1))));
+    TenantItemsIT.produce(queue, "off//1", "full//1", "full//2", "a/g/1", "a/g/2");
+    assertThat(queue.lease(10).getItemsList()).hasSize(2);
+    List<StorageItem> items = queue.items();
+
+    QueueExplainResponse held = explain(server.api(), queue, "");
+    assertThat(held.getAnswer()).startsWith("Limits or groups hold back all items");
+    assertThat(codes(held)).containsExactly("tenant_paused", "tenant_limit", "group", "leased");
+    assertThat(held.getReasons(1).getText())
+        .startsWith("Tenant 'full' has 1 of 1 item leased, the longest for ");
+    assertThat(held.getReasons(2).getText())
+        .startsWith("The group 'g' of tenant 'a' waits for item " + items.get(3).getId());
+
+    TenantItemsIT.produce(queue, "free//1");
+    assertThat(explain(server.api(), queue, "").getLineup().getTenantsList())
+        .extracting(LineupTenant::getName)
+        .containsExactly("free", "off", "full", "a");
+    assertThat(codes(queue, items.getFirst().getId())).containsExactly("waiting", "tenant_paused");
+    assertThat(codes(queue, items.getLast().getId())).containsExactly("waiting", "group");
+    assertThat(codes(queue, queue.items().getLast().getId())).containsExactly("waiting", "busy");
+  }
+
+  @Test
+  void saysThatTheQueueIsAtItsLimit() {
+    TestQueue queue =
+        server.queue(
+            info -> info.setLeaseTimeout("5m").setFlow(QueueFlow.newBuilder().setMaxLeased(2)));
+    queue.produce("a", "b", "c");
+    assertThat(explain(server.api(), queue, "").hasLineup()).isFalse();
+
+    queue.lease(10);
+
+    assertThat(codes(queue, queue.items().getLast().getId()))
+        .containsExactly("waiting", "queue_limit");
+    assertThat(explain(server.api(), queue, "").getReasons(0).getText())
+        .isEqualTo("The queue has 2 of 2 items leased.");
   }
 }

@@ -11,7 +11,9 @@ import io.querator.client.ReplyCode;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.DeadGroup;
 import io.querator.client.message.DeadOverviewRequest;
+import io.querator.client.message.LineupTenant;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueFlow;
@@ -25,6 +27,7 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRetryItem;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueTenant;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
@@ -370,6 +373,37 @@ class SeveralNodesIT {
       QueueExplainResponse item =
           ExplainIT.explain(cluster.api(node), queue, leased.getItems(0).getId());
       assertThat(item.getAnswer()).as(node).startsWith("'worker' has had it for ");
+    }
+  }
+
+  @Test
+  void tellsWhoWaitsAndClearsATenantThroughAnyNode() {
+    TestQueue queue = queue("a");
+    queue.update(info ->
+        info.setFlow(QueueFlow.newBuilder().addTenants(QueueTenant.newBuilder().setPaused(true))));
+    List<String> tenants = new ArrayList<>(List.of("a", "b", "c", "d", "e", "f", "g", "h"));
+    tenants.forEach(tenant -> TenantItemsIT.produce(queue, tenant + "//1"));
+
+    for (String node : NODES) {
+      Reply _ =
+          cluster
+              .api(node)
+              .ok(
+                  Call.QUEUE_CLEAR,
+                  QueueClearRequest.newBuilder()
+                      .setQueueName(queue.name())
+                      .setQueue(true)
+                      .setTenant(tenants.removeFirst()));
+      // a node that is slow to answer is left out
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> {
+            QueueExplainResponse all = ExplainIT.explain(cluster.api(node), queue, "");
+            assertThat(all.getAnswer()).startsWith("Limits or groups hold back all items");
+            assertThat(all.getLineup().getTenantsList())
+                .extracting(LineupTenant::getName)
+                .isEqualTo(tenants);
+          });
     }
   }
 

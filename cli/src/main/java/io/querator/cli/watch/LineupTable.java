@@ -1,0 +1,47 @@
+package io.querator.cli.watch;
+
+import io.querator.cli.shell.Column;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Listing;
+import io.querator.cli.shell.Output;
+import io.querator.cli.shell.Words;
+import io.querator.client.message.LineupTenant;
+import io.querator.client.message.QueueLineup;
+import java.math.BigDecimal;
+import java.util.List;
+
+/// Who is next, a row for each tenant.
+final class LineupTable {
+  private LineupTable() {}
+
+  static void print(QueueLineup lineup, Output output) {
+    List<LineupTenant> tenants = lineup.getTenantsList();
+    List<Column<LineupTenant>> columns =
+        List.of(
+            Column.fixed("NEXT", one -> one.getHeldBy().isEmpty() ? tenants.indexOf(one) + 1 : "-"),
+            Column.text("TENANT", one -> one.getName().isEmpty() ? "(none)" : one.getName()),
+            Column.fixed("HELD BY", one -> one.getHeldBy().isEmpty() ? "-" : one.getHeldBy()),
+            Column.number("WAITING", one -> one.getWaiting() + (one.getAtLeast() ? "+" : "")),
+            Column.number(
+                "LEASED",
+                one ->
+                    one.getLeased() + (one.getMaxLeased() > 0 ? " of " + one.getMaxLeased() : "")),
+            Column.number("RATE", one -> one.getRate() > 0 ? plain(one.getRate()) + "/s" : "-"),
+            Column.number("WEIGHT", one -> plain(one.getWeight())),
+            Column.number("PRIORITY", LineupTenant::getPriority));
+    if (!tenants.isEmpty()) {
+      output.line("");
+      new Listing<>(output, columns, Json::of).add(tenants).end();
+    }
+    if (lineup.getMoreTenants() > 0) {
+      output.line("and " + Words.count(lineup.getMoreTenants(), "more tenant"));
+    }
+    if (lineup.getIncomplete()) {
+      output.note("some partitions did not say who is next");
+    }
+  }
+
+  private static String plain(double number) {
+    return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+  }
+}
