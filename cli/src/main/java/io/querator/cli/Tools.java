@@ -37,6 +37,7 @@ import java.util.function.ToIntFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /// The commands that people type beside a server.
 public final class Tools {
@@ -72,7 +73,8 @@ public final class Tools {
     commands.put("context", () -> new ContextCommand(shell));
     commands.put("keys", () -> new KeysCommand(shell));
     commands.put("api", () -> new ApiCommand(shell));
-    commands.put("completion", () -> new CompletionCommand(shell, () -> parser(all(), "")));
+    commands.put(
+        "completion", () -> new CompletionCommand(shell, () -> parser(all(), List.of("--help"))));
     commands.put("partitions", () -> new PartitionsCommand(shell));
     commands.put("cluster", () -> new ClusterCommand(shell));
     commands.put("demo", () -> new DemoCommand(shell));
@@ -111,7 +113,7 @@ public final class Tools {
     ToIntFunction<CommandFailure> failed =
         command instanceof ShellCommand own ? own::failed : output::error;
     try {
-      return parser(List.of(command), arguments.size() > 1 ? arguments.get(1) : "ls")
+      return parser(List.of(command), arguments.subList(1, arguments.size()))
           .setParameterExceptionHandler((wrong, _) -> output.error(WrongArguments.failure(wrong)))
           .setExecutionExceptionHandler(
               (thrown, _, _) -> failed.applyAsInt(CommandFailure.of(thrown)))
@@ -127,11 +129,12 @@ public final class Tools {
     return commands.values().stream().map(Supplier::get).toList();
   }
 
-  /// @param word after the command's name: if it names a sub-command, the others are not read
-  private CommandLine parser(List<Callable<Integer>> known, String word) {
+  /// @param arguments after the command's name: if they name a sub-command, the others are not read
+  private CommandLine parser(List<Callable<Integer>> known, List<String> arguments) {
     CommandLine parser = new CommandLine(CommandSpec.create().name("querator"));
     for (Callable<Integer> command : known) {
       CommandLine line = new CommandLine(command);
+      String word = firstWord(line.getCommandSpec(), arguments).orElse("ls");
       List<Method> named = CommandLine.getCommandMethods(command.getClass(), word);
       for (Method method :
           named.isEmpty() ? CommandLine.getCommandMethods(command.getClass(), null) : named) {
@@ -152,6 +155,21 @@ public final class Tools {
                 shell.coloured() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
         .setOut(new PrintWriter(shell.out(), true, UTF_8))
         .setErr(new PrintWriter(shell.err(), true, UTF_8));
+  }
+
+  /// The first argument that is neither an option with a value nor that value.
+  private static Optional<String> firstWord(CommandSpec command, List<String> arguments) {
+    int index = 0;
+    while (index < arguments.size()) {
+      String argument = arguments.get(index);
+      String name = argument.split("=", 2)[0];
+      OptionSpec option = command.optionsMap().get(name);
+      if (option == null || option.arity().min() != 1) {
+        return Optional.of(argument);
+      }
+      index += name.equals(argument) ? 2 : 1;
+    }
+    return Optional.empty();
   }
 
   private static void styleHelp(CommandLine command) {

@@ -81,6 +81,15 @@ final class CommandsIT {
   }
 
   @Test
+  void findsTheSubCommandBehindOptions() {
+    user.ok("queues --output=json --timeout 1m create behind");
+
+    assertThat(user.ok("queues -o json").each("queue_name")).contains("behind");
+    assertThat(user.ok("queues -ojson list behind").json()).hasSize(2);
+    assertThat(user.ok("queues -o json --help").out()).contains("make a queue and its dead queue");
+  }
+
+  @Test
   void removesOnlyWhenItIsToldTo() {
     user.ok("queues create removed");
     user.ok("produce removed a b");
