@@ -59,7 +59,8 @@ paths:
       operationId: queueProduce
       summary: Adds items to a queue.
       description: |
-        All items go to one partition, in order, all or none, and are on disk before 200 is answered. `enqueue_at`
+        All items go to one partition, in order, all or none, and are on disk before 200 is answered. Where they have
+        tenants or groups and the queue has several partitions, that holds for each tenant, or group without one. `enqueue_at`
         makes an item scheduled: hidden until then. Without `request_timeout` the time-out is `1m`, except in requests
         without an `Accept` header, where it is required. With an idempotency key a repeat within 15 minutes adds
         nothing and is answered like the first. Clients that ask for all fields are told the `partition`, the `ids` of
@@ -1454,6 +1455,8 @@ paths:
         - '400 tenant is invalid; cannot be greater than ''500'' characters'
         - '400 group is invalid; cannot contain a NUL character'
         - '400 group is invalid; cannot be greater than ''500'' characters'
+        - '400 is_leased is invalid; an item of a group must wait for its turn, import it without a lease'
+        - '400 partition is invalid; the tenant or group of item <i> lies in partition <p>, import it there or use queue.produce'
         - '400 tenant and group are invalid; a node of the cluster is too old'
         - 400 priority is invalid; a node of the cluster is too old
         - 400 lease_deadline is invalid; not within the years 1 to 9999

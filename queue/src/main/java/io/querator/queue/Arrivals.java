@@ -108,7 +108,8 @@ final class Arrivals {
   }
 
   private ItemHead insertScheduled(NewItem item, long createdAt, long expireAt) {
-    strand(item.content()); // so that it is looked up when the item is due
+    long strand = strand(item.content()); // so that it is looked up when the item is due
+    moves.anchor(strand, item.enqueueAt(), 0);
     long position = memory.nextNotReady();
     long placedAt = memory.placedAt(moves.now);
     ItemHead head =
@@ -195,6 +196,8 @@ final class Arrivals {
       moves.changes.insert(new StoredItem(head, item.content()));
       if (!Strand.isKeyed(dueAt)) {
         line.appendLeased(head.position(), before);
+      } else {
+        moves.rows().written(head);
       }
       memory.counts.add(head);
     } else {

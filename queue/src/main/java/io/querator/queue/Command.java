@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.storage.Home;
 import io.querator.storage.ItemContent;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
@@ -9,6 +10,7 @@ import io.querator.storage.KeyHash;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What a partition can be asked to do. `R` is the value of its [Outcome.Done]. Times are
@@ -48,6 +50,11 @@ public sealed interface Command<R> {
       this(newItems, arrivedAt, key, false);
     }
 
+    /// The same with some of its items, which are counted from 0.
+    public Produce only(List<Integer> some) {
+      return new Produce(some.stream().map(newItems::get).toList(), arrivedAt, key, wantsIds);
+    }
+
     boolean hasUnique() {
       for (NewItem item : newItems) {
         if (item.unique() != null) {
@@ -59,7 +66,7 @@ public sealed interface Command<R> {
 
     @Override
     public int items() {
-      return newItems.size();
+      return Math.max(1, newItems.size());
     }
 
     @Override
@@ -295,6 +302,42 @@ public sealed interface Command<R> {
     public ImportItem {
       requireNonNull(content, "content");
       requireNonNull(sourceId, "sourceId");
+    }
+  }
+
+  /// Executes a [Produce], [Import] or [TakeDead] of items that have a [Home]. Answers with
+  /// nothing, and adds nothing, if the sender's layout is out of date, or one of the homes has left
+  /// the partition.
+  record AtHome<R>(Admission admission, Command<R> brought) implements Command<Optional<R>> {
+    public AtHome {
+      if (admission.homes().size() != brought.items()) {
+        throw new IllegalArgumentException(
+            admission.homes().size() + " homes for " + brought.items() + " items");
+      }
+    }
+
+    @Override
+    public int items() {
+      return brought.items();
+    }
+
+    @Override
+    public long bytes() {
+      return brought.bytes();
+    }
+  }
+
+  /// Tells what is here of `homes` and `keys`. Answers with nothing if `layout` is out of date.
+  record FindHomes(Layout layout, Set<Home> homes, Set<KeyHash> keys)
+      implements Command<Optional<Presence>> {
+    public FindHomes {
+      homes = Set.copyOf(homes);
+      keys = Set.copyOf(keys);
+    }
+
+    @Override
+    public int items() {
+      return Math.max(1, Math.max(homes.size(), keys.size() / 2));
     }
   }
 

@@ -22,7 +22,8 @@ public record DeadItem(String sourceId, ItemContent content) {
     return KeyHash.of(KEY_KIND, sourceId);
   }
 
-  KeyHash key() {
+  /// What [DeadLetters#forget] is told of it.
+  public KeyHash key() {
     return key(sourceId);
   }
 

@@ -23,6 +23,8 @@ final class FlowControl {
   final Contents contents;
   final StrandExpiry expiry = new StrandExpiry();
   final UniqueKeys uniqueKeys = new UniqueKeys();
+  final Anchors anchors = new Anchors();
+  final Vacancy vacancy = new Vacancy();
 
   /// Items that were dealt by priority since the last overdue one.
   long sinceOverdue;
@@ -52,6 +54,8 @@ final class FlowControl {
     strands.walk.begin();
     expiry.watch(now);
     uniqueKeys.watch(now);
+    anchors.sweep.watch(now);
+    vacancy.keyed(now);
   }
 
   void beginTurn(Flow settings, long at) {
@@ -94,7 +98,8 @@ final class FlowControl {
       return Long.MIN_VALUE;
     }
     long token = Math.min(throttle.nextToken(), tenants.nextToken());
-    long upkeep = Math.min(expiry.nextStep(), uniqueKeys.nextStep());
+    long upkeep =
+        Math.min(expiry.nextStep(), Math.min(uniqueKeys.nextStep(), anchors.sweep.nextStep()));
     return Math.min(Math.min(token, upkeep), groups.nextEnd());
   }
 

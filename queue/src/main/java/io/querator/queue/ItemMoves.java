@@ -1,5 +1,6 @@
 package io.querator.queue;
 
+import io.querator.storage.Home;
 import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemExtra.Death;
 import io.querator.storage.ItemFlow;
@@ -168,7 +169,16 @@ final class ItemMoves {
     }
   }
 
+  /// Keeps the [Home] of `strand`, if it has one, in this partition: see [Anchors#add].
+  void anchor(long strand, long dueAt, long until) {
+    if (Strand.isKeyed(strand)) {
+      memory.flow().anchors.add(Home.of(strand), dueAt, until);
+      memory.flow().vacancy.used(Home.of(strand), false, now);
+    }
+  }
+
   private void postpone(ItemHead head, int attempts, long dueAt, String error) {
+    anchor(head.dueAt(), dueAt, 0);
     ItemExtra noted = noted(head, error, Death.NONE);
     Move move = move(head, memory.nextNotReady(), dueAt, attempts, null, null, noted);
     changes.move(move);
@@ -221,6 +231,7 @@ final class ItemMoves {
 
   /// Sends a ready item that memory holds no longer to `queue`, as one that was not tried yet.
   void redrive(ItemHead head, String queue) {
+    anchor(head.dueAt(), now, 0);
     forgetSource(head);
     ItemExtra noted = noted(head, "", Death.NONE).redriven(queue);
     long to = memory.nextNotReady();

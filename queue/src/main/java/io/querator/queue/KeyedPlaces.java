@@ -67,7 +67,8 @@ final class KeyedPlaces {
   /// The ids that `items` were given when they came first; empty if that is not known.
   static List<ItemId> ids(KeyEntry entry, PartitionKey partition, List<NewItem> items) {
     int which = entry.count() >>> COUNT_BITS & (1 << SCHEDULED_BITS) - 1;
-    if (which == 0) {
+    // a repeat may be split otherwise than the first request
+    if (which == 0 || (entry.count() & (1 << COUNT_BITS) - 1) != items.size()) {
       return List.of();
     }
     int second = (entry.count() >>> COUNT_BITS + SCHEDULED_BITS) - (1 << SECOND_BITS - 1);

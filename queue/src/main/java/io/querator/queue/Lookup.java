@@ -83,6 +83,13 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
             keys.add(item.lateKey());
             keys.add(ItemMoves.sourceKey(item.sourceId()));
           });
+      case Command.AtHome<?> atHome -> {
+        addKeys(atHome.brought(), keys);
+        for (int item = 0; item < atHome.items(); item++) {
+          keys.addAll(ArrivalKeys.of(atHome, item));
+        }
+      }
+      case Command.FindHomes question -> keys.addAll(question.keys());
       case Command.FindKey(var key) -> keys.add(key);
       case Command.Complete _,
           Command.Retry _,

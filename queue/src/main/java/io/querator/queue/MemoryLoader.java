@@ -56,6 +56,7 @@ final class MemoryLoader {
     OptionalLong seal = Seal.among(stored);
     if (seal.isEmpty()) {
       List<StoredLease> leases = new ArrayList<>(stored);
+      leases.removeIf(memory.layout::load);
       boolean hasNotes = leases.removeIf(memory::loadNote);
       // an older version deletes notes, but no rows
       boolean hasStrandRows = notQueued();

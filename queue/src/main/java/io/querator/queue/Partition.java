@@ -202,7 +202,9 @@ public final class Partition {
     if (status == Status.FAILING) {
       return new NotExecuted<>(Reason.FAILING);
     }
-    boolean brings = submission.command instanceof Command.Produce;
+    boolean brings =
+        submission.command instanceof Command.Produce
+            || submission.command instanceof Command.AtHome<?>(_, Command.Produce _);
     boolean gathers =
         submission.command.gathers() && remaining(submission.deadline) > GATHERS_MICROS;
     if ((brings && context.full().getAsBoolean()) || !mailbox.offer(submission, gathers)) {

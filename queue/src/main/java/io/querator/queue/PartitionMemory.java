@@ -30,6 +30,7 @@ final class PartitionMemory {
   final UntoldLeases untold;
 
   final EndedLeases endedLeases = new EndedLeases();
+  final LayoutNote layout = new LayoutNote();
 
   private final PartitionKey key;
 

@@ -1,6 +1,7 @@
 package io.querator.queue;
 
 import io.querator.storage.FlowLimit;
+import io.querator.storage.Home;
 import io.querator.storage.Strand;
 import io.querator.storage.TenantRule;
 import java.util.Collection;
@@ -9,10 +10,12 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The tenants that a partition knows, each under its rule. Owned by the partition loop.
 ///
@@ -84,6 +87,39 @@ final class Tenants {
     if (tenant.throttle.leased() == 0) {
       working.remove(tenant);
     }
+  }
+
+  /// What is in the bucket of a tenant; empty if it is full.
+  Optional<Double> tokens(Home home) {
+    Tenant tenant = byKey.get(home.key());
+    if (tenant == null) {
+      tenant = new Tenant(home.key(), new Throttle(emptyAt), lastMean);
+      applyRule(tenant);
+    }
+    tenant.throttle.fill(now);
+    return tenant.throttle.isFull() ? Optional.empty() : Optional.of(tenant.throttle.tokens());
+  }
+
+  /// Whether the buckets of `some` tenants are full, and those of all that it does not know.
+  boolean areFull(Predicate<Home> some) {
+    for (TenantRule rule : rules.values()) {
+      Throttle unknown = new Throttle(emptyAt);
+      unknown.follow(rule.limit(), now);
+      if (!unknown.isFull()) {
+        return false;
+      }
+    }
+    return byKey.keySet().stream()
+        .map(Home::new)
+        .filter(some)
+        .allMatch(home -> tokens(home).isEmpty());
+  }
+
+  /// A tenant comes from a partition where it had `left` tokens. It is to be [#filed].
+  Tenant lower(Home home, double left) {
+    Tenant tenant = of(Strand.of(Strand.PRIORITY_NORMAL, home.key()));
+    tenant.throttle.lower(left, now);
+    return tenant;
   }
 
   /// Brings its bucket up to date, and notes what it waits for.

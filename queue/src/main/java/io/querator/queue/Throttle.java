@@ -59,6 +59,16 @@ final class Throttle {
         : filledAt + (long) Math.ceil((1 - tokens) / limit.rate() * MICROS_PER_SECOND);
   }
 
+  double tokens() {
+    return tokens;
+  }
+
+  /// Leaves at most `left` tokens in the bucket.
+  void lower(double left, long now) {
+    fill(now);
+    tokens = Math.min(tokens, left);
+  }
+
   /// Whether the bucket remembers no delivery.
   boolean isFull() {
     return limit.rate() == 0 || tokens >= limit.tokensMax();

@@ -94,6 +94,7 @@ final class Turn {
     if (memory().hasFlow()) {
       memory().flow().expiry.step(moves);
       memory().flow().uniqueKeys.step(moves);
+      memory().flow().anchors.step(moves);
     }
     takeBackUntold();
     time.run(strands);
@@ -103,6 +104,7 @@ final class Turn {
   /// Finds out who may go. After the commands.
   void catchUp() {
     if (memory().hasFlow()) {
+      memory().flow().anchors.write(moves);
       memory().flow().catchUp(moves.rows());
     }
   }
@@ -122,6 +124,8 @@ final class Turn {
           case Command.Produce produce -> arrivals.produce(produce);
           case Command.Import imported -> arrivals.imported(imported);
           case Command.TakeDead dead -> arrivals.takeDead(dead);
+          case Command.AtHome<?> atHome -> new Reception(moves, arrivals).take(atHome, this::value);
+          case Command.FindHomes question -> new Reception(moves, arrivals).find(question);
           case Command.FindKey(var key) -> Optional.ofNullable(arrivals.known(key));
           case Command.Complete complete -> leased.complete(complete);
           case Command.Retry retry -> leased.retry(retry);

@@ -9,6 +9,7 @@ import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemFlow;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyEntry;
+import io.querator.storage.KeyHash;
 import io.querator.storage.Move;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.PositionRange;
@@ -164,6 +165,11 @@ final class TurnRows {
       }
     }
     return stored;
+  }
+
+  /// Those of `hashes` that are stored.
+  Collection<KeyEntry> keys(Set<KeyHash> hashes, long now) {
+    return store.keys(memory.opened(), hashes, Lookup.minute(now)).values();
   }
 
   /// The first `max` stored keys after `after`.

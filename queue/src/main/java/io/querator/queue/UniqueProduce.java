@@ -155,6 +155,7 @@ final class UniqueProduce {
     UniqueKeys.Entry running = running(group);
     long until =
         running != null ? running.until() : moves.now + memory.clockOffset + unique.windowMicros();
+    moves.anchor(group.strand(), 0, until);
     KeyEntry old = keys.get(group);
     if (old != null) {
       moves.changes.removeKey(old.hash());

@@ -61,7 +61,7 @@ class UniqueTest {
     assertThat(queue.produce(within, NOW, "/a/2").ids()).isEqualTo(first);
     queue.loop.clock.advance(DELAY);
     assertThat(queue.produce(within, NOW, "/a/3", "/a/4").duplicates()).containsExactly(1);
-    assertThat(queue.loop.storedKeys()).hasSize(1);
+    assertThat(queue.loop.storedKeys()).as("its key and its anchor").hasSize(2);
     queue.loop.advance(DELAY);
     assertThat(queue.loop.storedKeys()).isEmpty();
   }

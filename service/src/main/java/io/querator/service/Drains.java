@@ -122,6 +122,7 @@ final class Drains {
         slot.call(new Command.Describe(new long[0]), deadline());
     if (partition == null
         || !(described instanceof Outcome.Done<Command.Description>(var description))
+        || (description.marks().hasStrands() && !queue.homes().isVacated(slot, deadline()))
         || !slot.isCertainlyEmpty()) {
       return false;
     }

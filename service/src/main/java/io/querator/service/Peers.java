@@ -1,11 +1,14 @@
 package io.querator.service;
 
 import io.querator.cluster.NodeId;
+import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
 import io.querator.queue.DeadItem;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeaseHolder;
 import io.querator.queue.Outcome;
+import io.querator.queue.Presence;
+import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
@@ -90,6 +93,17 @@ public interface Peers {
 
   /// Ends a lease that was asked for by [#lease], for a client which has gone.
   void giveBack(Target target, GiveBack lease);
+
+  /// Adds the items without a home of a request that was split.
+  Outcome<Produced> produce(Target target, Command.Produce command, long deadline);
+
+  Outcome<Optional<Produced>> produceAtHome(
+      Target target, Command.AtHome<Produced> command, long deadline);
+
+  Outcome<Optional<Boolean>> redriveAtHome(
+      Target target, Command.AtHome<Boolean> command, long deadline);
+
+  Outcome<Optional<Presence>> findHomes(Target target, Command.FindHomes command, long deadline);
 
   Outcome<Boolean> takeDead(Target target, List<DeadItem> items, long deadline);
 

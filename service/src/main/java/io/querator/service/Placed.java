@@ -11,4 +11,16 @@ public record Placed<R>(int partition, Outcome<R> outcome) {
   public Placed {
     requireNonNull(outcome, "outcome");
   }
+
+  /// The same failure, of a command with another answer.
+  <T> Placed<T> failed() {
+    return new Placed<>(
+        partition,
+        switch (outcome) {
+          case Outcome.NotExecuted<R>(var reason) -> new Outcome.NotExecuted<>(reason);
+          case Outcome.Unknown<R>(var late) -> new Outcome.Unknown<>(late);
+          case Outcome.Refused<R>(var message) -> new Outcome.Refused<>(message);
+          case Outcome.Done<R> _ -> throw new IllegalStateException("it has not failed");
+        });
+  }
 }

@@ -85,6 +85,11 @@ public final class ProduceCalls {
     closed = reason;
   }
 
+  /// Null as long as it is open.
+  @Nullable Reason closed() {
+    return closed;
+  }
+
   private Placed<Produced> anywhere(Produce command, Forwarder forwarder, long deadline) {
     Moving moving = Moving.before(deadline, clock);
     List<PartitionSlot> tried = List.of();

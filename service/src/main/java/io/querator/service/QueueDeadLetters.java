@@ -9,21 +9,26 @@ import io.querator.queue.DropReason;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.storage.Home;
 import io.querator.storage.KeyHash;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The way to partition 0 of a dead queue, or to the [RedriveGoal] of redriven items, on this node
-/// or another. Safe for use by many threads.
+/// The way to partition 0 of a dead queue, or to the [Home] or [RedriveGoal] of redriven items, on
+/// this node or another. Safe for use by many threads.
 final class QueueDeadLetters implements DeadLetters {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int TAKEN_MAX = 100_000;
   private static final Logger log = LoggerFactory.getLogger(QueueDeadLetters.class);
 
   private final Queues queues;
@@ -31,6 +36,9 @@ final class QueueDeadLetters implements DeadLetters {
   private final InstantSource clock;
   private final DroppedItems droppedItems;
   private final Predicate<Duration> catchUp;
+
+  /// By its key, the partition that has taken an item with a home, until it is told to forget that.
+  private final Map<KeyHash, Integer> takenAt = new ConcurrentHashMap<>();
 
   /// @param catchUp see [NodeService#catchUp(Duration)]
   QueueDeadLetters(
@@ -53,12 +61,7 @@ final class QueueDeadLetters implements DeadLetters {
     if (queue == null) {
       return queues.isLoaded() ? Delivery.NO_SUCH_QUEUE : Delivery.FAILED;
     }
-    PartitionSlot slot = goal.in(queue);
-    NodeId owner = slot.owner();
-    Outcome<Boolean> outcome =
-        owner == null
-            ? slot.call(new TakeDead(items), deadline())
-            : peers.takeDead(target(owner, queue, slot), items, deadline());
+    Outcome<Boolean> outcome = take(queue, goal.in(queue), items);
     return switch (outcome) {
       case Outcome.Done<Boolean> _ -> Delivery.TAKEN;
       case NotExecuted<Boolean>(var reason) ->
@@ -74,6 +77,29 @@ final class QueueDeadLetters implements DeadLetters {
         yield Delivery.FAILED;
       }
     };
+  }
+
+  /// @param slot for the items that have no home, as dead ones have not
+  private Outcome<Boolean> take(ServedQueue queue, PartitionSlot slot, List<DeadItem> items) {
+    List<DeadItem> homeless = new ArrayList<>();
+    List<DeadItem> homed = new ArrayList<>();
+    items.forEach(item -> (Home.of(item.content()).isNone() ? homeless : homed).add(item));
+    if (!homed.isEmpty()) {
+      if (takenAt.size() > TAKEN_MAX) {
+        takenAt.clear(); // left by sources that have moved away; a key that stays costs a row
+      }
+      Outcome<Boolean> outcome =
+          queue
+              .homes()
+              .redrive(homed, (item, partition) -> takenAt.put(item.key(), partition), deadline());
+      if (homeless.isEmpty() || !(outcome instanceof Outcome.Done<Boolean>)) {
+        return outcome;
+      }
+    }
+    NodeId owner = slot.owner();
+    return owner == null
+        ? slot.call(new TakeDead(homeless), deadline())
+        : peers.takeDead(target(owner, queue, slot), homeless, deadline());
   }
 
   @Override
@@ -92,19 +118,30 @@ final class QueueDeadLetters implements DeadLetters {
   public void forget(String deadQueue, List<KeyHash> keys) {
     RedriveGoal goal = RedriveGoal.of(deadQueue);
     ServedQueue queue = queues.find(goal.queue());
-    if (queue != null && !keys.isEmpty()) {
-      PartitionSlot slot = goal.in(queue);
-      NodeId owner = slot.owner();
-      Outcome<Boolean> outcome =
-          owner == null
-              ? slot.call(new ForgetDead(keys), deadline())
-              : peers.forgetDead(target(owner, queue, slot), keys, deadline());
-      if (!(outcome instanceof Outcome.Done<Boolean>)) {
-        log.atDebug()
-            .addKeyValue("queue", deadQueue)
-            .addKeyValue("keys", keys.size())
-            .log("keys of dead items are kept");
-      }
+    Map<RedriveGoal, List<KeyHash>> byGoal = new HashMap<>();
+    for (KeyHash key : keys) {
+      Integer home = takenAt.remove(key);
+      byGoal
+          .computeIfAbsent(
+              home == null ? goal : new RedriveGoal(goal.queue(), home), _ -> new ArrayList<>())
+          .add(key);
+    }
+    if (queue != null) {
+      byGoal.forEach((where, some) -> forget(queue, where.in(queue), some));
+    }
+  }
+
+  private void forget(ServedQueue queue, PartitionSlot slot, List<KeyHash> keys) {
+    NodeId owner = slot.owner();
+    Outcome<Boolean> outcome =
+        owner == null
+            ? slot.call(new ForgetDead(keys), deadline())
+            : peers.forgetDead(target(owner, queue, slot), keys, deadline());
+    if (!(outcome instanceof Outcome.Done<Boolean>)) {
+      log.atDebug()
+          .addKeyValue("queue", queue.name())
+          .addKeyValue("keys", keys.size())
+          .log("keys of dead items are kept");
     }
   }
 

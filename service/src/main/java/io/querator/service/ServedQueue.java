@@ -47,6 +47,7 @@ public final class ServedQueue {
   private final InstantSource clock;
   private final LeaseCalls leases;
   private final ProduceCalls produces;
+  private final HomeCalls homes;
   private final PartitionChoice choice;
   private final AtomicInteger producing = new AtomicInteger();
   private final AtomicInteger leasing = new AtomicInteger();
@@ -90,6 +91,7 @@ public final class ServedQueue {
             () -> Micros.of(clock.instant()) - view.settings().flow().patienceMicros());
     leases = new LeaseCalls(() -> view.slots(), choice, clock, waitersMax, otherNodes);
     produces = new ProduceCalls(() -> view, choice, clock, otherNodes.peers());
+    homes = new HomeCalls(this::view, produces, otherNodes.peers(), clock);
     partitions = new PartitionsReader(leases.room(), clock);
   }
 
@@ -117,6 +119,10 @@ public final class ServedQueue {
   /// The definition as it is now.
   public QueueRecord record() {
     return view.record();
+  }
+
+  View view() {
+    return view;
   }
 
   QueueSettings settings() {
@@ -231,12 +237,22 @@ public final class ServedQueue {
 
   // Calls
 
-  /// Adds items to the partition that suits best.
+  /// For items that have a tenant or a group.
+  public HomeCalls homes() {
+    return homes;
+  }
+
+  /// Adds items to the partition that suits best; those with a tenant or a group, to their homes.
   ///
   /// @param deadline microseconds since 1970, as all deadlines here
   /// @param forwarder to partitions of other nodes
   public Placed<Produced> produce(Produce command, Forwarder forwarder, long deadline) {
-    return counted(producing, () -> produces.produce(command, forwarder, deadline));
+    return counted(
+        producing,
+        () ->
+            HomeCalls.concern(command)
+                ? homes.produce(command, deadline)
+                : produces.produce(command, forwarder, deadline));
   }
 
   /// [#produce] to partitions of this node.

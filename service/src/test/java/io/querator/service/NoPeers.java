@@ -1,6 +1,7 @@
 package io.querator.service;
 
 import io.querator.cluster.NodeId;
+import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
 import io.querator.queue.DeadItem;
 import io.querator.queue.LeaseAnswer;
@@ -8,6 +9,8 @@ import io.querator.queue.LeaseHolder;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.Presence;
+import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
@@ -71,6 +74,29 @@ public final class NoPeers implements Peers {
   @Override
   public void giveBack(Target target, GiveBack lease) {
     throw new IllegalStateException("nothing is leased elsewhere");
+  }
+
+  @Override
+  public Outcome<Produced> produce(Target target, Command.Produce command, long deadline) {
+    return new NotExecuted<>(Reason.MOVED);
+  }
+
+  @Override
+  public Outcome<Optional<Produced>> produceAtHome(
+      Target target, Command.AtHome<Produced> command, long deadline) {
+    return new NotExecuted<>(Reason.MOVED);
+  }
+
+  @Override
+  public Outcome<Optional<Boolean>> redriveAtHome(
+      Target target, Command.AtHome<Boolean> command, long deadline) {
+    return new NotExecuted<>(Reason.MOVED);
+  }
+
+  @Override
+  public Outcome<Optional<Presence>> findHomes(
+      Target target, Command.FindHomes command, long deadline) {
+    return new NotExecuted<>(Reason.MOVED);
   }
 
   @Override

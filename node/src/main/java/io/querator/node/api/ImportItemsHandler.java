@@ -9,6 +9,7 @@ import io.querator.node.quota.Quotas;
 import io.querator.queue.Command.Import;
 import io.querator.queue.Command.ImportItem;
 import io.querator.queue.ItemId;
+import io.querator.service.HomeCalls;
 import io.querator.service.PartitionSlot;
 import io.querator.service.ServedQueue;
 import io.querator.storage.ItemContent;
@@ -49,7 +50,9 @@ record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Quotas quotas
     quotas.checkItems(queue.record().namespace(), imports.size());
     Import command = new Import(imports, Timestamps.microsUp(context.arrival()));
     List<Optional<ItemHead>> heads =
-        Refusals.value(slot.index(), queue.call(slot, command, deadlines.byDefault(context)));
+        request.getItemsList().stream().anyMatch(ItemFlows::isKeyed)
+            ? heads(queue.homes().importInto(slot, command, deadlines.byDefault(context)))
+            : Refusals.value(slot.index(), queue.call(slot, command, deadlines.byDefault(context)));
     StorageItemsImportResponse.Builder answer = StorageItemsImportResponse.newBuilder();
     for (int i = 0; i < heads.size(); i++) {
       StorageItem item = request.getItems(i);
@@ -57,6 +60,17 @@ record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Quotas quotas
           heads.get(i).map(head -> imported(slot, item, head)).orElseGet(() -> skipped(item)));
     }
     return answer.build();
+  }
+
+  private static List<Optional<ItemHead>> heads(HomeCalls.Imported imported) {
+    return switch (imported) {
+      case HomeCalls.Imported.Tried(var placed) ->
+          Refusals.value(placed.partition(), placed.outcome());
+      case HomeCalls.Imported.Misplaced(var item, var partition) ->
+          throw Refusals.invalid(
+              "partition is invalid; the tenant or group of item %s lies in partition %s, import it there or use queue.produce"
+                  .formatted(item, partition));
+    };
   }
 
   private static ImportItem given(StorageItem item) {
@@ -69,6 +83,10 @@ record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Quotas quotas
                 item.getEncoding(),
                 item.getPayload().toByteArray())
             .with(ItemExtra.NONE.with(ItemFlows.of(item)));
+    if (item.getIsLeased() && !item.getGroup().isEmpty()) {
+      throw Refusals.invalid(
+          "is_leased is invalid; an item of a group must wait for its turn, import it without a lease");
+    }
     boolean expires = item.hasExpireDeadline() && !item.getExpireDeadline().equals(Timestamps.ZERO);
     return new ImportItem(
         content,

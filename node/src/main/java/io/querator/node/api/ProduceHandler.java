@@ -67,8 +67,9 @@ record ProduceHandler(
     Produce command =
         new Produce(items, Timestamps.microsUp(context.arrival()), key, context.optionalFields());
     long deadline = deadlines.of(context, timeout);
+    // only a node that knows no homes forwards items that have one
     Placed<Produced> placed =
-        target != null
+        target != null && request.getItemsList().stream().noneMatch(ItemFlows::isKeyed)
             ? queue.produceIn(target, command, deadline)
             : queue.produce(
                 command, (owner, slot) -> forward(owner, slot, context, timeout, trace), deadline);

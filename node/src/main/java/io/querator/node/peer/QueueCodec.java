@@ -104,7 +104,7 @@ final class QueueCodec {
     }
   }
 
-  private static Wire.Content message(ItemContent content) {
+  static Wire.Content message(ItemContent content) {
     Wire.Content.Builder message =
         Wire.Content.newBuilder()
             .setKind(content.kind())
@@ -120,7 +120,7 @@ final class QueueCodec {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  private static ItemContent content(Wire.Content message) {
+  static ItemContent content(Wire.Content message) {
     String kind = message.getKind();
     String reference = message.getReference();
     String encoding = message.getEncoding();

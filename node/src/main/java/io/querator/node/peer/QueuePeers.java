@@ -13,6 +13,7 @@ import io.querator.node.http.Forwarded;
 import io.querator.node.peer.Interests.Waiting;
 import io.querator.node.peer.message.Wire;
 import io.querator.node.quota.QuotaUse;
+import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
 import io.querator.queue.DeadItem;
 import io.querator.queue.LeaseAnswer;
@@ -20,6 +21,8 @@ import io.querator.queue.LeaseHolder;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.Presence;
+import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
 import io.querator.service.Parallel;
 import io.querator.service.Peers;
@@ -281,6 +284,66 @@ public final class QueuePeers implements Peers, AutoCloseable {
   }
 
   // Commands
+
+  @Override
+  public Outcome<Produced> produce(Target target, Command.Produce command, long deadline) {
+    return atHome(
+        target,
+        QueueSubject.BRING,
+        HomeCodec.message(target, command),
+        deadline,
+        HomeCodec::produced);
+  }
+
+  @Override
+  public Outcome<Optional<Produced>> produceAtHome(
+      Target target, Command.AtHome<Produced> command, long deadline) {
+    return atHome(
+        target,
+        QueueSubject.BRING,
+        HomeCodec.message(target, command),
+        deadline,
+        HomeCodec.ifTaken(HomeCodec::produced));
+  }
+
+  @Override
+  public Outcome<Optional<Boolean>> redriveAtHome(
+      Target target, Command.AtHome<Boolean> command, long deadline) {
+    return atHome(
+        target,
+        QueueSubject.BRING,
+        HomeCodec.message(target, command),
+        deadline,
+        HomeCodec.ifTaken(_ -> true));
+  }
+
+  @Override
+  public Outcome<Optional<Presence>> findHomes(
+      Target target, Command.FindHomes command, long deadline) {
+    return atHome(
+        target,
+        QueueSubject.FIND_HOMES,
+        HomeCodec.message(target, command),
+        deadline,
+        HomeCodec.ifTaken(HomeCodec::presence));
+  }
+
+  /// A client's call waits for the next owner if this one stops, or has left.
+  private <Q extends Message, R> Outcome<R> atHome(
+      Target target,
+      QueueSubject<Q, Wire.CommandOutcome> subject,
+      Q message,
+      long deadline,
+      Function<Wire.CommandOutcome, R> done) {
+    if (level(target.owner()) < QueueLink.PROTOBUF_LEVEL) {
+      return new NotExecuted<>(Reason.MOVED);
+    }
+    Outcome<R> outcome = command(target, subject, message, deadline, done);
+    boolean stops =
+        outcome instanceof NotExecuted<R>(var reason)
+            && (reason == Reason.SHUTDOWN || reason == Reason.LEFT);
+    return stops ? new NotExecuted<>(Reason.MOVED) : outcome;
+  }
 
   @Override
   public Outcome<Boolean> takeDead(Target target, List<DeadItem> items, long deadline) {

@@ -18,6 +18,7 @@ import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PartitionStats;
+import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
 import io.querator.service.NodeService;
 import io.querator.service.PartitionSlot;
@@ -82,6 +83,8 @@ public final class QueueServer {
     on(QueueSubject.YIELD, (_, message) -> yields(message));
     on(QueueSubject.INTEREST, this::interest);
     on(QueueSubject.HINT, (_, message) -> hint(message));
+    on(QueueSubject.BRING, this::bring);
+    on(QueueSubject.FIND_HOMES, this::findHomes);
     on(QueueSubject.TAKE_DEAD, this::takeDead);
     on(QueueSubject.FORGET_DEAD, this::forgetDead);
     on(QueueSubject.FIND_KEY, this::findKey);
@@ -236,6 +239,36 @@ public final class QueueServer {
       peers.nobodyWaits(message.getPartition().getQueue());
     }
     return QueueCodec.message(hinted);
+  }
+
+  private Wire.CommandOutcome bring(Asker asker, Wire.Bring message) {
+    Wire.Partition partition = message.getPartition();
+    if (!message.hasProduce()) {
+      TakeDead redriven =
+          new TakeDead(message.getRedrivenList().stream().map(QueueCodec::dead).toList());
+      return HomeCodec.outcome(
+          call(partition, HomeCodec.atHome(message.getAdmission(), redriven), asker.deadline()),
+          HomeCodec::taken);
+    }
+    Command.Produce produce = HomeCodec.produce(message.getProduce());
+    if (message.hasAdmission()) {
+      return HomeCodec.outcome(
+          call(partition, HomeCodec.atHome(message.getAdmission(), produce), asker.deadline()),
+          HomeCodec::message);
+    }
+    ServedQueue queue = queue(partition);
+    PartitionSlot slot = here(partition);
+    Outcome<Produced> outcome =
+        queue == null || slot == null
+            ? new NotExecuted<>(Reason.MOVED)
+            : queue.produceIn(slot, produce, asker.deadline()).outcome();
+    return QueueCodec.message(outcome, HomeCodec::message);
+  }
+
+  private Wire.CommandOutcome findHomes(Asker asker, Wire.FindHomes message) {
+    return HomeCodec.outcome(
+        call(message.getPartition(), HomeCodec.question(message), asker.deadline()),
+        HomeCodec::message);
   }
 
   private Wire.CommandOutcome takeDead(Asker asker, Wire.TakeDead message) {

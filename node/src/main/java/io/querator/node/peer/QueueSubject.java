@@ -47,6 +47,12 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
       new QueueSubject<>(
           "queue/hint", Wire.Hint.getDefaultInstance(), Wire.HintAnswer.getDefaultInstance());
 
+  static final QueueSubject<Wire.Bring, Wire.CommandOutcome> BRING =
+      command("queue/bring", Wire.Bring.getDefaultInstance());
+
+  static final QueueSubject<Wire.FindHomes, Wire.CommandOutcome> FIND_HOMES =
+      command("queue/find-homes", Wire.FindHomes.getDefaultInstance());
+
   static final QueueSubject<Wire.TakeDead, Wire.CommandOutcome> TAKE_DEAD =
       command("queue/take-dead", Wire.TakeDead.getDefaultInstance());
 
@@ -102,6 +108,8 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           YIELD,
           INTEREST,
           HINT,
+          BRING,
+          FIND_HOMES,
           TAKE_DEAD,
           FORGET_DEAD,
           FIND_KEY,

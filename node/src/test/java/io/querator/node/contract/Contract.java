@@ -684,6 +684,9 @@ record Contract(
         .refuses(
             "group is invalid; cannot be greater than '500' characters",
             "{'items':[{'group':'" + "é".repeat(501) + "'}]}")
+        .refuses(
+            "is_leased is invalid; an item of a group must wait for its turn, import it without a lease",
+            "{'items':[{'group':'g','is_leased':true}]}")
         .build();
   }
 

@@ -10,6 +10,9 @@ import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.Reply;
+import io.querator.client.message.StorageItem;
+import io.querator.client.message.StorageItemsImportRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -60,6 +63,23 @@ class GroupsIT {
     assertThat(reply.getDuplicatesList()).containsExactly(1);
     assertThat(reply.getIds(1)).isEqualTo(reply.getIds(0));
     assertThat(payloads(queue.lease(10))).containsExactly("c");
+  }
+
+  @Test
+  void importsAnItemOnlyWhereItsTenantLies() {
+    TestQueue queue = server.queue(info -> info.setRequestedPartitions(2));
+    int home = all(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(item("a"))).getPartition();
+    List<StorageItem> listed =
+        all(Call.STORAGE_ITEMS_LIST, queue.listRequest().setPartition(home)).getItemsList();
+    var request =
+        StorageItemsImportRequest.newBuilder().setQueueName(queue.name()).addAllItems(listed);
+
+    Reply refusal = server.api().refused(Call.STORAGE_ITEMS_IMPORT, request.setPartition(1 - home));
+    all(Call.STORAGE_ITEMS_IMPORT, request.setPartition(home));
+
+    assertThat(refusal.getMessage()).contains("item 0 lies in partition " + home);
+    assertThat(queue.total()).isEqualTo(2);
+    assertThat(payloads(queue.lease(10))).containsExactly("a");
   }
 
   @Test

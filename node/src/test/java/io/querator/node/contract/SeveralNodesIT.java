@@ -25,6 +25,7 @@ import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.QueueRetryItem;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.QueueTenant;
@@ -129,6 +130,74 @@ class SeveralNodesIT {
   private static void order(
       String node, Call<ClusterNodeRequest, ?> call, ClusterNodeRequest.Builder request) {
     await().atMost(PATIENCE).until(() -> cluster.api(node).send(call, request).ok());
+  }
+
+  // Homes
+
+  private static SpreadGroups groups(String node, TestQueue queue) {
+    return new SpreadGroups(cluster.api(node), on(node, queue));
+  }
+
+  @Test
+  void keepsGroupsInOrderWhileThePartitionCountChanges() {
+    TestQueue queue = queue("a");
+    SpreadGroups a = groups("a", queue);
+    var first = a.request("1").setIdempotencyKey("key");
+    Reply added = a.produce(first);
+
+    queue.update(info -> info.setRequestedPartitions(9));
+    groups("b", queue).produce(a.request("2"));
+    queue.update(info -> info.setRequestedPartitions(2));
+    Reply repeated = groups("c", queue).produce(first);
+    Reply unique =
+        groups("b", queue).produce(a.request(QueueProduceItem.newBuilder().setUnique("done")));
+
+    assertThat(repeated).isEqualTo(added.toBuilder().setRepeated(true).build());
+    assertThat(unique.getDuplicatesList()).hasSize(SpreadGroups.GROUPS);
+    assertThat(unique.getIdsList()).isEqualTo(added.getIdsList());
+    a.leaseFirsts("1").forEach(queue::complete);
+    a.leaseFirsts("2").forEach(queue::complete);
+    a.produce(a.request("3"));
+    assertThat(a.totals()).hasSize(2);
+    queue.delete();
+  }
+
+  @Test
+  void redrivesItemsToTheTailsOfTheirGroups() {
+    TestQueue dead = queue("a");
+    TestQueue queue = queue("a");
+    queue.update(info -> info.setDeadQueue(dead.name()));
+    SpreadGroups groups = groups("b", queue);
+    groups.produce(groups.request("1"));
+    groups.produce(groups.request("2"));
+    List<Integer> before = groups.totals();
+    for (QueueLeaseResponse leased : groups.leaseFirsts("1")) {
+      queue.retry(
+          leased.getPartition(),
+          TestQueue.ids(leased).stream()
+              .map(id -> TestQueue.retried(id).setDead(true))
+              .toArray(QueueRetryItem.Builder[]::new));
+    }
+    await().atMost(PATIENCE).until(() -> dead.total() == SpreadGroups.GROUPS);
+
+    cluster
+        .api("c")
+        .ok(Call.QUEUE_REDRIVE, QueueRedriveRequest.newBuilder().setDeadQueue(dead.name()));
+
+    await().atMost(PATIENCE).until(() -> groups.totals().equals(before));
+    groups.leaseFirsts("2").forEach(queue::complete);
+    groups.leaseFirsts("1").forEach(queue::complete);
+  }
+
+  @Test
+  void takesALargeItemToItsHomeFromEveryNode() {
+    TestQueue queue = queue("a");
+    var item = QueueProduceItem.newBuilder().setUtf8("x".repeat(4_900_000)).setTenant("acme");
+
+    NODES.forEach(node -> groups(node, queue).produce(queue.produceRequest().addItems(item)));
+
+    assertThat(groups("a", queue).totals()).containsExactly(3);
+    queue.delete();
   }
 
   // Draining

@@ -1,0 +1,225 @@
+package io.querator.service;
+
+import static io.querator.service.HomesHarness.content;
+import static io.querator.service.HomesHarness.done;
+import static io.querator.service.HomesHarness.item;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.queue.Command;
+import io.querator.queue.Command.NewItem;
+import io.querator.queue.Command.Produce;
+import io.querator.queue.Command.RequestKey;
+import io.querator.queue.DeadItem;
+import io.querator.queue.LeasedItem;
+import io.querator.queue.Produced;
+import io.querator.queue.Unique;
+import io.querator.service.ServedQueue.View;
+import io.querator.storage.FlowLimit;
+import io.querator.storage.ItemFlow;
+import io.querator.storage.Micros;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// Random histories with changes of the partition count, restarts, and senders that have not heard
+/// of a change. Groups keep their order and lock, tenants their limit, and unique items are dropped
+/// exactly when they must be.
+class HomesModelTest {
+  private static final int STEPS = Integer.getInteger("querator.steps", 1_500);
+  private static final int LEASED_MAX = 2;
+  private static final Duration JUMP = Duration.ofMinutes(20);
+  private static final Duration DELAY = Duration.ofMinutes(30);
+
+  /// Ends with the third jump.
+  private static final Unique FOR_A_TIME =
+      new Unique(Unique.While.WITHIN, Micros.of(Duration.ofMinutes(59)), false, 0);
+
+  private final long seed = Long.getLong("seed", new Random().nextLong());
+  private final Random random = new Random(seed);
+
+  @AutoClose
+  private final HomesHarness homes = new HomesHarness(1, new FlowLimit(LEASED_MAX, 0, 0, false));
+
+  /// The items that are not completed, oldest first.
+  private final List<String> open = new ArrayList<>();
+
+  private final List<LeasedItem> leased = new ArrayList<>();
+
+  /// By group, the number of jumps after which its time has ended.
+  private final Map<String, Integer> uniqueUntil = new HashMap<>();
+
+  /// Requests whose keys are still remembered.
+  private final List<Runnable> repeats = new ArrayList<>();
+
+  /// The queue before its changes since the last start.
+  private final List<View> views = new ArrayList<>();
+
+  private int jumps;
+  private int numbered;
+
+  @Test
+  void keepsOrderLimitsAndUniqueness() {
+    System.out.println("HomesModelTest: -Dseed=" + seed);
+
+    for (int step = 0; step < STEPS; step++) {
+      step();
+    }
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> {
+          jump();
+          lease();
+          leased.forEach(this::complete);
+          leased.clear();
+          return open.isEmpty();
+        });
+    assertThat(homes.lease()).isEmpty();
+  }
+
+  private void step() {
+    switch (random.nextInt(20)) {
+      case 0, 1, 2, 3 -> produce();
+      case 4, 5 -> produceUnique();
+      case 6 -> redrive();
+      case 7, 8 -> repeats.forEach(Runnable::run);
+      case 9 -> {
+        views.add(homes.view());
+        homes.repartition(1 + random.nextInt(6));
+      }
+      case 10 -> jump();
+      case 11 -> {
+        if (random.nextInt(6) == 0) {
+          views.clear();
+          homes.restart();
+        } else {
+          homes.queue().partitions().forEach(slot -> slot.call(new Command.Reload(), homes.soon()));
+        }
+      }
+      case 12, 13, 14, 15 -> lease();
+      default -> leased.removeIf(this::maybeEnd);
+    }
+  }
+
+  private void jump() {
+    homes.advance(JUMP);
+    jumps++;
+    repeats.clear();
+  }
+
+  private HomeCalls sender() {
+    return views.isEmpty() || random.nextInt(3) > 0
+        ? homes.queue().homes()
+        : homes.behind(views.get(random.nextInt(views.size())));
+  }
+
+  /// @param kind what the name of its group begins with; empty: it has a tenant alone
+  private String text(String kind) {
+    String tenant = kind.isEmpty() || random.nextBoolean() ? "t" + random.nextInt(5) : "";
+    String group = kind.isEmpty() ? "" : kind + random.nextInt(tenant.isEmpty() ? 5 : 2);
+    return tenant + "/" + group + "/" + numbered++;
+  }
+
+  private void produce() {
+    List<String> texts = new ArrayList<>();
+    do {
+      texts.add(text(random.nextInt(4) == 0 ? "" : "ordered"));
+    } while (random.nextBoolean());
+    RequestKey key = random.nextBoolean() ? TestService.key(texts.getFirst()) : null;
+    if (key == null && random.nextInt(3) == 0) {
+      texts.add(random.nextInt(texts.size()), "//" + numbered++);
+    }
+    Produce command = new Produce(texts.stream().map(HomesHarness::item).toList(), 0, key, true);
+    Produced first = send(command);
+    assertThat(first.ids()).hasSameSizeAs(texts);
+    open.addAll(texts);
+    if (key != null) {
+      repeats.add(() -> assertThat(send(command).result()).isEqualTo(Produced.Result.REPEATED));
+    }
+  }
+
+  private Produced send(Produce command) {
+    return done(sender().produce(command, homes.soon()).outcome());
+  }
+
+  private void produceUnique() {
+    boolean timed = random.nextBoolean();
+    String text = text(timed ? "timed" : "once");
+    boolean stands =
+        timed ? uniqueUntil.getOrDefault(group(text), 0) > jumps : firstOpen(text).isPresent();
+    long at = random.nextBoolean() ? homes.in(DELAY) : Command.AT_ONCE;
+    NewItem item = new NewItem(content(text), at, timed ? FOR_A_TIME : Unique.DONE);
+    assertThat(send(new Produce(List.of(item), 0, null)).duplicates())
+        .as(text)
+        .hasSize(stands ? 1 : 0);
+    if (!stands) {
+      open.add(text);
+      uniqueUntil.put(group(text), jumps + 3);
+    }
+  }
+
+  private void redrive() {
+    List<String> texts = List.of(text("ordered"), text("ordered"));
+    List<DeadItem> items = texts.stream().map(text -> new DeadItem(text, content(text))).toList();
+    repeats.add(() -> done(sender().redrive(items, (_, _) -> {}, homes.soon())));
+    repeats.getLast().run();
+    open.addAll(texts);
+  }
+
+  private void lease() {
+    for (LeasedItem item : homes.lease()) {
+      String text = TestService.payload(item);
+      ItemFlow flow = item.extra().flow();
+      assertThat(open).contains(text);
+      if (!flow.group().isEmpty()) {
+        assertThat(leasedOf(group(text))).as("beside " + text).isEmpty();
+      }
+      if (!flow.tenant().isEmpty()) {
+        assertThat(leasedOf(flow.tenant() + "/")).as("beside " + text).hasSizeLessThan(LEASED_MAX);
+      }
+      if (flow.group().startsWith("ordered")) {
+        assertThat(firstOpen(text)).contains(text);
+      }
+      leased.add(item);
+    }
+  }
+
+  private boolean maybeEnd(LeasedItem item) {
+    if (random.nextInt(3) == 0) {
+      return false;
+    }
+    if (random.nextInt(10) == 0) {
+      homes.retry(item, random.nextBoolean() ? DELAY : Duration.ZERO);
+    } else {
+      complete(item);
+    }
+    return true;
+  }
+
+  private void complete(LeasedItem item) {
+    homes.complete(item);
+    assertThat(open.remove(TestService.payload(item))).isTrue();
+  }
+
+  private Stream<String> leasedOf(String prefix) {
+    return leased.stream().map(TestService::payload).filter(text -> text.startsWith(prefix));
+  }
+
+  private Optional<String> firstOpen(String text) {
+    return open.stream().filter(other -> other.startsWith(group(text))).findFirst();
+  }
+
+  private static String group(String text) {
+    return text.substring(0, text.lastIndexOf('/') + 1);
+  }
+}
