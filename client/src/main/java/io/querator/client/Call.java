@@ -64,6 +64,11 @@ import io.querator.client.message.RoleUpdateRequest;
 import io.querator.client.message.RolesDeleteRequest;
 import io.querator.client.message.RolesListRequest;
 import io.querator.client.message.RolesListResponse;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.ScheduleRequest;
+import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.SchedulesListResponse;
+import io.querator.client.message.SchedulesRunResponse;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsImportRequest;
@@ -187,6 +192,34 @@ public record Call<Q extends Message, A extends Message>(
   public static final Call<RedrivesStopRequest, Reply> REDRIVES_STOP =
       command(
           "/v1/redrives.stop", Permission.QUEUE_CLEAR, RedrivesStopRequest.getDefaultInstance());
+
+  public static final Call<Schedule, Schedule> SCHEDULES_PUT =
+      harmless(
+          "/v1/schedules.put",
+          Permission.QUEUE_UPDATE,
+          Schedule.getDefaultInstance(),
+          Schedule.getDefaultInstance());
+
+  public static final Call<SchedulesListRequest, SchedulesListResponse> SCHEDULES_LIST =
+      harmless(
+          "/v1/schedules.list",
+          Permission.QUEUE_STATS,
+          SchedulesListRequest.getDefaultInstance(),
+          SchedulesListResponse.getDefaultInstance());
+
+  public static final Call<ScheduleRequest, Reply> SCHEDULES_DELETE =
+      harmless(
+          "/v1/schedules.delete",
+          Permission.QUEUE_UPDATE,
+          ScheduleRequest.getDefaultInstance(),
+          Reply.getDefaultInstance());
+
+  public static final Call<ScheduleRequest, SchedulesRunResponse> SCHEDULES_RUN =
+      harmful(
+          "/v1/schedules.run",
+          Permission.QUEUE_PRODUCE,
+          ScheduleRequest.getDefaultInstance(),
+          SchedulesRunResponse.getDefaultInstance());
 
   public static final Call<DeadOverviewRequest, DeadOverviewResponse> DEAD_OVERVIEW =
       harmless(
@@ -480,6 +513,10 @@ public record Call<Q extends Message, A extends Message>(
           QUEUE_REDRIVE,
           REDRIVES_LIST,
           REDRIVES_STOP,
+          SCHEDULES_PUT,
+          SCHEDULES_LIST,
+          SCHEDULES_DELETE,
+          SCHEDULES_RUN,
           DEAD_OVERVIEW,
           QUEUE_CLEAR,
           QUEUE_RELOAD,

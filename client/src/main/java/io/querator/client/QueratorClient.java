@@ -64,6 +64,11 @@ import io.querator.client.message.RoleUpdateRequest;
 import io.querator.client.message.RolesDeleteRequest;
 import io.querator.client.message.RolesListRequest;
 import io.querator.client.message.RolesListResponse;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.ScheduleRequest;
+import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.SchedulesListResponse;
+import io.querator.client.message.SchedulesRunResponse;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsImportRequest;
@@ -249,6 +254,26 @@ public final class QueratorClient implements AutoCloseable {
   /// Ends a redrive. What it has moved stays moved.
   public void stopRedrive(RedrivesStopRequest request) {
     Reply _ = call(Call.REDRIVES_STOP, request);
+  }
+
+  /// Makes a schedule, or replaces the one of its name.
+  public Schedule putSchedule(Schedule request) {
+    return call(Call.SCHEDULES_PUT, request);
+  }
+
+  /// Lists the schedules of a queue by name.
+  public SchedulesListResponse schedules(SchedulesListRequest request) {
+    return call(Call.SCHEDULES_LIST, request);
+  }
+
+  /// Deletes a schedule. The items that it has added stay.
+  public void deleteSchedule(ScheduleRequest request) {
+    Reply _ = call(Call.SCHEDULES_DELETE, request);
+  }
+
+  /// Runs a schedule once, now.
+  public SchedulesRunResponse runSchedule(ScheduleRequest request) {
+    return call(Call.SCHEDULES_RUN, request);
   }
 
   /// Tells what is in dead queues, by kind and error, and how far redrives are.

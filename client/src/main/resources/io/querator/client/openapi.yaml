@@ -46,6 +46,8 @@ tags:
     description: Produce, lease, complete and retry items.
   - name: queues
     description: Create, change and look at queues.
+  - name: schedules
+    description: Add items at set times.
   - name: storage
     description: Look at and move the items that a partition holds.
   - name: access
@@ -692,6 +694,231 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
+  /v1/schedules.put:
+    post:
+      tags: [schedules]
+      operationId: schedulesPut
+      summary: Makes a schedule, or replaces the one of its name.
+      description: |
+        Each due time adds the item once, whichever node fails. Needs the permissions `queue.update` and `queue.produce`.
+        A schedule that is replaced keeps its counts.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Schedule'}
+            examples:
+              a-digest:
+                value: {"queue_name":"email-queue","name":"digest","cron":"30 7 * * *","time_zone":"Europe/Berlin","item":{"kind":"digest"}}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.Schedule
+      responses:
+        '200':
+          description: The schedule as it is stored.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Schedule'}
+              examples:
+                a-digest:
+                  value: {"queue_name":"email-queue","name":"digest","cron":"30 7 * * *","time_zone":"Europe/Berlin","item":{"kind":"digest"},"overlap":"skip","catch_up":"1h0m0s","next":["2026-03-28T06:30:00Z","2026-03-29T05:30:00Z"]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.Schedule
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 name is invalid; a schedule needs one, such as 'nightly'
+        - 400 name is invalid; cannot contain a NUL character
+        - 400 name is invalid; cannot be greater than '200' bytes
+        - 400 name is invalid; cannot contain control or invisible characters
+        - 400 schedule is invalid; give either 'cron', such as '30 2 * * *', or 'every', such as '5m'
+        - '400 every is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 every is invalid; cannot be negative
+        - 400 every is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 every is invalid; cannot be less than '1s'
+        - 400 time_zone is invalid; expected a name such as 'Europe/Berlin' or 'UTC'
+        - 400 cron is invalid; <why>
+        - 400 item is invalid; a schedule says when, so leave out 'enqueue_at' and 'delay'
+        - 400 item is invalid; use 'overlap' in place of 'unique', 'replace' and 'max_delay'
+        - 400 kind is invalid; cannot contain a NUL character
+        - 400 reference is invalid; cannot contain a NUL character
+        - 400 encoding is invalid; cannot contain a NUL character
+        - 400 priority is invalid; <as in queue.produce>
+        - 400 tenant is invalid; <as in queue.produce>
+        - 400 group is invalid; <as in queue.produce>
+        - 400 headers is invalid; <as in queue.produce>
+        - 400 overlap is invalid; must be 'skip', 'queue' or 'allow'
+        - '400 catch_up is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 catch_up is invalid; cannot be negative
+        - 400 catch_up is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 catch_up is invalid; cannot be less than '1s'
+        - '400 jitter is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 jitter is invalid; cannot be negative
+        - 400 jitter is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 note is invalid; cannot contain a NUL character
+        - 400 note is invalid; cannot be greater than '2000' bytes
+        - 400 schedule is invalid; a queue may have 1000 schedules of 4 MiB together
+        - 400 request is invalid; the storage refuses its data
+        - 400 schedules cannot be used; a node of the cluster is too old
+        - 454 request timeout; the request was not finished in time, try again
+        - $ref: '#/components/x-messages/partition'
+  /v1/schedules.list:
+    post:
+      tags: [schedules]
+      operationId: schedulesList
+      summary: Lists the schedules of a queue by name.
+      description: |
+        Only clients that ask for all fields are told the headers, priority, tenant and group of the items.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SchedulesListRequest'}
+            examples:
+              a-digest:
+                value: {"queue_name":"email-queue"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.SchedulesListRequest
+      responses:
+        '200':
+          description: The schedules.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SchedulesListResponse'}
+              examples:
+                a-digest:
+                  value: {"items":[{"queue_name":"email-queue","name":"digest","cron":"30 7 * * *","time_zone":"Europe/Berlin","item":{"kind":"digest"},"overlap":"skip","catch_up":"1h0m0s","next":["2026-03-28T06:30:00Z","2026-03-29T05:30:00Z"]}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.SchedulesListResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 limit is invalid; limit cannot be negative
+        - 400 schedules cannot be used; a node of the cluster is too old
+        - 454 request timeout; the request was not finished in time, try again
+        - $ref: '#/components/x-messages/partition'
+  /v1/schedules.delete:
+    post:
+      tags: [schedules]
+      operationId: schedulesDelete
+      summary: Deletes a schedule. The items that it has added stay.
+      description: |
+        Does nothing where there is none of this name.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ScheduleRequest'}
+            examples:
+              a-digest:
+                value: {"queue_name":"email-queue","name":"digest"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.ScheduleRequest
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 name is invalid; a schedule needs one, such as 'nightly'
+        - 400 name is invalid; cannot contain a NUL character
+        - 400 name is invalid; cannot be greater than '200' bytes
+        - 400 name is invalid; cannot contain control or invisible characters
+        - 400 schedules cannot be used; a node of the cluster is too old
+        - 454 request timeout; the request was not finished in time, try again
+        - $ref: '#/components/x-messages/partition'
+  /v1/schedules.run:
+    post:
+      tags: [schedules]
+      operationId: schedulesRun
+      summary: Runs a schedule once, now.
+      description: |
+        Also while it is paused. Its `overlap` holds, and its due times stay as they are.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ScheduleRequest'}
+            examples:
+              a-digest:
+                value: {"queue_name":"email-queue","name":"digest"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.ScheduleRequest
+      responses:
+        '200':
+          description: What became of the run.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SchedulesRunResponse'}
+              examples:
+                a-digest:
+                  value: {"id":"2m75RTp9PBx69hw1Q7mjoB0F73Q"}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.SchedulesRunResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 name is invalid; a schedule needs one, such as 'nightly'
+        - 400 name is invalid; cannot contain a NUL character
+        - 400 name is invalid; cannot be greater than '200' bytes
+        - 400 name is invalid; cannot contain control or invisible characters
+        - 400 schedule does not exist; no such schedule named '<n>'
+        - 454 queue is paused; <note>
+        - 454 queue is paused
+        - 454 namespace quota exceeded; '<n>' allows <limit> calls a second, try again later
+        - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
+        - 400 schedules cannot be used; a node of the cluster is too old
+        - 454 request timeout; the request was not finished in time, try again
+        - $ref: '#/components/x-messages/partition'
   /v1/dead.overview:
     post:
       tags: [queue]
@@ -4007,6 +4234,190 @@ components:
           x-protobuf-name: deadQueue
           x-protobuf-number: 1
           x-protobuf-type: string
+    Schedule:
+      type: object
+      x-protobuf-message: querator.Schedule
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        name:
+          description: 'Up to 200 bytes.'
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        cron:
+          description: 'Five fields as in a crontab, such as `30 2 * * *`. Either this or `every`.'
+          type: string
+          x-protobuf-name: cron
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        every:
+          description: 'A Go duration string, at least `1s`. Counted from 1970.'
+          type: string
+          format: go-duration
+          x-protobuf-name: every
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        time_zone:
+          description: 'Of `cron`, such as `Europe/Berlin`. Absent: `UTC`.'
+          type: string
+          x-protobuf-name: timeZone
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        item:
+          description: 'What a run adds. Without `enqueue_at`, `delay`, `unique`, `replace` and `max_delay`.'
+          $ref: '#/components/schemas/QueueProduceItem'
+          x-protobuf-name: item
+          x-protobuf-number: 6
+          x-protobuf-type: querator.QueueProduceItem
+        overlap:
+          description: 'What a run does while an earlier item is not done: `skip` (if absent), `queue` or `allow`.'
+          type: string
+          x-protobuf-name: overlap
+          x-protobuf-number: 7
+          x-protobuf-type: string
+        catch_up:
+          description: 'How late a run may still be made, at least `1s`. Absent: `1h`.'
+          type: string
+          format: go-duration
+          x-protobuf-name: catchUp
+          x-protobuf-number: 8
+          x-protobuf-type: string
+        jitter:
+          description: 'Each run is put off by up to so long.'
+          type: string
+          format: go-duration
+          x-protobuf-name: jitter
+          x-protobuf-number: 9
+          x-protobuf-type: string
+        paused:
+          type: boolean
+          x-protobuf-name: paused
+          x-protobuf-number: 10
+          x-protobuf-type: bool
+        note:
+          description: 'For people. Up to 2,000 bytes.'
+          type: string
+          x-protobuf-name: note
+          x-protobuf-number: 11
+          x-protobuf-type: string
+        next:
+          description: 'When the next ten runs are. This field and all that follow are ignored in requests.'
+          type: array
+          items: {type: string, format: date-time}
+          x-protobuf-name: next
+          x-protobuf-number: 20
+          x-protobuf-type: repeated google.protobuf.Timestamp
+        last_at:
+          description: 'The due time of the last run that added an item.'
+          type: string
+          format: date-time
+          x-protobuf-name: lastAt
+          x-protobuf-number: 21
+          x-protobuf-type: google.protobuf.Timestamp
+        last_id:
+          description: 'The id that this item got.'
+          type: string
+          x-protobuf-name: lastId
+          x-protobuf-number: 22
+          x-protobuf-type: string
+        missed:
+          description: 'Due times that did not run, since the queue was not served or took no items.'
+          type: integer
+          format: int32
+          x-protobuf-name: missed
+          x-protobuf-number: 23
+          x-protobuf-type: int32
+        skipped:
+          description: 'Runs that added nothing because of `overlap`.'
+          type: integer
+          format: int32
+          x-protobuf-name: skipped
+          x-protobuf-number: 24
+          x-protobuf-type: int32
+        skipped_at:
+          description: 'The due time of the last of these.'
+          type: string
+          format: date-time
+          x-protobuf-name: skippedAt
+          x-protobuf-number: 25
+          x-protobuf-type: google.protobuf.Timestamp
+    SchedulesListRequest:
+      type: object
+      x-protobuf-message: querator.SchedulesListRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        pivot:
+          description: 'The name with which the list begins.'
+          type: string
+          x-protobuf-name: pivot
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        limit:
+          description: 'Absent: all.'
+          type: integer
+          format: int32
+          x-protobuf-name: limit
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        skipping:
+          description: 'Only those whose last run was skipped.'
+          type: boolean
+          x-protobuf-name: skipping
+          x-protobuf-number: 4
+          x-protobuf-type: bool
+    SchedulesListResponse:
+      type: object
+      x-protobuf-message: querator.SchedulesListResponse
+      additionalProperties: false
+      properties:
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/Schedule'}
+          x-protobuf-name: items
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.Schedule
+    ScheduleRequest:
+      type: object
+      x-protobuf-message: querator.ScheduleRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        name:
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 2
+          x-protobuf-type: string
+    SchedulesRunResponse:
+      type: object
+      x-protobuf-message: querator.SchedulesRunResponse
+      additionalProperties: false
+      properties:
+        id:
+          description: 'Of the new item or, if the run was skipped, of the one that is in its way.'
+          type: string
+          x-protobuf-name: id
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        skipped:
+          type: boolean
+          x-protobuf-name: skipped
+          x-protobuf-number: 2
+          x-protobuf-type: bool
     DeadOverviewRequest:
       type: object
       x-protobuf-message: querator.DeadOverviewRequest
@@ -4782,7 +5193,7 @@ components:
         code:
           description: |
             `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `scheduled`, `dying` (on the way
-            to the dead queue), `no_items`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds` or `held_back`;
+            to the dead queue), `no_items`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds` or `held_back`;
             of an item also `waiting`, `redriven` and `gone`. There may be more later.
           type: string
           x-protobuf-name: code

@@ -69,6 +69,11 @@ import io.querator.client.message.RoleUpdateRequest;
 import io.querator.client.message.RolesDeleteRequest;
 import io.querator.client.message.RolesListRequest;
 import io.querator.client.message.RolesListResponse;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.ScheduleRequest;
+import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.SchedulesListResponse;
+import io.querator.client.message.SchedulesRunResponse;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
@@ -180,6 +185,25 @@ record ClientMethod<Q extends Message>(
             Call.REDRIVES_STOP,
             RedrivesStopRequest.newBuilder().setDeadQueue("q").build(),
             QueratorClient::stopRedrive),
+        new ClientMethod<>(
+            Call.SCHEDULES_PUT,
+            Schedule.newBuilder().setName("s").build(),
+            Schedule.newBuilder().setOverlap("skip").build(),
+            QueratorClient::putSchedule),
+        new ClientMethod<>(
+            Call.SCHEDULES_LIST,
+            SchedulesListRequest.newBuilder().setQueueName("q").build(),
+            SchedulesListResponse.newBuilder().addItems(Schedule.newBuilder().setName("s")).build(),
+            QueratorClient::schedules),
+        command(
+            Call.SCHEDULES_DELETE,
+            ScheduleRequest.newBuilder().setName("s").build(),
+            QueratorClient::deleteSchedule),
+        new ClientMethod<>(
+            Call.SCHEDULES_RUN,
+            ScheduleRequest.newBuilder().setName("s").build(),
+            SchedulesRunResponse.newBuilder().setSkipped(true).build(),
+            QueratorClient::runSchedule),
         new ClientMethod<>(
             Call.DEAD_OVERVIEW,
             DeadOverviewRequest.newBuilder().setGrouped(true).build(),

@@ -214,6 +214,10 @@ final class Arrivals {
       if (known(key) == null
           && known(item.lateKey()) == null
           && known(ItemMoves.sourceKey(item.sourceId())) == null) {
+        if (RunLabel.is(item.sourceId())) {
+          new RunItems(moves, this).take(item);
+          continue;
+        }
         long position =
             insertQueued(item.content(), moves.now, expireAt, item.sourceId()).position();
         moves.changes.addKey(new KeyEntry(key, KeyEntry.KEPT, key, position, 1));

@@ -278,8 +278,9 @@ final class Background {
     byQueue.forEach((queue, items) -> {
       List<DeadItem> sent = items.stream().map(Background::revived).toList();
       DeadLetters.Delivery delivery = context.deadLetters().redrive(queue, sent);
-      parts.add(
-          new Message.Delivered(queue, items.stream().map(StoredItem::head).toList(), delivery));
+      Message.Delivered part =
+          new Message.Delivered(queue, items.stream().map(StoredItem::head).toList(), delivery);
+      parts.add(RunReceipt.collect(part, sent, context.runs()));
     });
     if (found.size() < rows.size()) {
       // the others are being deleted: they are not to be looked for at once again

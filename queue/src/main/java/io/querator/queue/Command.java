@@ -458,6 +458,14 @@ public sealed interface Command<R> {
     }
   }
 
+  /// Is about the schedules of the queue, whose first partition this is.
+  record Schedules<R>(TimetableRequest<R> request) implements Command<R> {
+    @Override
+    public long bytes() {
+      return request instanceof TimetableRequest.Put(var definition) ? definition.sizeBytes() : 0;
+    }
+  }
+
   /// Looks a key up.
   record FindKey(KeyHash key) implements Command<Optional<KeyEntry>> {
     public FindKey {

@@ -106,6 +106,7 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
           Command.Holders _,
           Command.WhoIsNext _,
           Command.Locate _,
+          Command.Schedules<?> _,
           Command.Configure _,
           Command.WakeDead _,
           Command.Reload _ -> {}

@@ -11,11 +11,12 @@ import io.querator.storage.Strand;
 /// @param notQueued of the other not-ready rows
 /// @param hasStrands false: no row is in a strand, or will be when it is due
 public record Marks(long ready, long strands, long notQueued, boolean hasStrands) {
-  /// Whether the row is below its mark.
+  /// Whether the row is no item, unless it is leased: it is below its mark, or a schedule.
   public boolean isCleared(ItemHead head) {
     if (head.dueAt() == ItemHead.READY) {
       return head.position() < ready;
     }
-    return head.position() < (Strand.is(head.dueAt()) ? strands : notQueued);
+    return Timetable.isRow(head)
+        || head.position() < (Strand.is(head.dueAt()) ? strands : notQueued);
   }
 }

@@ -186,6 +186,7 @@ final class MemoryLoader {
     if (all) {
       waiting(memory.redriven, dueAt(ItemHead.REDRIVEN, rows), true);
       waiting(memory.dead, dueAt(ItemHead.NEVER, rows), true);
+      timetable(rows);
       return hasStrands(rows);
     }
     // strands lie just before the redriven rows: where there are none, that costs no read
@@ -193,12 +194,26 @@ final class MemoryLoader {
     List<ItemHead> redriven = store.due(opened, Due.FIRST_STRAND, ItemHead.REDRIVEN, chunk);
     boolean strands = hasStrands(redriven);
     if (strands) {
+      redriven = store.due(opened, Timetable.FIRST, ItemHead.REDRIVEN, chunk);
+    }
+    if (timetable(redriven)) {
       redriven = store.due(opened, Due.FIRST_REDRIVEN, ItemHead.REDRIVEN, chunk);
     }
     waiting(memory.redriven, redriven, redriven.size() < chunk);
     List<ItemHead> dead = store.due(opened, Due.FIRST_NEVER, ItemHead.NEVER, chunk);
     waiting(memory.dead, dead, dead.size() < chunk);
     return strands;
+  }
+
+  /// Reads the schedules, if one is among `rows`.
+  ///
+  /// @return whether one is
+  private boolean timetable(List<ItemHead> rows) {
+    boolean found = rows.stream().anyMatch(Timetable::isRow);
+    if (found) {
+      memory.timetable.load(store, opened);
+    }
+    return found;
   }
 
   private static List<ItemHead> dueAt(long dueAt, List<ItemHead> rows) {

@@ -6,6 +6,7 @@ import io.querator.storage.ItemHead;
 import io.querator.storage.PositionRange;
 import io.querator.storage.StoredItem;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a [Work], as the loop tells it to itself from another thread.
@@ -101,7 +102,17 @@ sealed interface Message {
   }
 
   /// What became of items that were sent to `queue`.
-  record Delivered(String queue, List<ItemHead> rows, DeadLetters.Delivery delivery) {}
+  ///
+  /// @param runs how the runs of schedules among `rows` have ended, in their order
+  record Delivered(
+      String queue,
+      List<ItemHead> rows,
+      DeadLetters.Delivery delivery,
+      Map<ItemHead, Run.Ended> runs) {
+    Delivered(String queue, List<ItemHead> rows, DeadLetters.Delivery delivery) {
+      this(queue, rows, delivery, Map.of());
+    }
+  }
 
   /// The store was not there for it.
   record Failed(Work work) implements Message {}

@@ -25,7 +25,8 @@ public record PartitionContext(
     DeadLetters deadLetters,
     TurnObserver observer,
     RandomGenerator random,
-    BooleanSupplier full) {
+    BooleanSupplier full,
+    RunTargets runs) {
   /// On a storage that is never full, as far as anybody knows.
   public PartitionContext(
       InstantSource clock,
@@ -47,7 +48,8 @@ public record PartitionContext(
         deadLetters,
         observer,
         random,
-        () -> false);
+        () -> false,
+        RunTargets.ALONE);
   }
 
   public PartitionContext {
@@ -61,6 +63,7 @@ public record PartitionContext(
     requireNonNull(observer, "observer");
     requireNonNull(random, "random");
     requireNonNull(full, "full");
+    requireNonNull(runs, "runs");
   }
 
   /// The same for the partitions of one storage.
@@ -77,7 +80,8 @@ public record PartitionContext(
         deadLetters,
         observer,
         random,
-        isFull);
+        isFull,
+        runs);
   }
 
   /// The same without the observer.
@@ -92,6 +96,7 @@ public record PartitionContext(
         deadLetters,
         TurnObserver.NONE,
         random,
-        full);
+        full,
+        runs);
   }
 }

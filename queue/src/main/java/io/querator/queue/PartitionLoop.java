@@ -153,6 +153,7 @@ final class PartitionLoop {
     next = Math.min(next, memory.endedLeases.due());
     if (memory.hasFlow()) {
       next = Math.min(next, memory.flow().nextStep());
+      next = Math.min(next, memory.timetable.nextStep());
     }
     return Math.min(next, upkeep.nextBegin(memory, state.settings));
   }
@@ -222,8 +223,7 @@ final class PartitionLoop {
     PartitionMemory memory = current.orNull();
     if (memory != null && (current.hasUntold() || !memory.endedLeases.isEmpty())) {
       Turn turn =
-          new Turn(
-              store, memory, state.settings, state.totals, Lookup.NONE, now(), 0, context.random());
+          new Turn(store, memory, state.settings, state.totals, Lookup.NONE, now(), 0, context);
       turn.takeBackUntold();
       turn.deleteEndedLeases();
       commit(batch(turn));
@@ -311,7 +311,7 @@ final class PartitionLoop {
             lookup,
             now,
             context.limits().turnItems(),
-            context.random());
+            context);
     Dealer dealing = new Dealer(room, turn, memory, context.limits(), index);
     dealer = dealing;
     turns.fill(turn, dealing, messages, commands, now);

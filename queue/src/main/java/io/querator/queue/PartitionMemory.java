@@ -23,6 +23,7 @@ final class PartitionMemory {
   final Lines lines;
   final LeaseTable leases;
   final Schedule schedule;
+  final Timetable timetable;
   final DeadPipeline dead;
   final DeadPipeline redriven;
 
@@ -83,6 +84,7 @@ final class PartitionMemory {
     this.budget = budget;
     leases = new LeaseTable(leaseBudget, consumers, counts.baseMillis());
     schedule = new Schedule(limits.scheduledItems());
+    timetable = new Timetable(opened.lowWater(), clockOffset);
     dead = new DeadPipeline(limits.scheduledItems());
     redriven = new DeadPipeline(limits.scheduledItems());
     lowWater = opened.lowWater();

@@ -21,14 +21,19 @@ final class RowCounts {
   private final List<Counting> queued = new ArrayList<>();
   private final List<Counting> notQueued = new ArrayList<>();
 
-  private RowCounts() {}
+  /// The rows of schedules that are counted among the strands.
+  private final ItemCounts schedules;
+
+  private RowCounts(long baseMillis) {
+    schedules = new ItemCounts(baseMillis);
+  }
 
   /// Takes the snapshots now, between two turns, so that what changes from here on can be added to
   /// them.
   ///
   /// @throws StorageException if that is not possible now
   static RowCounts begin(PartitionStore store, PartitionMemory memory) {
-    RowCounts counts = new RowCounts();
+    RowCounts counts = new RowCounts(memory.counts.baseMillis());
     try {
       counts.takeSnapshots(store, memory);
     } catch (StorageException e) {
@@ -48,6 +53,11 @@ final class RowCounts {
       if (marks.hasStrands()) {
         queued.add(
             store.count(opened, new PositionRange(marks.strands(), -1), RowKind.IN_STRAND, base));
+        memory
+            .timetable
+            .rows()
+            .filter(row -> row.position() >= marks.strands())
+            .forEach(schedules::add);
       }
       counts.restartTotal();
       memory.leases.forEach(head -> {
@@ -65,10 +75,18 @@ final class RowCounts {
 
   Message await() {
     try {
-      return new Message.Counted(sum(queued), sum(notQueued));
+      return new Message.Counted(withoutSchedules(sum(queued)), sum(notQueued));
     } finally {
       close();
     }
+  }
+
+  private @Nullable Counts withoutSchedules(@Nullable Counts rows) {
+    return rows == null
+        ? null
+        : new Counts(
+            rows.items() - schedules.total(),
+            rows.createdSumMillis() - schedules.createdSumMillis());
   }
 
   private static @Nullable Counts sum(List<Counting> parts) {

@@ -111,7 +111,9 @@ final class TimePassing {
   /// Deletes those rows that are below their mark and not leased.
   void removeGarbage(List<ItemHead> found) {
     for (ItemHead head : found) {
-      if (memory.isCleared(head) && !memory.leases.holds(head.position())) {
+      if (memory.isCleared(head)
+          && !memory.leases.holds(head.position())
+          && !memory.timetable.holds(head)) {
         moves.changes.remove(head.position());
         moves.forgetKeys(head);
       }

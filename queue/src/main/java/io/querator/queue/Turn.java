@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The decisions of one turn: a function of memory, commands and one moment. Only for items with a
@@ -21,12 +20,12 @@ final class Turn {
   private final Arrivals arrivals;
   private final LeasedItems leased;
   private final Removals removals;
+  private final PartitionContext context;
   private final List<Runnable> replies = new ArrayList<>();
 
   /// @param lookup what was read for the turn's commands
   /// @param now microseconds since 1970
   /// @param rowsMax how many rows the passing of time may change in this turn
-  /// @param random for the back-off of retried items
   Turn(
       PartitionStore store,
       PartitionMemory memory,
@@ -35,12 +34,13 @@ final class Turn {
       Lookup lookup,
       long now,
       int rowsMax,
-      RandomGenerator random) {
+      PartitionContext context) {
+    this.context = context;
     memory.beginTurn(settings.flow(), now);
     moves = new ItemMoves(store, memory, settings, totals, now);
     time = new TimePassing(moves, rowsMax);
     arrivals = new Arrivals(moves, lookup.keys());
-    leased = new LeasedItems(moves, random, replies);
+    leased = new LeasedItems(moves, context.random(), replies);
     removals = new Removals(moves, lookup.heads());
   }
 
@@ -67,6 +67,10 @@ final class Turn {
 
   TimePassing time() {
     return time;
+  }
+
+  TimetableTurn timetable() {
+    return new TimetableTurn(context, moves, arrivals);
   }
 
   /// Runs `reply` once the turn is durable.
@@ -99,6 +103,9 @@ final class Turn {
     takeBackUntold();
     time.run(strands);
     leased.releaseFollowers();
+    if (memory().timetable.nextStep() <= moves.now) {
+      timetable().runDue();
+    }
   }
 
   /// Finds out who may go. After the commands.
@@ -137,6 +144,7 @@ final class Turn {
           case Command.Holders _ -> new Inquiries(moves).holders();
           case Command.WhoIsNext _ -> new Inquiries(moves).lineup();
           case Command.Locate(var id) -> new Inquiries(moves).locate(id);
+          case Command.Schedules<?>(var request) -> timetable().answer(request);
           case Command.Clear clear -> removals.clear(clear);
           case Command.ClearPage page -> removals.clear(page);
           case Command.Delete delete -> removals.delete(delete);

@@ -137,6 +137,7 @@ final class Upkeep {
   }
 
   private void take(Message.Delivered part, Turn turn, long now) {
+    part.runs().forEach(turn.timetable()::ended);
     switch (part.delivery()) {
       case TAKEN -> remove(turn, turn.memory().redriven, part.queue(), part.rows());
       case NO_SUCH_QUEUE -> turn.time().refused(part.rows());

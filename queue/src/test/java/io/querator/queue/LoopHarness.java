@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// One partition on the in-memory store, its loop stepped by hand.
 final class LoopHarness {
@@ -74,6 +75,10 @@ final class LoopHarness {
   final Map<String, List<DeadItem>> redriven = new HashMap<>();
 
   Function<String, DeadLetters.Delivery> redelivery = _ -> DeadLetters.Delivery.TAKEN;
+
+  /// Is sent these items, and says whether it has them for certain.
+  Predicate<List<DeadItem>> recipient = _ -> true;
+
   Mailbox mailbox;
   PartitionLoop loop;
 
@@ -88,6 +93,10 @@ final class LoopHarness {
   private int clients;
 
   LoopHarness(QueueSettings settings, PartitionLimits limits, int leasesMax) {
+    this(settings, limits, leasesMax, RunTargets.ALONE);
+  }
+
+  LoopHarness(QueueSettings settings, PartitionLimits limits, int leasesMax, RunTargets runs) {
     this.settings = settings;
     leases = new LeaseBudget(leasesMax);
     context =
@@ -101,7 +110,8 @@ final class LoopHarness {
             new Letters(),
             TurnObserver.NONE,
             new SplittableRandom(1),
-            () -> full);
+            () -> full,
+            runs);
     store.create(STORED);
     mailbox = new Mailbox(limits);
     loop = opened();
@@ -281,7 +291,7 @@ final class LoopHarness {
 
     @Override
     public Delivery redrive(String queue, List<DeadItem> items) {
-      Delivery answer = redelivery.apply(queue);
+      Delivery answer = recipient.test(items) ? redelivery.apply(queue) : Delivery.FAILED;
       if (answer == Delivery.TAKEN) {
         redriven.computeIfAbsent(queue, _ -> new ArrayList<>()).addAll(items);
       }

@@ -56,6 +56,7 @@ public final class NodeService implements AutoCloseable {
   private final PartitionMoves moves;
   private final Relocations relocations;
   private final Redrives redrives;
+  private final QueueRuns runs;
   private final Openings openings;
   private final MissingPartitions missing;
   private final SignsOfLife signs;
@@ -102,6 +103,9 @@ public final class NodeService implements AutoCloseable {
     leases = new LeaseBudget(settings.leasesMax());
     memory = new MemoryBudget(settings.windowBytes());
     droppedItems = new DroppedItems(queues, clock);
+    QueueDeadLetters letters =
+        new QueueDeadLetters(queues, peers, clock, droppedItems, this::catchUp);
+    runs = new QueueRuns(queues, peers, clock, letters);
     PartitionContext context =
         new PartitionContext(
             clock,
@@ -110,9 +114,11 @@ public final class NodeService implements AutoCloseable {
             leases,
             memory,
             new BackgroundThreads(REHEARSALS_AT_ONCE),
-            new QueueDeadLetters(queues, peers, clock, droppedItems, this::catchUp),
+            letters,
             observer,
-            () -> ThreadLocalRandom.current().nextLong());
+            () -> ThreadLocalRandom.current().nextLong(),
+            () -> false,
+            runs);
     missing = new MissingPartitions(this.storages, thread);
     signs = new SignsOfLife(thread, this.storages, clock);
     openings = new Openings(thread, this.storages, missing, context, settings.loadsMax());
@@ -343,6 +349,10 @@ public final class NodeService implements AutoCloseable {
 
   public ItemReader items() {
     return items;
+  }
+
+  public QueueRuns runs() {
+    return runs;
   }
 
   Leftovers leftovers() {

@@ -197,7 +197,7 @@ public record ItemExtra(
     return value.isEmpty() ? json : json.put(name, value);
   }
 
-  private static JsonNode read(byte[] extra) {
+  static JsonNode read(byte[] extra) {
     try {
       JsonNode json = JSON.readTree(extra);
       if (json.isObject()) {
@@ -209,7 +209,7 @@ public record ItemExtra(
     throw new StorageException.Corrupt("what is kept with an item is no JSON object", null);
   }
 
-  private static byte[] write(JsonNode json) {
+  static byte[] write(JsonNode json) {
     try {
       return JSON.writeValueAsBytes(json);
     } catch (IOException e) {

@@ -32,6 +32,9 @@ public final class Strand {
   /// The highest number of a strand whose items are leased.
   public static final long LAST = of(PRIORITY_LAST, KEY_MASK);
 
+  /// The strand whose rows are no items, but each a [StoredSchedule]. No other lies behind it.
+  public static final long SCHEDULES = MIN | 6L << LEVEL_SHIFT;
+
   /// The strands without tenant and group, rising.
   public static final List<Long> ALL = List.of(of(1), of(2), of(4), of(5));
 

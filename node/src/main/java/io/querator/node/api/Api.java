@@ -131,6 +131,8 @@ public final class Api {
     on(calls, Call.QUEUE_CLEAR, new ClearHandler(queues, deadlines, each));
     on(calls, Call.QUEUE_RELOAD, new ReloadHandler(service, queues, deadlines, each));
     on(calls, Call.QUEUE_STATS, new StatsHandler(queues, clock, forwarding, service.peers()));
+    ScheduleHandlers schedules = new ScheduleHandlers(owners, features, quotas);
+    schedules.bind(calls);
     ExplainItemHandler item = new ExplainItemHandler(service, queues, deadlines);
     OwnerCalls<QueueExplainRequest> items =
         owners.calls(
@@ -144,6 +146,7 @@ public final class Api {
             service,
             queues,
             new Lineups(service, forwarding),
+            new SkippedRuns(schedules),
             items.handler(Call.QUEUE_EXPLAIN, item),
             find));
     onChange(

@@ -31,6 +31,7 @@ record ExplainHandler(
     NodeService service,
     QueueLookup queues,
     Lineups lineups,
+    SkippedRuns skipped,
     CallHandler<QueueExplainRequest, QueueExplainResponse> item,
     CallHandler<StorageItemsFindRequest, QueueItem> finder)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
@@ -49,6 +50,7 @@ record ExplainHandler(
     Reasons reasons = reasons(queue, situation, lineup);
     QueueExplainResponse.Builder answer =
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
+    answer.addAllReasons(skipped.of(queue.name(), situation, context));
     new QueueDetails(queue, situation, service.member().node())
         .write(lines(queues, queue, situation.figures(), context.access()), answer);
     if (!lineup.equals(Lineups.NONE)) {

@@ -27,6 +27,13 @@ record FeatureLevel(ClusterMember member) {
   /// From which on owners search and group the items of their partitions.
   private static final int SEARCHES = 5;
 
+  /// From which on queues have schedules.
+  private static final int SCHEDULES = 5;
+
+  void checkSchedules() {
+    check(SCHEDULES, "schedules cannot be used");
+  }
+
   void checkSearches() {
     check(SEARCHES, "items cannot be searched");
   }

@@ -43,6 +43,7 @@ public final class Quotas implements AutoCloseable {
     this.access = requireNonNull(access, "access");
     this.service = requireNonNull(service, "service");
     exchange = new QuotaExchange(others, this::limited);
+    service.runs().limitBy(this::takesRun);
     access.onChange(this::follow);
     follow();
   }
@@ -97,6 +98,11 @@ public final class Quotas implements AutoCloseable {
   public @Nullable NamespaceQuota of(String namespace) {
     Map<String, NamespaceQuota> now = limited;
     return now == null ? null : now.get(namespace);
+  }
+
+  private boolean takesRun(String namespace) {
+    NamespaceQuota quota = of(namespace);
+    return quota == null || quota.takesItems(1);
   }
 
   // Checks, the last ones of a call

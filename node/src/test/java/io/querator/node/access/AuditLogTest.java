@@ -71,6 +71,7 @@ class AuditLogTest {
             "queues.overview",
             "partitions.list",
             "redrives.list",
+            "schedules.list",
             "dead.overview",
             "storage/items.list",
             "storage/items.find",

@@ -87,6 +87,9 @@ class CallPermissionsTest {
     if (call.equals(Call.QUEUE_NEXT)) {
       needed.add(Permission.QUEUE_LEASE.text());
     }
+    if (call.equals(Call.SCHEDULES_PUT)) {
+      needed.add(Permission.QUEUE_PRODUCE.text());
+    }
     return needed;
   }
 
@@ -176,6 +179,19 @@ class CallPermissionsTest {
     assertThat(nobody.detail("caller")).isEqualTo("anonymous");
     assertThat(isDenied(there)).as("there: %s", there).isEqualTo(ofSystem);
     assertThat(everywhere).as("everywhere").matches(answer -> !isDenied(answer));
+  }
+
+  @Test
+  void makesNoScheduleForWhoMayNotProduce() {
+    makeQueue();
+
+    Answer answer =
+        with(
+            key("shop", List.of("queue.update")),
+            "/v1/schedules.put",
+            "{'queue_name':'orders','name':'x','every':'1h'}");
+
+    assertThat(answer.detail("permission")).isEqualTo("queue.produce");
   }
 
   @Test

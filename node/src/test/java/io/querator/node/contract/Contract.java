@@ -33,6 +33,7 @@ record Contract(
   static final String FOREIGN_ID = "2aaaaaaaaaaaaaaaaaaaaaaaaaa";
 
   List<Rules> all() {
+    ScheduleContract schedules = new ScheduleContract(this);
     return List.of(
         produce(),
         lease(),
@@ -46,6 +47,10 @@ record Contract(
         redrive(),
         redrives(),
         stopRedrive(),
+        schedules.put(),
+        schedules.list(),
+        schedules.delete(),
+        schedules.run(),
         clear(),
         reload(),
         stats(),
@@ -64,7 +69,7 @@ record Contract(
     return "'queue_name':'" + queue + "'";
   }
 
-  private Rules.Builder onQueue(Call<?, ?> call, String more) {
+  Rules.Builder onQueue(Call<?, ?> call, String more) {
     return named(call, "queue_name", more, "null", "''", "'" + BLANKS + "'");
   }
 
@@ -315,7 +320,7 @@ record Contract(
     timeoutMin(rules, "-1s", "-1s");
   }
 
-  private static Rules.Builder delay(Rules.Builder rules, String name, String field) {
+  static Rules.Builder delay(Rules.Builder rules, String name, String field) {
     return rules
         .refuses(name + NO_DURATION, field.formatted("soon"))
         .refuses(name + " is invalid; cannot be negative", field.formatted("-1s"))

@@ -267,6 +267,8 @@ class ContractIT {
           "namespace quota exceeded; '<n>' allows <limit> items, try again later",
           "namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later",
           "invalid queue; namespace '<n>' has too many queues",
+          "schedule is invalid; a queue may have 1000 schedules of 4 MiB together",
+          "schedules cannot be used; a node of the cluster is too old",
           "queue is paused; <note>",
           "queue is paused",
           "queue settings are invalid; a node of the cluster is too old",

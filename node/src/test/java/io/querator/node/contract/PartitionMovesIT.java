@@ -7,9 +7,11 @@ import io.querator.client.Call;
 import io.querator.client.message.PartitionPlace;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.Schedule;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StoragesDrainRequest;
 import io.querator.storage.TestMysql;
@@ -121,6 +123,38 @@ final class PartitionMovesIT {
 
   private static List<String> ids(List<StorageItem> items) {
     return items.stream().map(StorageItem::getId).toList();
+  }
+
+  @Test
+  void keepsSchedulesFromKindToKindAndOverClears() {
+    TestQueue queue = server.queue();
+    TestSchedules schedules = new TestSchedules(server.api(), queue);
+    schedules.put(
+        TestSchedules.paused("größe 😀")
+            .setTimeZone("Asia/Tokyo")
+            .setJitter("1m")
+            .setNote("\"a\\b'")
+            .setItem(TestQueue.item("x")));
+    int first = STORAGES.indexOf(place(queue, 0).getStorage());
+
+    for (int i = 1; i <= STORAGES.size(); i++) {
+      assertThat(schedules.run("größe 😀").getSkipped()).isFalse();
+      assertThat(schedules.run("größe 😀").getSkipped()).isTrue();
+      List<Schedule> before = schedules.list();
+      server
+          .api()
+          .ok(
+              Call.QUEUE_CLEAR,
+              QueueClearRequest.newBuilder()
+                  .setQueueName(queue.name())
+                  .setQueue(true)
+                  .setScheduled(true));
+      move(queue, 0, STORAGES.get((first + i) % STORAGES.size()));
+
+      assertThat(schedules.list()).isEqualTo(before);
+      assertThat(queue.items()).isEmpty();
+      assertThat(queue.total()).isZero();
+    }
   }
 
   @Test

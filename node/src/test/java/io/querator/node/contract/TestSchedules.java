@@ -1,0 +1,40 @@
+package io.querator.node.contract;
+
+import io.querator.client.Call;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.ScheduleRequest;
+import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.SchedulesRunResponse;
+import java.util.List;
+
+/// The schedules of one queue.
+record TestSchedules(ApiClient api, TestQueue queue) {
+  /// Runs only when it is told to.
+  static Schedule.Builder paused(String name) {
+    return Schedule.newBuilder().setName(name).setCron("@daily").setPaused(true);
+  }
+
+  static Schedule.Builder eachSecond(String name) {
+    return Schedule.newBuilder().setName(name).setEvery("1s");
+  }
+
+  Schedule put(Schedule.Builder schedule) {
+    return api.ok(Call.SCHEDULES_PUT, schedule.setQueueName(queue.name()));
+  }
+
+  List<Schedule> list() {
+    return list(SchedulesListRequest.newBuilder());
+  }
+
+  List<Schedule> list(SchedulesListRequest.Builder request) {
+    return api.ok(Call.SCHEDULES_LIST, request.setQueueName(queue.name())).getItemsList();
+  }
+
+  SchedulesRunResponse run(String name) {
+    return api.ok(Call.SCHEDULES_RUN, request(name));
+  }
+
+  ScheduleRequest.Builder request(String name) {
+    return ScheduleRequest.newBuilder().setQueueName(queue.name()).setName(name);
+  }
+}

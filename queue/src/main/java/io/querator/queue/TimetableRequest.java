@@ -1,0 +1,29 @@
+package io.querator.queue;
+
+import io.querator.storage.ScheduleDefinition;
+import io.querator.storage.StoredSchedule;
+import java.util.List;
+import java.util.Optional;
+
+/// What can be asked about the schedules of a queue, in a [Command.Schedules]. `R` is the answer.
+public sealed interface TimetableRequest<R> {
+  int SCHEDULES_MAX = 1_000;
+
+  /// Of all schedules of a queue, by [ScheduleDefinition#sizeBytes].
+  int BYTES_MAX = 4 << 20;
+
+  /// Makes a schedule, or replaces the one of its name. Empty: there is no room for it.
+  record Put(ScheduleDefinition definition) implements TimetableRequest<Optional<StoredSchedule>> {}
+
+  /// Tells of up to `max` schedules by name, from `pivot` on.
+  ///
+  /// @param skipping whether only of those whose last run was skipped
+  record Page(String pivot, int max, boolean skipping)
+      implements TimetableRequest<List<StoredSchedule>> {}
+
+  /// Answers whether there was such a schedule.
+  record Delete(String name) implements TimetableRequest<Boolean> {}
+
+  /// Runs a schedule once, besides its due times. Empty: there is none of this name.
+  record RunNow(String name) implements TimetableRequest<Optional<Run>> {}
+}

@@ -1,0 +1,176 @@
+package io.querator.queue;
+
+import io.querator.queue.Timetable.Entry;
+import io.querator.storage.ItemHead;
+import io.querator.storage.Micros;
+import io.querator.storage.ScheduleDefinition;
+import io.querator.storage.ScheduleProgress;
+import io.querator.storage.StoredItem;
+import io.querator.storage.StoredSchedule;
+import io.querator.storage.Strand;
+import java.util.Optional;
+
+/// What a turn does with schedules. Owned by the partition loop; lives for one turn.
+///
+/// The item of a run and the schedule's new row are in one batch, so a due time runs once whatever
+/// becomes of that batch.
+final class TimetableTurn {
+  /// Schedules that one turn runs, and about their bytes.
+  private static final int RUNS_MAX = 100;
+
+  private static final long BYTES_MAX = 1 << 20;
+
+  /// Missed due times that one turn looks at.
+  private static final int STEPS_MAX = 20_000;
+
+  /// After which a queue that takes no items is asked again.
+  private static final long RETRY_MICROS = 1_000_000;
+
+  private final ItemMoves moves;
+  private final PartitionMemory memory;
+  private final Timetable timetable;
+  private final RunItems items;
+  private final PartitionContext context;
+
+  /// By the database's clock, which all owners share.
+  private final long now;
+
+  TimetableTurn(PartitionContext context, ItemMoves moves, Arrivals arrivals) {
+    this.context = context;
+    this.moves = moves;
+    memory = moves.memory;
+    timetable = memory.timetable;
+    items = new RunItems(moves, arrivals);
+    now = moves.now + memory.clockOffset;
+  }
+
+  /// Runs what is due, or as much of it as a turn may.
+  void runDue() {
+    int runs = 0;
+    int steps = 0;
+    long bytes = 0;
+    while (timetable.nextStep() <= moves.now
+        && runs < RUNS_MAX
+        && steps < STEPS_MAX
+        && bytes < BYTES_MAX) {
+      if (context.full().getAsBoolean() || !context.runs().admits(moves.settings.queue())) {
+        timetable.putOff(moves.now + RETRY_MICROS);
+        return;
+      }
+      Entry entry = timetable.next();
+      RunTimes.Passed passed = entry.times().passed(entry.progress().doneUntil(), now, STEPS_MAX);
+      runNewest(entry, passed);
+      runs++;
+      steps += passed.steps();
+      bytes += entry.definition().sizeBytes();
+    }
+  }
+
+  private void runNewest(Entry entry, RunTimes.Passed passed) {
+    long time = passed.newest();
+    boolean newest = entry.times().nextRun(time) > now;
+    if (newest && now - entry.times().runAt(time) <= Micros.of(entry.definition().catchUp())) {
+      Run run = items.begin(entry.definition(), time, context.runs());
+      update(entry, after(run, time, entry.progress().passed(time, passed.count() - 1)));
+    } else {
+      update(entry, entry.progress().passed(time, passed.count()));
+    }
+  }
+
+  /// Notes how a run has ended whose item was sent to another partition as `row`.
+  void ended(ItemHead row, Run.Ended run) {
+    Entry entry = timetable.find(RunLabel.parse(row.sourceId()).schedule());
+    if (entry != null && memory.redriven.get(row.position()) != null) {
+      update(entry, after(run, row.createdAt(), entry.progress()));
+    }
+  }
+
+  private static ScheduleProgress after(Run run, long time, ScheduleProgress before) {
+    return switch (run) {
+      case Run.Ended(var id, var skipped) ->
+          skipped ? before.afterSkip(time) : before.afterRun(time, id.toString());
+      case Run.Sent _ -> before;
+    };
+  }
+
+  /// @return what the type of `request` says
+  Object answer(TimetableRequest<?> request) {
+    return switch (request) {
+      case TimetableRequest.Put(var definition) -> put(definition);
+      case TimetableRequest.Delete(var name) -> delete(name);
+      case TimetableRequest.RunNow(var name) ->
+          Optional.ofNullable(timetable.find(name)).map(this::runNow);
+      case TimetableRequest.Page(var pivot, var max, var skipping) ->
+          timetable
+              .from(pivot)
+              .filter(entry -> !skipping || entry.progress().isSkipping())
+              .limit(max)
+              .map(Entry::stored)
+              .toList();
+    };
+  }
+
+  /// Where the times stay the same, a run that is late or put off by jitter is still made.
+  private Optional<StoredSchedule> put(ScheduleDefinition definition) {
+    if (!timetable.fits(definition)) {
+      return Optional.empty();
+    }
+    Entry old = timetable.find(definition.name());
+    ScheduleProgress progress = old == null ? ScheduleProgress.NONE : old.progress();
+    boolean goesOn =
+        old != null
+            && !old.definition().paused()
+            && old.definition().timing().equals(definition.timing());
+    if (old != null) {
+      remove(old);
+    }
+    StoredSchedule stored =
+        new StoredSchedule(definition, goesOn ? progress : progress.passed(now, 0));
+    insert(stored, new RunTimes(definition));
+    return Optional.of(stored);
+  }
+
+  private boolean delete(String name) {
+    Entry entry = timetable.find(name);
+    if (entry == null) {
+      // only a commit shows that no newer owner has made one
+      moves.changes.lowWater(memory.lowWater());
+      return false;
+    }
+    remove(entry);
+    return true;
+  }
+
+  private Run runNow(Entry entry) {
+    Run run = items.begin(entry.definition(), now, context.runs());
+    update(entry, after(run, now, entry.progress()));
+    return run;
+  }
+
+  private void update(Entry entry, ScheduleProgress progress) {
+    remove(entry);
+    insert(new StoredSchedule(entry.definition(), progress), entry.times());
+  }
+
+  private void remove(Entry entry) {
+    timetable.remove(entry);
+    moves.changes.remove(entry.head().position());
+  }
+
+  private void insert(StoredSchedule stored, RunTimes times) {
+    // where there are strands, a clear leaves the low-water mark of not-ready rows alone
+    memory.expect(Strand.SCHEDULES);
+    ItemHead head =
+        new ItemHead(
+            memory.nextNotReady(),
+            memory.placedAt(moves.now),
+            moves.now,
+            moves.now,
+            Strand.SCHEDULES,
+            0,
+            0,
+            "");
+    moves.changes.insert(new StoredItem(head, stored.encode()));
+    timetable.add(head, stored, times);
+  }
+}
