@@ -43,8 +43,6 @@ public final class DoctorCommand extends NodeCommand {
 
   @Override
   public Integer call() {
-    // The mapper takes long to set up: that is done while the node is asked.
-    Thread.ofPlatform().daemon().start(Json::mapper);
     QueratorClient client = client();
     // first, since this call waits for a node that starts
     int access =
