@@ -58,8 +58,60 @@ export interface QueueInfo {
   partitions?: object[];
   retry_delay?: string;
   retry_delay_max?: string;
-  flow?: { patience?: string };
+  flow?: Flow;
   retry_factor?: number;
+}
+
+export interface FlowLimit {
+  max_leased?: number;
+  rate?: number;
+  burst?: number;
+}
+
+export interface TenantRule extends FlowLimit {
+  name?: string;
+  weight?: number;
+  paused?: boolean;
+}
+
+export interface Flow extends FlowLimit {
+  group_batch?: number;
+  patience?: string;
+  tenants?: TenantRule[];
+}
+
+export interface Lineup {
+  tenants?: LineupTenant[];
+  more_tenants?: number;
+  groups?: LineupGroup[];
+  more_groups?: number;
+  held_by?: string;
+  incomplete?: boolean;
+}
+
+export interface LineupTenant {
+  name?: string;
+  priority: number;
+  weight: number;
+  leased?: number;
+  max_leased?: number;
+  rate?: number;
+  waiting?: number;
+  at_least?: boolean;
+  held_by?: string;
+  seconds?: number;
+}
+
+export interface LineupGroup {
+  tenant?: string;
+  group: string;
+  id: string;
+  attempt?: number;
+  is_leased?: boolean;
+  client_id?: string;
+  seconds?: number;
+  behind?: number;
+  at_least?: boolean;
 }
 
 export interface Explained {
@@ -70,6 +122,7 @@ export interface Explained {
   partitions?: QueuePartition[];
   holders?: QueueHolder[];
   waiting_clients?: string[];
+  lineup?: Lineup;
   item?: QueueItem;
 }
 
@@ -158,6 +211,8 @@ export interface StorageItem {
   max_attempts?: number;
   releases?: number;
   priority?: number;
+  tenant?: string;
+  group?: string;
   reference?: string;
   encoding?: string;
   kind?: string;
@@ -177,6 +232,8 @@ export interface QueueItem {
 
 export interface Search {
   queue_name: string;
+  tenant?: string;
+  group?: string;
   state: 'waiting' | 'leased' | 'scheduled';
   kind?: string;
   reference?: string;

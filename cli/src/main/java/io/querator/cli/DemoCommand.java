@@ -34,6 +34,7 @@ final class DemoCommand extends ShellCommand {
                    a clock is wrong, a storage is slow, and away every four minutes
         Dead       which error is the most frequent, and how to send these items again
         Queues     payments.capture, or images.resize: why does my worker get nothing?
+                   sellers.import: which tenant is next, and why do the others wait?
         Cluster    n3 is killed now, and comes back
         Access     keys, and what they are good for
 

@@ -39,6 +39,7 @@ public final class Dashboard {
     "item.js",
     "items.js",
     "keyboard.js",
+    "lineup.js",
     "mark.svg",
     "overview.js",
     "parts.js",

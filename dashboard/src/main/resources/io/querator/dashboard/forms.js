@@ -100,7 +100,7 @@ export function settings(info) {
 
 /** @param {string} queue */
 export function produce(queue) {
-  const values = { kind: '', reference: '', delay: '', priority: '', utf8: '' };
+  const values = { kind: '', reference: '', delay: '', priority: '', tenant: '', group: '', utf8: '' };
   const request = () => ({ queue_name: queue, request_timeout: '1m', items: [given(values, 'priority')] });
   ask({
     title: `Produce an item into ${queue}`,
@@ -109,6 +109,8 @@ export function produce(queue) {
       ${field('reference', 'Reference', text(values, 'reference', { placeholder: 'user-123' }))}
       ${field('delay', 'Delay', text(values, 'delay', { placeholder: 'none' }), 'such as 10m')}
       ${field('priority', 'Priority', text(values, 'priority', { placeholder: '3' }), '1 is leased first, 5 last')}
+      ${field('tenant', 'Tenant', text(values, 'tenant'), 'whose share and limits it falls under')}
+      ${field('group', 'Group', text(values, 'group'), 'its items are worked on one after the other')}
       ${field('utf8', 'Payload', html`<textarea id="utf8" rows="6" spellcheck="false" .value=${values.utf8} @input=${keep(values, 'utf8')}></textarea>`)}`,
     button: () => 'Produce',
     request: () => ['queue.produce', request()],

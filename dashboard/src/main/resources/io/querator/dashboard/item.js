@@ -116,6 +116,8 @@ const facts = ({ item, partition = 0 }, hides) => html`<section class="part" ari
     <dt>Id</dt><dd class="mono">${item.id}</dd>
     ${item.origin && item.origin !== item.id ? html`<dt>First id</dt><dd class="mono">${item.origin}</dd>` : nothing}
     <dt>Partition</dt><dd>${partition}</dd>
+    ${item.tenant ? html`<dt>Tenant</dt><dd><bdi>${item.tenant}</bdi></dd>` : nothing}
+    ${item.group ? html`<dt>Group</dt><dd><bdi>${item.group}</bdi></dd>` : nothing}
     ${item.priority ? html`<dt>Priority</dt><dd>${item.priority}; 1 is leased first, 5 last</dd>` : ''}
     <dt>Attempts</dt><dd>${item.attempts ?? 0}${item.max_attempts ? ` of ${item.max_attempts}` : ''}${item.dead_from ? ' since it died' : ''}</dd>
     ${item.encoding ? html`<dt>Encoding</dt><dd>${item.encoding}</dd>` : nothing}

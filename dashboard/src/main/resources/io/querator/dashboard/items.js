@@ -23,6 +23,13 @@ const STATES = [
 /** @type {Record<string, [string, string]>} of a state: the time that matters, and its field */
 const TIMES = { waiting: ['Came', 'created_at'], leased: ['Lease ends', 'lease_deadline'], scheduled: ['Due', 'enqueue_at'] };
 
+/** @param {Scan} scan */
+const hasNames = ({ found }) => found.some(({ item }) => item.tenant || item.group);
+
+/** @param {Found['item']} item */
+const whose = ({ tenant = '', group = '' }) =>
+  html`<td class=${tenant || group ? 'row' : 'small-off'} data-l="Tenant and group"><span class="cut" title="${tenant} ${group}"><b><bdi>${tenant}</bdi></b> <bdi>${group}</bdi></span></td>`;
+
 /** @param {import('./router.js').Route} route @param {import('./app.js').Shell} shell @returns {import('./app.js').Page<Scan>} */
 export function items({ path, query }, shell) {
   const queue = path[1];
@@ -57,11 +64,12 @@ export function items({ path, query }, shell) {
   const tick = (some, what) => html`<input type="checkbox" aria-label=${what} .checked=${some.every(one => chosen.has(one))}
     @change=${(/** @type {Event} */ event) => choose(some, /** @type {HTMLInputElement} */ (event.target).checked)}>`;
 
-  /** @param {Found} one */
-  const row = one => html`<tr>
+  /** @param {boolean} names whether there is a column for them @returns {(one: Found) => unknown} */
+  const row = names => one => html`<tr>
     ${mayDelete ? html`<td class="pick">${tick([one], `Select ${one.item.id}`)}</td>` : nothing}
     <td class="row mono"><a href=${link(['item', queue, one.item.id])}>${one.item.id}</a></td>
     <td class="row"><span class="cut"><b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
+    ${names ? whose(one.item) : nothing}
     ${state === 'leased' ? html`<td class="row" data-l="Leased by"><span class="cut" title=${one.client_id ?? ''}><bdi>${one.client_id || 'an import'}</bdi></span></td>` : nothing}
     <td class="n half" data-l=${label}>${time(moment(/** @type {any} */ (one.item)[field]))}</td>
     <td class="n" data-l="Attempts">${one.item.attempts ?? 0}</td>
@@ -96,16 +104,16 @@ export function items({ path, query }, shell) {
       <div class="filters">
         ${STATES.map(([name, text]) => html`<a href=${link(['queue', queue, name], { find: words })} aria-current=${name === state}>${text} ${number(scan.line[name])}</a>`)}
         ${scan.line.dead_queue ? html`<a href=${link(['queue', scan.line.dead_queue, 'waiting'], { find: words })}>Dead ${number(scan.line.dead)}</a>` : nothing}
-        <input type="search" aria-label="Find items" placeholder="kind: reference: error: older: or text" .value=${words}
+        <input type="search" aria-label="Find items" placeholder="kind: reference: tenant: group: error: older: or text" .value=${words}
           @change=${(/** @type {Event} */ event) => shell.go(link(path, { find: /** @type {HTMLInputElement} */ (event.target).value }))}>
       </div>
       ${scan.found.length === 0
         ? nothingHere(`${words || group ? 'Nothing matches' : `No item is ${state}`}${scan.ended ? '' : ' so far'}`)
         : html`<table class="fold">
             <thead><tr>${mayDelete ? html`<th class="w1">${tick(scan.found, 'Select all')}</th>` : nothing}
-              <th class="w11">Item</th><th>Kind and reference</th>${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}
+              <th class="w11">Item</th><th>Kind and reference</th>${hasNames(scan) ? html`<th>Tenant and group</th>` : nothing}${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}
               <th class="n w6">${label}</th><th class="n w3">Attempts</th><th class="n w4">Size</th><th>Last error</th></tr></thead>
-            <tbody>${scan.found.map(row)}</tbody>
+            <tbody>${scan.found.map(row(hasNames(scan)))}</tbody>
           </table>`}
       ${refused ? html`<p class="refused" role="alert">${refused}</p>` : nothing}
       <div class="foot"><span>${number(scan.found.length)}${group ? ' of exactly this kind and error' : ''} found among ${number(scan.searched)}${scan.ended ? ', which is all' : ` of ${number(Math.max(scan.searched, scan.line[state]))}`}</span>

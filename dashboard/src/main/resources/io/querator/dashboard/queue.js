@@ -5,6 +5,7 @@ import { call, curl } from './api.js';
 import { whole } from './figures.js';
 import { count, duration, number, span } from './format.js';
 import * as forms from './forms.js';
+import { flowSettings, whoIsNext } from './lineup.js';
 import { figure, flow, tag } from './parts.js';
 import { SYSTEM, may } from './rights.js';
 import { link } from './router.js';
@@ -16,18 +17,25 @@ import './chart.js';
 /** @typedef {import('./types.js').Explained & {line: QueueOverview, history: import('./types.js').QueueHistory, last: string}} Seen */
 
 /** @type {Record<string, string>} what a reason is about, as a colour */
-const STATES = { leased: 'leased', scheduled: 'scheduled', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', busy: 'leased' };
+const STATES = { leased: 'leased', scheduled: 'scheduled', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', too_many_holds: 'dead', busy: 'leased' };
 
 /** Reasons that somebody should do something about. */
-const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer', 'dying']);
+const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer', 'dying', 'too_many_holds']);
 
 /** Reasons whose items are in a list of that name. */
 const LISTS = new Set(['leased', 'scheduled']);
 
+/** Reasons whose like are in the tables below. */
+const TABLED = new Set(['tenant_paused', 'tenant_limit', 'group']);
+
+/** Of those, one of a kind is enough. @param {Seen} why */
+const told = ({ reasons: all }) =>
+  all.filter(({ code }, index) => (code === 'held_back' ? !all.some(other => TABLED.has(other.code)) : !TABLED.has(code) || all.findIndex(other => other.code === code) === index));
+
 /** @param {Seen} why @param {string} queue */
 const reasons = (why, queue) => html`<section class=${why.reasons.some(reason => BLOCKING.has(reason.code)) ? 'why blocked' : 'why'} aria-labelledby="why">
   <h2 id="why">${why.answer}</h2>
-  <ol>${why.reasons.map(
+  <ol>${told(why).map(
     reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${reason.text} <b>${reason.advice}</b>
       ${LISTS.has(reason.code) ? html`<a href=${link(['queue', queue, reason.code])}>See them</a>` : nothing}</li>`,
   )}</ol>
@@ -85,8 +93,8 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
     <dt>Items expire</dt><dd>after ${duration(info.expire_timeout)}</dd>
     <dt>Attempts</dt><dd>${info.max_attempts ? `${number(info.max_attempts)}, then dead` : 'no limit'}</dd>
     <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : html`<b class="warn">nowhere: they vanish</b>`}</dd>
-    ${info.flow?.patience ? html`<dt>Patience</dt><dd>lower priorities get every eighth delivery after ${duration(info.flow.patience)}</dd>` : ''}
     ${info.retry_delay ? html`<dt>Retried</dt><dd>after up to ${duration(info.retry_delay)}${info.retry_factor ? `, times ${info.retry_factor} for each failure` : ''}</dd>` : nothing}
+    ${flowSettings(info.flow)}
   </dl>
 </section>`;
 
@@ -161,6 +169,7 @@ export function queue({ path, query }, shell) {
         </div>
         ${flow(line)}
         ${reasons(seen, name)}
+        ${whoIsNext(line, seen.lineup)}
         ${charts(seen, choose)}
         <div class="two wide-left"><div>${partitions(seen.partitions ?? [])}${facts(info)}</div>${consumers(seen)}</div>`;
     },

@@ -6,10 +6,10 @@ import { whole } from './figures.js';
 /** @typedef {import('./types.js').FoundItem} FoundItem */
 /** @typedef {import('./types.js').Search} Search */
 
-const WORD = /(?:(kind|reference|error|older):)?(?:"((?:[^"\\]|\\.)*)"(?=\s|$)|(\S+))/g;
+const WORD = /(?:(kind|reference|tenant|group|error|older):)?(?:"((?:[^"\\]|\\.)*)"(?=\s|$)|(\S+))/g;
 
 /**
- * What typed words ask for: `kind:`, `reference:`, `error:`, `older:`, and parts of the payload. Quotes keep words together.
+ * What typed words ask for: `kind:`, `reference:`, `tenant:`, `group:`, `error:`, `older:`, and parts of the payload. Quotes keep words together.
  *
  * @param {string} words
  * @returns {Partial<Search>}
@@ -18,17 +18,20 @@ export function wanted(words) {
   const terms = [...words.matchAll(WORD)].map(([, name, quoted, plain]) => [name, quoted?.replace(/\\(.)/g, '$1') ?? plain]);
   const named = terms.filter(([name]) => name);
   if (new Set(named.map(([name]) => name)).size < named.length) {
-    throw new Refusal(400, 'Give each of kind:, reference:, error: and older: once. Quotes keep words together.', {});
+    throw new Refusal(400, 'Give each of kind:, reference:, tenant:, group:, error: and older: once. Quotes keep words together.', {});
   }
   const { older, ...parts } = Object.fromEntries(named);
   return { ...parts, older_than: older?.replace(/^\d+$/, '$&m'), texts: terms.filter(([name]) => !name).map(([, text]) => text) };
 }
 
+/** @param {string} name @param {string} text */
+const word = (name, text) => text && `${name}:${/[\s"]/.test(text) ? `"${text.replace(/["\\]/g, '\\$&')}"` : text}`;
+
 /** The word for `wanted` that asks for the first line of a text. @param {string} name @param {string} [text] */
-export function term(name, text = '') {
-  const [line] = text.split(/[\r\n]/);
-  return line && `${name}:${/[\s"]/.test(line) ? `"${line.replace(/["\\]/g, '\\$&')}"` : line}`;
-}
+export const term = (name, text = '') => word(name, text.split(/[\r\n]/)[0]);
+
+/** The words that ask for the items of a tenant or a group. @param {{tenant?: string, group?: string}} whose */
+export const whoseWords = ({ tenant = '', group = '' }) => `${word('tenant', tenant)} ${word('group', group)}`.trim();
 
 /** Names the items of exactly this kind and error: a search also finds those that have more text. @param {{kind?: string, error?: string}} item */
 export const groupOf = ({ kind = '', error = '' }) => JSON.stringify([kind, error]);

@@ -45,7 +45,7 @@ export function search({ query }) {
     needs: 'queues.overview',
     still: true,
     load: async signal => {
-      if (within && /^(kind|reference|error|older):/.test(text)) {
+      if (within && /^(kind|reference|tenant|group|error|older):/.test(text)) {
         instead(link(['queue', within, 'waiting'], { find: text }));
         return 0;
       }

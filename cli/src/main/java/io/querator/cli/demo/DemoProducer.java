@@ -48,6 +48,9 @@ final class DemoProducer {
 
   private QueueProduceItem item(Duration latest) {
     QueueProduceItem.Builder item = queue.items().next(random);
+    if (queue.hasTenants()) {
+      DemoSellers.name(item, random);
+    }
     if (latest.isPositive()) {
       item.setDelay(GoDuration.format(Duration.ofSeconds(1 + random.nextLong(latest.toSeconds()))));
     }

@@ -54,6 +54,10 @@ record DemoQueue(
     return name + ".dead";
   }
 
+  boolean hasTenants() {
+    return name.equals(DemoSellers.QUEUE);
+  }
+
   /// Whether some of its items die.
   boolean hasDead() {
     return workers.failing() > 0;
@@ -67,6 +71,9 @@ record DemoQueue(
             .setCountRetries(true)
             .setRetryDelay("5s")
             .setRetryFactor(2);
+    if (hasTenants()) {
+      definition.setFlow(DemoSellers.FLOW);
+    }
     return (hasDead() ? definition.setDeadQueue(deadQueue()) : definition).build();
   }
 

@@ -65,6 +65,11 @@ final class DemoQueues {
           new DemoQueue("search.reindex", 2, new DemoItems("index", "{\"product\": \"#\"}"))
               .backlog(3_000)
               .workers(DemoWorkers.of("search", 2, 6, Duration.ofSeconds(5))),
+          new DemoQueue(DemoSellers.QUEUE, 1.2, new DemoItems("change", "{\"revision\": \"#\"}"))
+              .backlog(900)
+              .workers(
+                  DemoWorkers.of("import", 6, 1, Duration.ofSeconds(5))
+                      .failing(0.2, "the picture cannot be read")),
           new DemoQueue(ARCHIVED, 0.8, new DemoItems("archive", "{\"order\": \"#\"}"))
               .workers(DemoWorkers.of("archive", 4, 5, Duration.ofSeconds(1))),
           new DemoQueue("طلبات-الشحن", 0.5, new DemoItems("ship", "{\"order\": \"#\"}"))

@@ -13,7 +13,10 @@ import com.microsoft.playwright.options.ReducedMotion;
 import io.querator.client.Call;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.NamespaceInfo;
+import io.querator.client.message.QueueFlow;
+import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.QueueTenant;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.RoleBindingCreateRequest;
 import io.querator.client.message.RoleCreateRequest;
@@ -155,6 +158,34 @@ class DashboardIT {
                 .send(Call.QUEUES_INFO, QueuesInfoRequest.newBuilder().setQueueName("dead"))
                 .status())
         .isEqualTo(400);
+  }
+
+  @Test
+  void leadsFromWhoIsNextToTheItemsOfATenant() {
+    String name = MARKUP + " \"" + "W".repeat(400);
+    TestQueue queue =
+        server.queue(info ->
+            info.setLeaseTimeout("1h")
+                .setFlow(
+                    QueueFlow.newBuilder()
+                        .addTenants(QueueTenant.newBuilder().setName(name).setMaxLeased(1))));
+    QueueProduceItem item = QueueProduceItem.newBuilder().setTenant(name).setGroup(MARKUP).build();
+    queue.produce(queue.produceRequest().addItems(item).addItems(item));
+    String leased = queue.leaseOne().getId();
+    TenantItemsIT.produce(queue, "small//1");
+
+    page.setViewportSize(360, 900);
+    tab.open(hash(queue));
+    tab.awaitText("1 group waits");
+    assertThat(tab.text("[aria-labelledby=next]"))
+        .containsSubsequence("small", "may go", name, "1 of 1");
+    assertThat(tab.text("[aria-labelledby=groups]")).contains(MARKUP, leased);
+    assertThat(tab.text(".facts")).contains(name + " at most 1 leased");
+    assertThat(page.evaluate(HIDDEN_WIDTH)).isEqualTo(0);
+    page.locator("[aria-labelledby=next] a").last().click();
+    tab.awaitText("1 found among 1");
+    assertThat(tab.text("main tbody")).contains(name + " " + MARKUP);
+    queue.delete();
   }
 
   @Test

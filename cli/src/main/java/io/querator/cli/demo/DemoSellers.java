@@ -1,0 +1,35 @@
+package io.querator.cli.demo;
+
+import io.querator.client.message.QueueFlow;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueTenant;
+import java.util.List;
+/// The queue of the demo that tenants share: sellers send changes of their articles, and those of
+// one article keep their order.
+import java.util.random.RandomGenerator;
+
+final class DemoSellers {
+  static final String QUEUE = "sellers.import";
+
+  static final QueueFlow FLOW =
+      QueueFlow.newBuilder()
+          .addTenants(QueueTenant.newBuilder().setName("outlet").setMaxLeased(1))
+          .addTenants(QueueTenant.newBuilder().setName("bookshop").setWeight(2))
+          .addTenants(QueueTenant.newBuilder().setName("vinyl & tapes").setRate(0.05))
+          .addTenants(QueueTenant.newBuilder().setName("toys").setPaused(true))
+          .build();
+
+  /// Beside the outlet, which sends half of all.
+  private static final List<String> SMALL =
+      List.of("bookshop", "vinyl & tapes", "toys", "garden", "Käserei");
+
+  private static final int ARTICLES = 9;
+
+  private DemoSellers() {}
+
+  static void name(QueueProduceItem.Builder item, RandomGenerator random) {
+    item.setTenant(random.nextBoolean() ? "outlet" : SMALL.get(random.nextInt(SMALL.size())))
+        .setGroup("article-" + (1 + random.nextInt(ARTICLES)))
+        .clearReference();
+  }
+}
