@@ -114,6 +114,19 @@ export interface LineupGroup {
   at_least?: boolean;
 }
 
+export interface Schedule {
+  name: string;
+  cron?: string;
+  every?: string;
+  time_zone?: string;
+  paused?: boolean;
+  note?: string;
+  next?: string[];
+  last_at?: string;
+  missed?: number;
+  skipped?: number;
+}
+
 export interface Explained {
   answer: string;
   reasons: { code: string; count?: number; text: string; advice: string }[];
@@ -123,6 +136,7 @@ export interface Explained {
   holders?: QueueHolder[];
   waiting_clients?: string[];
   lineup?: Lineup;
+  schedules?: Schedule[];
   item?: QueueItem;
 }
 

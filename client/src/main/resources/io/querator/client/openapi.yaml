@@ -4809,6 +4809,14 @@ components:
           x-protobuf-name: lineup
           x-protobuf-number: 122
           x-protobuf-type: querator.QueueLineup
+        schedules:
+          description: |
+            With `history`: the first 50 by name, without their items. None while they cannot be read.
+          type: array
+          items: {$ref: '#/components/schemas/Schedule'}
+          x-protobuf-name: schedules
+          x-protobuf-number: 123
+          x-protobuf-type: repeated querator.Schedule
     QueuePartition:
       type: object
       x-protobuf-message: querator.QueuePartition

@@ -51,6 +51,7 @@ public final class Dashboard {
     "rights.js",
     "router.js",
     "scan.js",
+    "schedules.js",
     "search.js",
     "signin.js",
     "theme.js",

@@ -9,6 +9,7 @@ import { flowSettings, whoIsNext } from './lineup.js';
 import { figure, flow, tag } from './parts.js';
 import { SYSTEM, may } from './rights.js';
 import { link } from './router.js';
+import { schedules } from './schedules.js';
 import './chart.js';
 
 /** @typedef {import('./types.js').QueueOverview} QueueOverview */
@@ -171,6 +172,7 @@ export function queue({ path, query }, shell) {
         ${reasons(seen, name)}
         ${whoIsNext(line, seen.lineup)}
         ${charts(seen, choose)}
+        ${schedules(seen.schedules)}
         <div class="two wide-left"><div>${partitions(seen.partitions ?? [])}${facts(info)}</div>${consumers(seen)}</div>`;
     },
   };

@@ -3,6 +3,7 @@ package io.querator.cli.demo;
 import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueTenant;
+import io.querator.client.message.Schedule;
 import java.util.List;
 /// The queue of the demo that tenants share: sellers send changes of their articles, and those of
 // one article keep their order.
@@ -26,6 +27,23 @@ final class DemoSellers {
   private static final int ARTICLES = 9;
 
   private DemoSellers() {}
+
+  static List<Schedule> schedules() {
+    return List.of(
+        schedule("prices").setEvery("1m").build(),
+        schedule("catalogue")
+            .setCron("30 2 * * *")
+            .setTimeZone("Europe/Berlin")
+            .setNote("compares all articles")
+            .build());
+  }
+
+  private static Schedule.Builder schedule(String name) {
+    return Schedule.newBuilder()
+        .setQueueName(QUEUE)
+        .setName(name)
+        .setItem(QueueProduceItem.newBuilder().setKind(name).setUtf8("{}"));
+  }
 
   static void name(QueueProduceItem.Builder item, RandomGenerator random) {
     item.setTenant(random.nextBoolean() ? "outlet" : SMALL.get(random.nextInt(SMALL.size())))

@@ -61,6 +61,7 @@ public final class DemoTraffic implements AutoCloseable {
       }
       use(queue);
     }
+    DemoSellers.schedules().forEach(client::putSchedule);
     client.movePartition(
         PartitionsMoveRequest.newBuilder()
             .setQueueName(DemoQueues.ARCHIVED)

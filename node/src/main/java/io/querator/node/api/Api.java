@@ -146,7 +146,7 @@ public final class Api {
             service,
             queues,
             new Lineups(service, forwarding),
-            new SkippedRuns(schedules),
+            new ShownSchedules(schedules),
             items.handler(Call.QUEUE_EXPLAIN, item),
             find));
     onChange(

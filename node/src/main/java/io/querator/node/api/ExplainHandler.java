@@ -31,7 +31,7 @@ record ExplainHandler(
     NodeService service,
     QueueLookup queues,
     Lineups lineups,
-    SkippedRuns skipped,
+    ShownSchedules schedules,
     CallHandler<QueueExplainRequest, QueueExplainResponse> item,
     CallHandler<StorageItemsFindRequest, QueueItem> finder)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
@@ -50,13 +50,14 @@ record ExplainHandler(
     Reasons reasons = reasons(queue, situation, lineup);
     QueueExplainResponse.Builder answer =
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
-    answer.addAllReasons(skipped.of(queue.name(), situation, context));
+    answer.addAllReasons(new SkippedRuns(schedules).of(queue.name(), situation, context));
     new QueueDetails(queue, situation, service.member().node())
         .write(lines(queues, queue, situation.figures(), context.access()), answer);
     if (!lineup.equals(Lineups.NONE)) {
       answer.setLineup(lineup);
     }
     if (reach != null) {
+      answer.addAllSchedules(schedules.of(queue.name(), situation, context));
       Histories.write(QueueActivity.of(queue, reach, service.peers()), reach, answer);
     }
     return answer.build();

@@ -5,27 +5,18 @@ import io.querator.client.message.QueueReason;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.node.http.CallContext;
-import io.querator.node.http.ReplyException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The lines of queue.explain for schedules whose last run added nothing.
-record SkippedRuns(ScheduleHandlers schedules) {
+record SkippedRuns(ShownSchedules schedules) {
   private static final String CODE = "schedule_skipped";
   private static final int LINES_MAX = 5;
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
-  private static final Logger log = LoggerFactory.getLogger(SkippedRuns.class);
 
   /// None where the queue has no item that could be in the way, or its schedules cannot be read
   /// now.
   List<QueueReason> of(String queue, Situation situation, CallContext context) {
-    if (situation.figures().waiting() + situation.figures().leased() == 0
-        || situation.unserved().stream()
-            .anyMatch(one -> one.index() == ScheduleHandlers.PARTITION)) {
+    if (situation.figures().waiting() + situation.figures().leased() == 0) {
       return List.of();
     }
     SchedulesListRequest request =
@@ -34,14 +25,7 @@ record SkippedRuns(ScheduleHandlers schedules) {
             .setSkipping(true)
             .setLimit(LINES_MAX)
             .build();
-    try {
-      return schedules.list(request, context.asking(request), TIMEOUT).getItemsList().stream()
-          .map(SkippedRuns::reason)
-          .toList();
-    } catch (ReplyException e) {
-      log.atDebug().addKeyValue("queue", queue).setCause(e).log("explained without schedules");
-      return List.of();
-    }
+    return schedules.read(request, situation, context).stream().map(SkippedRuns::reason).toList();
   }
 
   private static QueueReason reason(Schedule schedule) {

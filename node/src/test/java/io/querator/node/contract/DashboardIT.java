@@ -20,6 +20,7 @@ import io.querator.client.message.QueueTenant;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.RoleBindingCreateRequest;
 import io.querator.client.message.RoleCreateRequest;
+import io.querator.client.message.Schedule;
 import io.querator.client.message.UserCreateRequest;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -173,6 +174,18 @@ class DashboardIT {
     queue.produce(queue.produceRequest().addItems(item).addItems(item));
     String leased = queue.leaseOne().getId();
     TenantItemsIT.produce(queue, "small//1");
+    Schedule _ =
+        server
+            .api()
+            .ok(
+                Call.SCHEDULES_PUT,
+                Schedule.newBuilder()
+                    .setQueueName(queue.name())
+                    .setName("nightly")
+                    .setCron("30 2 * * *")
+                    .setPaused(true)
+                    .setNote(MARKUP)
+                    .setItem(TestQueue.item("a")));
 
     page.setViewportSize(360, 900);
     tab.open(hash(queue));
@@ -180,6 +193,8 @@ class DashboardIT {
     assertThat(tab.text("[aria-labelledby=next]"))
         .containsSubsequence("small", "may go", name, "1 of 1");
     assertThat(tab.text("[aria-labelledby=groups]")).contains(MARKUP, leased);
+    assertThat(tab.text("[aria-labelledby=schedules]"))
+        .contains("nightly " + MARKUP, "30 2 * * *", "paused");
     assertThat(tab.text(".facts")).contains(name + " at most 1 leased");
     assertThat(page.evaluate(HIDDEN_WIDTH)).isEqualTo(0);
     page.locator("[aria-labelledby=next] a").last().click();
