@@ -10,6 +10,7 @@ import io.querator.cli.item.ProduceCommand;
 import io.querator.cli.item.TailCommand;
 import io.querator.cli.queue.QueuesCommand;
 import io.querator.cli.queue.RedriveCommand;
+import io.querator.cli.queue.SchedulesCommand;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.OutputArgument;
@@ -66,6 +67,7 @@ public final class Tools {
     commands.put("items", () -> new ItemsCommand(shell));
     commands.put("tail", () -> new TailCommand(shell));
     commands.put("redrive", () -> new RedriveCommand(shell));
+    commands.put("schedules", () -> new SchedulesCommand(shell));
     commands.put("export", () -> new ExportCommand(shell));
     commands.put("import", () -> new ImportCommand(shell));
     commands.put("check", () -> new CheckCommand(shell));

@@ -90,6 +90,34 @@ final class CommandsIT {
   }
 
   @Test
+  void managesSchedules() {
+    user.ok("queues create timed");
+    user.run("schedules put timed leap").with(2);
+    assertThat(user.run("schedules put timed leap --cron", "0 25 * * *").with(1).err())
+        .contains("the hour must be from 0 to 23");
+    assertThat(
+            user.ok(
+                    "schedules put timed leap hello --tenant acme --time-zone Asia/Tokyo --cron",
+                    "0 12 29 2 *")
+                .err())
+        .contains("-02-29T03:00:00Z");
+
+    user.ok("schedules pause timed leap");
+    assertThat(user.ok("schedules ls timed").out())
+        .contains("leap\t0 12 29 2 * Asia/Tokyo\tpaused");
+    assertThat(user.ok("schedules run timed leap").err()).contains("added item");
+    assertThat(user.ok("schedules run timed leap").err()).contains("skipped");
+    assertThat(user.ok("schedules resume timed leap -o json").json().at("/item/tenant").asText())
+        .isEqualTo("acme");
+    user.run("schedules rm timed lea").with(1);
+    user.ok("schedules rm timed leap --dry-run");
+    user.ok("schedules rm timed leap");
+
+    assertThat(user.ok("schedules ls timed -o json").json()).isEmpty();
+    assertThat(user.items("timed", "utf8")).containsExactly("hello");
+  }
+
+  @Test
   void removesOnlyWhenItIsToldTo() {
     user.ok("queues create removed");
     user.ok("produce removed a b");

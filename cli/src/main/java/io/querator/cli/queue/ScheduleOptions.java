@@ -1,0 +1,66 @@
+package io.querator.cli.queue;
+
+import io.querator.cli.text.UsageException;
+import io.querator.client.GoDuration;
+import io.querator.client.message.Schedule;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// When a schedule runs.
+final class ScheduleOptions {
+  @Option(
+      names = "--cron",
+      paramLabel = "FIELDS",
+      description = "minute, hour, day, month and day of the week, such as '30 2 * * *'")
+  private String cron = "";
+
+  @Option(names = "--every", paramLabel = "TIME", description = "in place of --cron, such as 5m")
+  private @Nullable Duration every;
+
+  @Option(
+      names = "--time-zone",
+      paramLabel = "ZONE",
+      description = "of --cron, such as Europe/Berlin; default UTC")
+  private String timeZone = "";
+
+  @Option(
+      names = "--overlap",
+      paramLabel = "RULE",
+      description = "skip (the default), queue or allow a run while an earlier one is not done")
+  private String overlap = "";
+
+  @Option(
+      names = "--catch-up",
+      paramLabel = "TIME",
+      description = "how late a run may still be made; default 1h")
+  private @Nullable Duration catchUp;
+
+  @Option(names = "--jitter", paramLabel = "TIME", description = "put off each run by up to this")
+  private @Nullable Duration jitter;
+
+  @Option(names = "--paused", description = "it does not run until it is resumed")
+  private boolean paused;
+
+  @Option(names = "--note", paramLabel = "TEXT", description = "for people")
+  private String note = "";
+
+  Schedule.Builder schedule() {
+    if (cron.isEmpty() == (every == null)) {
+      throw new UsageException("give either --cron, such as '30 2 * * *', or --every, such as 5m");
+    }
+    return Schedule.newBuilder()
+        .setCron(cron)
+        .setEvery(text(every))
+        .setTimeZone(timeZone)
+        .setOverlap(overlap)
+        .setCatchUp(text(catchUp))
+        .setJitter(text(jitter))
+        .setPaused(paused)
+        .setNote(note);
+  }
+
+  private static String text(@Nullable Duration time) {
+    return time == null ? "" : GoDuration.format(time);
+  }
+}
