@@ -14,6 +14,7 @@ import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.LineupTenant;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueueClearRequest;
+import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueFlow;
@@ -33,6 +34,7 @@ import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
 import io.querator.client.message.Reply;
+import io.querator.client.message.Schedule;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
@@ -396,6 +398,28 @@ class SeveralNodesIT {
   }
 
   @Test
+  void managesSchedulesThroughAnyNode() {
+    TestQueue queue = queue("a");
+    cluster.awaitSpread(queue, PARTITIONS);
+
+    for (String node : NODES) {
+      TestSchedules schedules = new TestSchedules(cluster.api(node), queue);
+      schedules.put(TestSchedules.paused(node));
+      String id = schedules.run(node).getId();
+
+      assertThat(schedules.run(node).getId()).isEqualTo(id);
+      var explain = QueueExplainRequest.newBuilder().setQueueName(queue.name());
+      await()
+          .atMost(PATIENCE)
+          .until(() ->
+              cluster.api(node).ok(Call.QUEUE_EXPLAIN, explain).getReasonsList().stream()
+                  .anyMatch(reason -> reason.getCode().equals("schedule_skipped")));
+      assertThat(schedules.list()).extracting(Schedule::getLastId).containsExactly(id);
+      cluster.api(node).ok(Call.SCHEDULES_DELETE, schedules.request(node));
+    }
+  }
+
+  @Test
   void searchesAndGroupsItemsThroughAnyNode() {
     TestQueue queue = queue("a");
     List<String> ids = new ArrayList<>();
@@ -690,6 +714,9 @@ class SeveralNodesIT {
     var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name());
     assertThat(cluster.api("a").refused(Call.STORAGE_ITEMS_SEARCH, search).getMessage())
         .isEqualTo("items cannot be searched; a node of the cluster is too old");
+    Schedule.Builder schedule = TestSchedules.paused("a").setQueueName(queue.name());
+    assertThat(cluster.api("a").refused(Call.SCHEDULES_PUT, schedule).getMessage())
+        .isEqualTo("schedules cannot be used; a node of the cluster is too old");
     QueueFlow flow = QueueFlow.newBuilder().setPatience("1m").build();
     assertThat(
             cluster
