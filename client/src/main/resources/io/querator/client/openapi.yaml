@@ -5201,7 +5201,7 @@ components:
         code:
           description: |
             `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `scheduled`, `dying` (on the way
-            to the dead queue), `no_items`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds` or `held_back`;
+            to the dead queue), `no_items`, `draining`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds` or `held_back`;
             of an item also `waiting`, `redriven` and `gone`. There may be more later.
           type: string
           x-protobuf-name: code

@@ -28,6 +28,11 @@ final class LayoutNote {
     return true;
   }
 
+  /// Whether it has not been told of any change.
+  boolean isFirst() {
+    return version == Layout.FIRST;
+  }
+
   /// @return false if `layout` is out of date
   boolean follow(Layout layout, ItemMoves moves) {
     if (layout.version() > version) {

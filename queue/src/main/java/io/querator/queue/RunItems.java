@@ -8,6 +8,7 @@ import io.querator.storage.Micros;
 import io.querator.storage.ScheduleDefinition;
 import io.querator.storage.ScheduleDefinition.Overlap;
 import io.querator.storage.StoredItem;
+import io.querator.storage.Strand;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,10 @@ record RunItems(ItemMoves moves, Arrivals arrivals) {
   Run begin(ScheduleDefinition schedule, long time, RunTargets targets) {
     ItemExtra extra = extra(schedule, time);
     Optional<String> home = targets.home(moves.settings.queue(), extra.flow());
+    if (home.isEmpty() && Strand.isKeyed(extra.flow().strand()) && !moves.memory.layout.isFirst()) {
+      // this node has not heard yet that the partition count has changed
+      home = Optional.of(moves.settings.queue());
+    }
     return home.isEmpty()
         ? add(schedule.item().with(extra), schedule.overlap())
         : send(schedule, time, extra, home.get());

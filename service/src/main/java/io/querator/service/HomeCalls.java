@@ -5,6 +5,7 @@ import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.Produce;
 import io.querator.queue.Command.TakeDead;
 import io.querator.queue.DeadItem;
+import io.querator.queue.Layout;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -38,7 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The ways into one queue for items that have a [Home]. Safe for use by many threads; all block.
+/// The ways into one queue for items that have a [Home]. Safe for use by many threads.
 public final class HomeCalls {
   private final Supplier<View> view;
   private final ProduceCalls plain;
@@ -216,6 +217,14 @@ public final class HomeCalls {
         : Stream.concat(
                 Stream.of(HomeFinder.present(now, home)), finder.earlier(now, home).stream())
             .toList();
+  }
+
+  /// Whether the first partition may add items of `home` without asking, unless it knows a later
+  /// [Layout].
+  boolean mayBeginInFirst(Home home) {
+    View now = view.get();
+    Layout layout = HomeFinder.layout(now.record(), now.slots().getFirst());
+    return home.isNone() || (layout.version() == Layout.FIRST && !layout.isGuest(home));
   }
 
   /// Whether nothing is left in `slot`, which is open here, of the homes that belong elsewhere.

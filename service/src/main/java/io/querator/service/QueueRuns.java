@@ -7,6 +7,8 @@ import io.querator.queue.Outcome;
 import io.querator.queue.Run;
 import io.querator.queue.RunReceipt;
 import io.querator.queue.RunTargets;
+import io.querator.storage.Home;
+import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemFlow;
 import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
@@ -51,8 +53,9 @@ public final class QueueRuns implements RunTargets {
   @Override
   public Optional<String> home(String name, ItemFlow flow) {
     ServedQueue queue = queues.find(name);
-    int index = queue == null ? 0 : queue.partitions().getFirst().index();
-    return index == 0 ? Optional.empty() : Optional.of(new RedriveGoal(name, index).toString());
+    return queue != null && queue.homes().mayBeginInFirst(Home.of(flow.strand()))
+        ? Optional.empty()
+        : Optional.of(name);
   }
 
   /// How a run ends; empty if its home does not answer, which gets the item later then. Blocks.
@@ -75,7 +78,16 @@ public final class QueueRuns implements RunTargets {
     if (queue == null) {
       return new Outcome.NotExecuted<>(Outcome.Reason.DELETED);
     }
-    PartitionSlot slot = goal.in(queue);
+    ItemFlow flow = ItemExtra.decode(run.item().content().extra()).flow();
+    Outcome<Optional<Run.Ended>> notThere = new Outcome.Done<>(Optional.empty());
+    return queue.homes().candidates(flow.tenant(), flow.group()).stream()
+        .map(slot -> end(run, queue, slot))
+        .filter(outcome -> !outcome.equals(notThere))
+        .findFirst()
+        .orElse(notThere);
+  }
+
+  private Outcome<Optional<Run.Ended>> end(Run.Sent run, ServedQueue queue, PartitionSlot slot) {
     for (KeyHash key : RunReceipt.keys(run)) {
       if (!(find(queue, slot, key) instanceof Outcome.Done<Optional<KeyEntry>>(var found))) {
         return new Outcome.NotExecuted<>(Outcome.Reason.FAILING);

@@ -11,13 +11,16 @@ import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.Produce;
 import io.querator.queue.Command.RequestKey;
 import io.querator.queue.DeadItem;
+import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Produced;
 import io.querator.queue.Unique;
 import io.querator.service.ServedQueue.View;
 import io.querator.storage.FlowLimit;
+import io.querator.storage.Home;
 import io.querator.storage.ItemFlow;
 import io.querator.storage.Micros;
+import io.querator.storage.PartitionKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,6 +65,9 @@ class HomesModelTest {
   /// The queue before its changes since the last start.
   private final List<View> views = new ArrayList<>();
 
+  /// Where the items of each home were produced to.
+  private final Map<Home, Map<String, PartitionKey>> places = new HashMap<>();
+
   private int jumps;
   private int numbered;
 
@@ -89,11 +95,11 @@ class HomesModelTest {
 
   private void step() {
     switch (random.nextInt(20)) {
-      case 0, 1, 2, 3 -> produce();
-      case 4, 5 -> produceUnique();
+      case 0, 1, 2 -> produce();
+      case 3, 4, 5 -> produceUnique();
       case 6 -> redrive();
       case 7, 8 -> repeats.forEach(Runnable::run);
-      case 9 -> {
+      case 9, 12 -> {
         views.add(homes.view());
         homes.repartition(1 + random.nextInt(6));
       }
@@ -106,9 +112,18 @@ class HomesModelTest {
           homes.queue().partitions().forEach(slot -> slot.call(new Command.Reload(), homes.soon()));
         }
       }
-      case 12, 13, 14, 15 -> lease();
+      case 13, 14 -> lease();
+      case 15, 16, 17, 18 -> workOff();
       default -> leased.removeIf(this::maybeEnd);
     }
+  }
+
+  /// Only a home that has run empty moves.
+  private void workOff() {
+    do {
+      leased.removeIf(this::maybeEnd);
+      lease();
+    } while (!leased.isEmpty());
   }
 
   private void jump() {
@@ -118,16 +133,21 @@ class HomesModelTest {
   }
 
   private HomeCalls sender() {
-    return views.isEmpty() || random.nextInt(3) > 0
+    return views.isEmpty() || random.nextBoolean()
         ? homes.queue().homes()
         : homes.behind(views.get(random.nextInt(views.size())));
   }
 
   /// @param kind what the name of its group begins with; empty: it has a tenant alone
   private String text(String kind) {
-    String tenant = kind.isEmpty() || random.nextBoolean() ? "t" + random.nextInt(5) : "";
-    String group = kind.isEmpty() ? "" : kind + random.nextInt(tenant.isEmpty() ? 5 : 2);
+    String tenant = kind.isEmpty() || random.nextBoolean() ? "t" + name() : "";
+    String group = kind.isEmpty() ? "" : kind + (tenant.isEmpty() ? name() : 0);
     return tenant + "/" + group + "/" + numbered++;
+  }
+
+  /// Few are in use at a time, so that they meet.
+  private int name() {
+    return numbered / 40 + random.nextInt(2);
   }
 
   private void produce() {
@@ -142,10 +162,25 @@ class HomesModelTest {
     Produce command = new Produce(texts.stream().map(HomesHarness::item).toList(), 0, key, true);
     Produced first = send(command);
     assertThat(first.ids()).hasSameSizeAs(texts);
-    open.addAll(texts);
+    for (int i = 0; i < texts.size(); i++) {
+      added(texts.get(i), first.ids().get(i));
+    }
     if (key != null) {
       repeats.add(() -> assertThat(send(command).result()).isEqualTo(Produced.Result.REPEATED));
     }
+  }
+
+  private void added(String text, ItemId id) {
+    Home home = Home.of(content(text));
+    if (!home.isNone()) {
+      Map<String, PartitionKey> others = places.computeIfAbsent(home, _ -> new HashMap<>());
+      others.keySet().retainAll(open);
+      others.put(text, id.partition());
+      assertThat(others.values())
+          .as("partitions of " + others.keySet())
+          .containsOnly(id.partition());
+    }
+    open.add(text);
   }
 
   private Produced send(Produce command) {
@@ -159,11 +194,10 @@ class HomesModelTest {
         timed ? uniqueUntil.getOrDefault(group(text), 0) > jumps : firstOpen(text).isPresent();
     long at = random.nextBoolean() ? homes.in(DELAY) : Command.AT_ONCE;
     NewItem item = new NewItem(content(text), at, timed ? FOR_A_TIME : Unique.DONE);
-    assertThat(send(new Produce(List.of(item), 0, null)).duplicates())
-        .as(text)
-        .hasSize(stands ? 1 : 0);
+    Produced produced = send(new Produce(List.of(item), 0, null, true));
+    assertThat(produced.duplicates()).as(text).hasSize(stands ? 1 : 0);
     if (!stands) {
-      open.add(text);
+      added(text, produced.ids().getFirst());
       uniqueUntil.put(group(text), jumps + 3);
     }
   }
@@ -198,7 +232,7 @@ class HomesModelTest {
     if (random.nextInt(3) == 0) {
       return false;
     }
-    if (random.nextInt(10) == 0) {
+    if (random.nextInt(item.extra().flow().group().isEmpty() ? 2 : 20) == 0) {
       homes.retry(item, random.nextBoolean() ? DELAY : Duration.ZERO);
     } else {
       complete(item);

@@ -51,6 +51,7 @@ record ExplainHandler(
     QueueExplainResponse.Builder answer =
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
     answer.addAllReasons(new SkippedRuns(schedules).of(queue.name(), situation, context));
+    DrainReason.of(queue).ifPresent(answer::addReasons);
     new QueueDetails(queue, situation, service.member().node())
         .write(lines(queues, queue, situation.figures(), context.access()), answer);
     if (!lineup.equals(Lineups.NONE)) {

@@ -47,6 +47,7 @@ import io.querator.node.peer.PeerClient;
 import io.querator.node.peer.PeerClient.ClientHeaders;
 import io.querator.node.peer.PeerClient.ForwardedAnswer;
 import io.querator.node.peer.PeerClient.ForwardedCall;
+import io.querator.queue.ItemId;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -157,6 +158,12 @@ class SeveralNodesIT {
     assertThat(repeated).isEqualTo(added.toBuilder().setRepeated(true).build());
     assertThat(unique.getDuplicatesList()).hasSize(SpreadGroups.GROUPS);
     assertThat(unique.getIdsList()).isEqualTo(added.getIdsList());
+    assertThat(
+            cluster
+                .api("a")
+                .ok(Call.QUEUE_EXPLAIN, QueueExplainRequest.newBuilder().setQueueName(queue.name()))
+                .toString())
+        .contains("The queue keeps partitions 2, 3");
     a.leaseFirsts("1").forEach(queue::complete);
     a.leaseFirsts("2").forEach(queue::complete);
     a.produce(a.request("3"));
@@ -189,6 +196,28 @@ class SeveralNodesIT {
     await().atMost(PATIENCE).until(() -> groups.totals().equals(before));
     groups.leaseFirsts("2").forEach(queue::complete);
     groups.leaseFirsts("1").forEach(queue::complete);
+  }
+
+  @Test
+  void findsScheduledItemsAtTheirOldHomesAndRunsSchedulesThere() {
+    TestQueue queue = queue("a");
+    SpreadGroups groups = groups("b", queue);
+    var later = groups.request(QueueProduceItem.newBuilder().setUnique("waiting").setDelay("1h"));
+    List<String> ids = groups.produce(later).getIdsList();
+    TestSchedules schedules = new TestSchedules(cluster.api("c"), queue);
+
+    for (int partitions : List.of(PARTITIONS, 1)) {
+      queue.update(info -> info.setRequestedPartitions(partitions));
+
+      assertThat(groups.produce(later).getDuplicatesList()).hasSize(SpreadGroups.GROUPS);
+      for (int i = 0; i < 5; i++) {
+        schedules.put(
+            TestSchedules.paused("s").setItem(QueueProduceItem.newBuilder().setGroup("g" + i)));
+        String id = schedules.run("s").getId();
+        assertThat(ItemId.parse(id).partition()).isEqualTo(ItemId.parse(ids.get(i)).partition());
+      }
+    }
+    queue.delete();
   }
 
   @Test
