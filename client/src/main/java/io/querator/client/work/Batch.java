@@ -28,6 +28,11 @@ record Batch(List<Held> items, Duration timeout) {
     return items.stream().map(held -> held.item.id()).toList();
   }
 
+  /// By completing them: an item leaves its slot to the next of its group.
+  int slotsFreed() {
+    return (int) items.stream().filter(held -> held.follower == null).count();
+  }
+
   /// When to call again after a failure.
   long againAt(long now) {
     return now + timeout.toNanos() / 10;

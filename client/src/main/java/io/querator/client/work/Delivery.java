@@ -11,10 +11,13 @@ final class Delivery {
   private final long quickUntil;
   private int running;
 
-  Delivery(Mailbox mailbox, int handlers) {
+  Delivery(Mailbox mailbox) {
     this.mailbox = mailbox;
     this.quickUntil = mailbox.after(QUICK);
-    this.running = handlers;
+  }
+
+  void handlerComes() {
+    running++;
   }
 
   void handlerEnded() {

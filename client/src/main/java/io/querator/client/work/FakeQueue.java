@@ -2,20 +2,20 @@ package io.querator.client.work;
 
 import com.google.protobuf.Timestamp;
 import io.querator.client.Limits;
+import io.querator.client.Outcome;
+import io.querator.client.QueratorException;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueProduceItem;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// A queue for tests, without a network: it records what is produced, and runs handlers on the
-/// caller's thread. It has no leases and no clock, and does not check a node's limits. Thread-safe.
+/// caller's thread. It has no leases and no clock, and does not check a node's limits. An item that
+/// is unique for a time stays so. Thread-safe.
 ///
 /// ```java
 /// FakeQueue mails = new FakeQueue();
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 public final class FakeQueue implements Producer {
   private final List<NewItem> items = new ArrayList<>();
   private final Map<String, List<Produced>> byKey = new HashMap<>();
-  private final Deque<QueueLeaseItem> waiting = new ArrayDeque<>();
+  private final FakeItems open = new FakeItems();
 
   /// Runs a handler once, and tells what a worker would do with the item.
   public static <T> Ending runItem(Handler<T> handler, T payload) {
@@ -43,36 +43,34 @@ public final class FakeQueue implements Producer {
 
   /// Leads each item that waits through the middleware, decoding and handlers of a worker, which
   /// need not be started. What is retried, given back or produced meanwhile waits for the next
-  /// call, whatever its delay.
+  /// call, whatever its delay, and so does the rest of its group.
   ///
   /// @return what has become of each, in order
   public List<Ending> drain(Worker worker) {
     List<Ending> endings = new ArrayList<>();
-    for (QueueLeaseItem leased : takeAll()) {
-      Ending ending = run(worker.handlers(), item(leased));
-      putBack(leased, ending);
-      endings.add(ending);
+    for (QueueLeaseItem leased : waiting()) {
+      if (lease(leased)) {
+        Ending ending = run(worker.handlers(), item(leased));
+        settle(leased, ending);
+        endings.add(ending);
+      }
     }
     return endings;
   }
 
-  private synchronized List<QueueLeaseItem> takeAll() {
-    List<QueueLeaseItem> taken =
-        waiting.stream().sorted(Comparator.comparingInt(QueueLeaseItem::getPriority)).toList();
-    waiting.clear();
-    return taken;
+  private synchronized List<QueueLeaseItem> waiting() {
+    return open.byPriority();
   }
 
-  private synchronized void putBack(QueueLeaseItem item, Ending ending) {
-    if (ending.kind() == Ending.Kind.RETRIED) {
-      waiting.add(
-          item.toBuilder().setAttempts(item.getAttempts() + 1).setError(ending.error()).build());
-    } else if (ending.kind() == Ending.Kind.RELEASED) {
-      waiting.add(item.toBuilder().setReleases(item.getReleases() + 1).build());
-    }
+  private synchronized boolean lease(QueueLeaseItem item) {
+    return open.lease(item);
   }
 
-  /// All that was ever produced, in order.
+  private synchronized void settle(QueueLeaseItem item, Ending ending) {
+    open.settle(item, ending);
+  }
+
+  /// All that was ever added, in order: replaced items, too, but no duplicates.
   public synchronized List<NewItem> items() {
     return List.copyOf(items);
   }
@@ -87,9 +85,12 @@ public final class FakeQueue implements Producer {
   @Override
   public synchronized List<Produced> produceAll(List<NewItem> given) {
     String key = NewItem.keyOf(given);
+    given.forEach(item -> checkGroup(item.message()));
     List<Produced> before = byKey.get(key);
     if (before != null) {
-      return before.stream().map(first -> new Produced(0, first.id(), true)).toList();
+      return before.stream()
+          .map(first -> new Produced(0, first.id(), true, first.duplicate()))
+          .toList();
     }
     List<Produced> produced = given.stream().map(this::add).toList();
     if (!key.isEmpty()) {
@@ -98,10 +99,19 @@ public final class FakeQueue implements Producer {
     return produced;
   }
 
+  private static void checkGroup(QueueProduceItem item) {
+    if (item.getGroup().isEmpty() && (item.getReplace() || !item.getUnique().isEmpty())) {
+      throw new QueratorException(
+          "group is invalid; 'unique' and 'replace' need one", Outcome.NOT_EXECUTED);
+    }
+  }
+
   private Produced add(NewItem item) {
-    items.add(item);
-    waiting.add(leased(item.message(), items.size()));
-    return new Produced(0, waiting.getLast().getId(), false);
+    Produced produced = open.add(leased(item.message(), items.size() + 1), item.message());
+    if (!produced.duplicate()) {
+      items.add(item);
+    }
+    return produced;
   }
 
   @Override
@@ -128,6 +138,8 @@ public final class FakeQueue implements Producer {
         .setEncoding(item.getEncoding())
         .putAllHeaders(item.getHeadersMap())
         .setPriority(item.hasPriority() ? item.getPriority() : Limits.PRIORITY_DEFAULT)
+        .setTenant(item.getTenant())
+        .setGroup(item.getGroup())
         .setBytes(item.getBytes())
         .build();
   }

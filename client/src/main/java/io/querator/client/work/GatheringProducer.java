@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -170,12 +171,16 @@ final class GatheringProducer implements Producer {
 
   private void answer(List<Parcel> parcels, Reply reply) {
     Iterator<String> ids = reply.getIdsList().iterator();
+    Set<Integer> duplicates = Set.copyOf(reply.getDuplicatesList());
+    int index = 0;
     for (Parcel parcel : parcels) {
       // The producer's own repeat is none to its caller.
       boolean repeated = reply.getRepeated() && !parcel.key().isEmpty();
       List<Produced> produced = new ArrayList<>(parcel.items().size());
       for (int i = 0; i < parcel.items().size(); i++) {
-        produced.add(new Produced(reply.getPartition(), ids.hasNext() ? ids.next() : "", repeated));
+        String id = ids.hasNext() ? ids.next() : "";
+        produced.add(
+            new Produced(reply.getPartition(), id, repeated, duplicates.contains(index++)));
       }
       telemetry.sent(parcel.send(), produced);
       parcel.answer().complete(produced);

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 
 /// The items that a worker holds, and their handlers. An item has a slot until its handler has
-/// ended and it is settled. Owned by the [WorkLoop].
+/// ended and it is settled; the items of a group share one. Owned by the [WorkLoop].
 final class Hand {
   private static final Duration WARN_AFTER = Duration.ofHours(1);
 
@@ -26,6 +26,7 @@ final class Hand {
   private final WorkerSettings settings;
   private final Set<Held> items = new LinkedHashSet<>();
   private final Prefetch prefetch;
+  private final Followers followers = new Followers();
 
   /// Handlers that have not ended.
   private int running;
@@ -46,11 +47,21 @@ final class Hand {
   /// Negative while a slow listener holds the worker up.
   int freeSlots() {
     int slots = settings.concurrency() + prefetch.slots(mailbox.now());
-    return slots - items.size() - Math.max(0, telling - slots);
+    return slots - (items.size() - followers.waiting()) - Math.max(0, telling - slots);
   }
 
   Prefetch prefetch() {
     return prefetch;
+  }
+
+  Followers followers() {
+    return followers;
+  }
+
+  /// Releases all that no handler has got.
+  void releaseWaiting() {
+    prefetch.releaseAll();
+    items.forEach(followers::dropBehind);
   }
 
   /// A copy, in the order in which they came.
@@ -72,18 +83,25 @@ final class Hand {
 
   /// @param wanted whether handlers get the items; else they are released
   void take(QueueLeaseResponse answer, boolean wanted) {
-    Delivery delivery = new Delivery(mailbox, wanted ? answer.getItemsCount() : 0);
+    Delivery delivery = new Delivery(mailbox);
+    List<Held> taken = new ArrayList<>(answer.getItemsCount());
     for (QueueLeaseItem leased : answer.getItemsList()) {
       Held held = new Held(Item.of(settings.queue(), answer.getPartition(), leased), delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());
       items.add(held);
       if (wanted) {
-        prefetch.add(held);
+        taken.add(held);
       } else {
         held.ending = Ending.RELEASED;
       }
     }
+    followers.lineUp(taken).forEach(this::admit);
     startHandlers();
+  }
+
+  private void admit(Held held) {
+    held.delivery.handlerComes();
+    prefetch.add(held);
   }
 
   private void startHandlers() {
@@ -179,7 +197,10 @@ final class Hand {
   }
 
   void lose(Held held) {
-    if (!held.settled) {
+    if (held.leader != null) {
+      followers.dropBehind(held.leader);
+      settle(held, Ending.RELEASED);
+    } else if (!held.settled) {
       Log.warn("lease lost; the item may be delivered again", held.item);
       cancel(held, Cancellation.LEASE_LOST);
       settle(held, Ending.LOST);
@@ -191,6 +212,7 @@ final class Hand {
       return;
     }
     held.settled = true;
+    goOnBehind(held, ending);
     if (held.handler == null) {
       items.remove(held);
     }
@@ -204,6 +226,16 @@ final class Hand {
     } else if (ending.kind() == Ending.Kind.REJECTED) {
       // Without a dead queue, nothing else is left of it.
       Log.rejected(held.item, ending.error());
+    }
+  }
+
+  /// A group goes on only when the node has confirmed that an item is gone. Else that might come
+  /// again after later ones were done.
+  private void goOnBehind(Held held, Ending ending) {
+    if (ending.kind() != Ending.Kind.COMPLETED && ending.kind() != Ending.Kind.REJECTED) {
+      followers.dropBehind(held);
+    } else if (followers.takeBehind(held) instanceof Held next) {
+      admit(next);
     }
   }
 

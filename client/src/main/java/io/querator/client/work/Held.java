@@ -33,6 +33,12 @@ final class Held {
   /// It was leased ahead, and no handler has got it.
   boolean prefetched;
 
+  /// The next item of its group in the same answer, while that waits for this one.
+  @Nullable Held follower;
+
+  /// Whose [#follower] it is.
+  @Nullable Held leader;
+
   /// Nothing more is sent about it.
   boolean settled;
 

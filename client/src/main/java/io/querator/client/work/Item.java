@@ -84,6 +84,16 @@ public final class Item<T> {
     return leased.hasPriority() ? leased.getPriority() : Limits.PRIORITY_DEFAULT;
   }
 
+  /// Whose share and limits it falls under, or empty.
+  public String tenant() {
+    return leased.getTenant();
+  }
+
+  /// Items of one tenant and group are handled one after the other. Empty: it is in none.
+  public String group() {
+    return leased.getGroup();
+  }
+
   /// 1 the first time.
   public int attempts() {
     return leased.getAttempts();

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /// An item to be produced. Immutable: each method returns a changed copy.
 public final class NewItem {
+  static final String WHILE_WAITING = "waiting";
+  static final String UNTIL_DONE = "done";
+  private static final Duration TIME_MIN = Duration.ofMillis(1);
+
   private final QueueProduceItem message;
   private final String key;
 
@@ -70,6 +74,46 @@ public final class NewItem {
   public NewItem priority(int value) {
     Ranges.check("priority", value, Limits.PRIORITY_FIRST, Limits.PRIORITY_LAST);
     return new NewItem(message.toBuilder().setPriority(value), key);
+  }
+
+  /// Whose share of the workers and whose limits it falls under, such as a customer.
+  public NewItem tenant(String value) {
+    return new NewItem(message.toBuilder().setTenant(value), key);
+  }
+
+  /// Items of one tenant and group are worked on one after the other, in order.
+  public NewItem group(String value) {
+    return new NewItem(message.toBuilder().setGroup(value), key);
+  }
+
+  /// It is not added while an item of its [#group] waits. See [Produced#duplicate()].
+  public NewItem uniqueWhileWaiting() {
+    return unique(WHILE_WAITING);
+  }
+
+  /// It is not added while an item of its [#group] waits or is leased.
+  public NewItem uniqueUntilDone() {
+    return unique(UNTIL_DONE);
+  }
+
+  /// It is not added if such an item of its [#group] was within this time, of up to 24 hours.
+  public NewItem uniqueFor(Duration value) {
+    return unique(GoDuration.format(Ranges.check("uniqueFor", value, TIME_MIN, Limits.UNIQUE_MAX)));
+  }
+
+  private NewItem unique(String value) {
+    return new NewItem(message.toBuilder().setUnique(value), key);
+  }
+
+  /// It takes the place of the item of its [#group] that waits. With a [#delay], that debounces.
+  public NewItem replace() {
+    return new NewItem(message.toBuilder().setReplace(true), key);
+  }
+
+  /// With [#replace()]: how long the work may be put off, counted from the first item.
+  public NewItem maxDelay(Duration value) {
+    Ranges.check("maxDelay", value, TIME_MIN, Limits.DELAY_MAX);
+    return new NewItem(message.toBuilder().setMaxDelay(GoDuration.format(value)), key);
   }
 
   /// How long nobody gets it, up to 365 days.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Asks for as many items as there are free slots: by one lease call at a time, by two while
@@ -59,6 +60,8 @@ final class Polls {
   /// @param slots how many of them go into slots that were free when it began
   record Order(String clientId, int items, int slots, long begunAt) {}
 
+  private record Polled(QueueLeaseResponse answer, boolean queueEmpty) {}
+
   Polls(Mailbox mailbox, QueueCalls calls, Hand hand, WorkerSettings.Polling settings) {
     this.mailbox = mailbox;
     this.calls = calls;
@@ -89,7 +92,12 @@ final class Polls {
 
   /// Whether no more items will come.
   boolean isDone() {
-    return orders == 0 && (closed || allowed == 0);
+    return orders == 0 && (closed || left() == 0);
+  }
+
+  /// Items that were dropped behind another of their group do not count.
+  private long left() {
+    return allowed + hand.followers().dropped();
   }
 
   void turn() {
@@ -117,7 +125,7 @@ final class Polls {
   /// @param freed slots that the call frees itself
   private Optional<Order> order(int freed) {
     int room = Math.min(freed + hand.freeSlots() - reserved, Limits.LEASE_ITEMS_MAX);
-    int items = (int) Math.min(room, allowed);
+    int items = (int) Math.min(room, left());
     if (items <= 0) {
       return Optional.empty();
     }
@@ -140,13 +148,17 @@ final class Polls {
     Duration timeout = timeout();
     // An item in hand may come back, so only a call that begins without any finds the queue empty.
     boolean last = settings.stopWhenEmpty() && orders == 1 && hand.unsettled().isEmpty();
-    Consumer<QueueLeaseResponse> answered =
-        answer -> {
-          delivered(order, answer);
-          closed |= last && answer.getItemsCount() == 0;
+    Supplier<Polled> call =
+        () -> {
+          QueueLeaseResponse answer = calls.lease(order, timeout);
+          return new Polled(answer, last && answer.getItemsCount() == 0 && !calls.holdsItemsBack());
         };
-    waiting.put(
-        order, mailbox.call(() -> calls.lease(order, timeout), answered, e -> failed(order, e)));
+    Consumer<Polled> answered =
+        polled -> {
+          delivered(order, polled.answer());
+          closed |= polled.queueEmpty();
+        };
+    waiting.put(order, mailbox.call(call, answered, e -> failed(order, e)));
   }
 
   private Duration timeout() {

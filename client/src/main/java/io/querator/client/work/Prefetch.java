@@ -15,12 +15,17 @@ final class Prefetch {
   /// After that, other workers are to have them.
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
+  /// After an item with a tenant or a group. Leased ahead, such items would use up their tenant's
+  /// share and limits, and block their groups, while nobody works on them.
+  private static final Duration SUSPENSION = Duration.ofMinutes(1);
+
   private record Waiting(Held held, long until) {}
 
   private final Mailbox mailbox;
   private final int itemsMax;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long period;
+  private long suspendedUntil;
   private int completedNow;
   private int completedBefore;
 
@@ -31,7 +36,9 @@ final class Prefetch {
 
   int slots(long now) {
     advance(now);
-    return completedBefore < COMPLETED_MIN ? 0 : Math.min(completedBefore, itemsMax);
+    return completedBefore < COMPLETED_MIN || now < suspendedUntil
+        ? 0
+        : Math.min(completedBefore, itemsMax);
   }
 
   void countCompleted(long now) {
@@ -49,12 +56,20 @@ final class Prefetch {
   }
 
   void add(Held held) {
+    if (!held.item.tenant().isEmpty() || !held.item.group().isEmpty()) {
+      suspendedUntil = mailbox.after(SUSPENSION);
+    }
     held.prefetched = true;
     waiting.add(new Waiting(held, mailbox.after(WAIT_MAX)));
   }
 
   boolean isEmpty() {
     return waiting.isEmpty();
+  }
+
+  /// Whether handlers have items to go on with, and no group or tenant waits for a complete.
+  boolean allowsGathering() {
+    return !isEmpty() && mailbox.now() >= suspendedUntil;
   }
 
   Held takeOldest() {

@@ -33,7 +33,8 @@ public interface Producer extends AutoCloseable {
     return produceAll(List.of(item)).getFirst();
   }
 
-  /// As [#produce] for up to 1,000 items, of which all or none are stored.
+  /// As [#produce] for up to 1,000 items, of which all or none are stored. In a queue of several
+  /// partitions, that holds for each tenant, or each group without one, not for the whole list.
   List<Produced> produceAll(List<NewItem> items);
 
   /// As [#produce] without waiting for the answer. What is chained to the future runs on the

@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.QueratorClient;
+import io.querator.client.QueratorException;
+import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendResponse;
@@ -12,6 +14,7 @@ import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.Reply;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +43,25 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
             .setBatchSize(order.items())
             .build();
     return telemetry.receive(() -> traced("complete", completed, Call.QUEUE_NEXT, request));
+  }
+
+  /// Whether items wait, as behind a limit or in a group, in a queue that is not paused. False if
+  /// the key may not ask.
+  boolean holdsItemsBack() {
+    try {
+      return client
+          .stats(QueueStatsRequest.newBuilder().setQueueName(queue).build())
+          .getLogicalQueuesList()
+          .stream()
+          .filter(stats -> !stats.getPaused().getLease())
+          .flatMap(stats -> stats.getPartitionsList().stream())
+          .anyMatch(partition -> partition.getTotal() > partition.getTotalLeased());
+    } catch (QueratorException e) {
+      if (e.code() == ReplyCode.FORBIDDEN.code()) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   QueueExtendResponse extend(Batch batch) {

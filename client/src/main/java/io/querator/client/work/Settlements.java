@@ -76,9 +76,7 @@ final class Settlements {
   private void send(Lane lane, Batch batch) {
     closedUntil.put(lane, Mailbox.NEVER);
     Optional<Polls.Order> refill =
-        lane.kind() == Ending.Kind.COMPLETED
-            ? polls.refill(batch.items().size())
-            : Optional.empty();
+        lane.kind() == Ending.Kind.COMPLETED ? polls.refill(batch.slotsFreed()) : Optional.empty();
     if (refill.isPresent()) {
       completeAndLease(lane, batch, refill.get());
     } else {
@@ -105,12 +103,16 @@ final class Settlements {
 
   /// @param gone ids that were not leased any more
   private void answered(Lane lane, Batch batch, Set<String> gone) {
-    if (lane.kind() == Ending.Kind.COMPLETED && !hand.prefetch().isEmpty()) {
+    if (lane.kind() == Ending.Kind.COMPLETED && hand.prefetch().allowsGathering()) {
       closedUntil.put(lane, mailbox.after(GATHER));
     } else {
       closedUntil.remove(lane);
     }
     for (Held held : batch.items()) {
+      if (gone.contains(held.item.id())) {
+        // Somebody else may have given it back, and its group with it.
+        hand.followers().dropBehind(held);
+      }
       // What is gone while its lease lasts was ended by an attempt whose answer was lost.
       if (gone.contains(held.item.id()) && held.leaseEndsAt <= mailbox.now()) {
         hand.lose(held);

@@ -78,7 +78,7 @@ final class WorkLoop {
 
   private void stopAfter(Duration grace) {
     polls.close();
-    hand.prefetch().releaseAll();
+    hand.releaseWaiting();
     cancelAt = Math.min(cancelAt, mailbox.after(grace));
     abandonAt = cancelAt + settings.patience().cancelTimeout().plus(LAST_CALLS).toNanos();
   }

@@ -220,7 +220,7 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /// How many items are in hand at once, each on a platform thread: 1 to 10,000; 10, if not set.
+    /// How many handlers run at once, each on a platform thread: 1 to 10,000; 10, if not set.
     public Builder concurrency(int value) {
       concurrency = Ranges.check("concurrency", value, 1, CONCURRENCY_MAX);
       return this;
@@ -229,7 +229,8 @@ public final class Worker implements AutoCloseable {
     /// How many further items it may hold while it completes over 100 a second, so that handlers do
     /// not wait for calls: 0 to 1,000; 0, if not set. Those that no handler has got within a second
     /// are released, without a word to [#onSettled]. If the process is killed, each of them has
-    /// used an attempt.
+    /// used an attempt. It holds none for a minute after an item with a tenant or a group. Leave it
+    /// at 0 for a queue with a `rate` or `max_leased`.
     public Builder prefetch(int value) {
       prefetch = Ranges.check("prefetch", value, 0, Limits.LEASE_ITEMS_MAX);
       return this;
@@ -269,14 +270,16 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /// Leases no more than so many items in all, and stops when they have ended.
+    /// Leases no more than so many items in all, and stops when they have ended. Those that are
+    /// dropped behind a failed one of their group do not count.
     public Builder maxItems(long value) {
       maxItems = Ranges.check("maxItems", value, 1L, Long.MAX_VALUE);
       return this;
     }
 
     /// Stops when it has nothing in hand and nothing comes for half a second. Items that are
-    /// scheduled, or leased by others, are not waited for. Implies [#failWithoutQueue()].
+    /// scheduled, or leased by others, are not waited for. Those behind a limit or in a group are,
+    /// if the key has the permission `queue.stats`. Implies [#failWithoutQueue()].
     public Builder stopWhenEmpty() {
       stopWhenEmpty = true;
       return failWithoutQueue();

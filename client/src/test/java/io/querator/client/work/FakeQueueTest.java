@@ -70,6 +70,48 @@ final class FakeQueueTest {
   }
 
   @Test
+  void keepsAGroupBehindItsFailedItem() {
+    List<String> seen = new ArrayList<>();
+    Handler<String> failsOnce =
+        item -> {
+          seen.add(item.payload());
+          if (seen.size() == 1) {
+            throw new RetryLater("once");
+          }
+        };
+    Worker worker = Worker.builder(client, "q").handle(Codec.text(), failsOnce).build();
+    queue.produce(NewItem.text("replaced").group("g"));
+    queue.produce(NewItem.text("b").group("g"));
+    queue.produce(NewItem.text("a").group("g").replace());
+    queue.produce(NewItem.text("other").group("g").tenant("t"));
+
+    queue.drain(worker);
+    queue.drain(worker);
+
+    assertThat(seen).containsExactly("a", "other", "a", "b");
+  }
+
+  @Test
+  void leavesDuplicatesOut() {
+    NewItem item = NewItem.text("").group("g");
+    List<NewItem> rules =
+        List.of(
+            item.uniqueFor(Duration.ofHours(1)), item.uniqueUntilDone(), item.uniqueWhileWaiting());
+    List<Produced> whileRunning = new ArrayList<>();
+    Worker worker =
+        Worker.builder(client, "q")
+            .handle(Codec.text(), _ -> whileRunning.addAll(queue.produceAll(rules)))
+            .build();
+
+    List<Produced> first = queue.produceAll(rules);
+    queue.drain(worker);
+
+    assertThat(first).extracting(Produced::duplicate).containsExactly(false, true, true);
+    assertThat(whileRunning).extracting(Produced::duplicate).containsExactly(true, true, false);
+    assertThat(queue.items()).hasSize(2);
+  }
+
+  @Test
   void rejectsWhatCannotBeDecoded() {
     Worker worker = Worker.builder(client, "q").handle(Mail.class, _ -> {}).build();
     queue.produceAll(Stream.of("", "null", "{", "[]", "{} x").map(NewItem::text).toList());

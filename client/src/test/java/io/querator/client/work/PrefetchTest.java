@@ -2,11 +2,28 @@ package io.querator.client.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.client.message.QueueLeaseItem;
 import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class PrefetchTest {
+  @Test
+  void endsWithAnItemOfATenant() {
+    try (Mailbox mailbox = new Mailbox()) {
+      Prefetch prefetch = new Prefetch(mailbox, 100);
+      IntStream.range(0, 300).forEach(_ -> prefetch.countCompleted(0));
+      QueueLeaseItem leased = QueueLeaseItem.newBuilder().setTenant("acme").build();
+
+      prefetch.add(new Held(Item.of("q", 0, leased), new Delivery(mailbox)));
+
+      assertThat(prefetch.slots(Duration.ofMillis(200).toNanos())).isZero();
+      assertThat(prefetch.allowsGathering()).isFalse();
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "0, 300, 200, 0",

@@ -57,6 +57,19 @@ final class ProducerTest {
   }
 
   @Test
+  void tellsEachCallerOfItsOwnDuplicate() throws Exception {
+    var answers =
+        meanwhile(
+            Stream.of("a", "a", "b").map(group -> NewItem.text("").group(group).uniqueUntilDone()));
+
+    node.take(Call.QUEUE_PRODUCE).answer(Reply.newBuilder().addDuplicates(1).build());
+
+    assertThat(answers)
+        .extracting(answer -> answer.join().duplicate())
+        .containsExactly(false, true, false);
+  }
+
+  @Test
   void gathersInOrderAndAnswersEachCaller() throws Exception {
     var answers = meanwhile(Stream.of("a", "b", "c").map(NewItem::text));
 
@@ -136,7 +149,7 @@ final class ProducerTest {
     serve();
     closing.join();
 
-    assertThat(answers.getLast()).isCompletedWithValue(new Produced(0, "b", false));
+    assertThat(answers.getLast()).isCompletedWithValue(new Produced(0, "b", false, false));
     assertThatThrownBy(() -> producer.produce(NewItem.text("c")))
         .hasMessage("item not sent; the producer is closed");
   }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.querator.client.Call;
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.message.QueueStatsResponse;
 import io.querator.client.message.Reply;
 import java.io.IOException;
 import java.time.Duration;
@@ -90,6 +91,52 @@ final class WorkerTest {
     node.take(Call.QUEUE_COMPLETE).succeed();
     assertThat(worker.await()).isEqualTo(new Summary(1, 0, 0, 0, 0));
     assertThat(begun.availablePermits()).isZero();
+  }
+
+  private static QueueLeaseResponse grouped(QueueLeaseResponse items) {
+    QueueLeaseResponse.Builder answer = items.toBuilder();
+    answer.getItemsBuilderList().forEach(item -> item.setGroup("g"));
+    return answer.build();
+  }
+
+  @Test
+  void givesAGroupOneSlotAndDropsItBehindAnItemThatIsGone() throws Exception {
+    start(worker().concurrency(3));
+    node.take(Call.QUEUE_LEASE).answer(grouped(items("1h", "wait", "a", "b")));
+    assertThat(node.take(Call.QUEUE_LEASE).request().getBatchSize()).isEqualTo(2);
+
+    gate.release();
+    node.take(Call.QUEUE_COMPLETE)
+        .answer(Reply.newBuilder().setCode(200).putDetails("ids", "wait").build());
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a", "b");
+    assertThat(begun.availablePermits()).isOne();
+  }
+
+  @Test
+  void dropsAGroupWhoseLeaseRunsOut() throws Exception {
+    Worker worker = start(worker());
+
+    node.take(Call.QUEUE_LEASE).answer(grouped(items("100ms", "wait", "a", "b")));
+
+    assertThat(node.take(Call.QUEUE_RELEASE).succeed().getIdsList()).containsExactly("a", "b");
+    worker.stop();
+    assertThat(worker.await()).isEqualTo(new Summary(0, 0, 0, 0, 1));
+    assertThat(begun.availablePermits()).isLessThan(2);
+  }
+
+  @Test
+  void goesOnWhileItemsWaitThatItDoesNotGet() throws Exception {
+    Worker worker = start(worker().stopWhenEmpty());
+
+    for (int total : List.of(2, 1)) {
+      QueueStatsResponse.Builder stats = QueueStatsResponse.newBuilder();
+      stats.addLogicalQueuesBuilder().addPartitionsBuilder().setTotal(total).setTotalLeased(1);
+      node.take(Call.QUEUE_LEASE).answer(items("1h"));
+      node.take(Call.QUEUE_STATS).answer(stats.build());
+    }
+
+    assertThat(worker.await()).isEqualTo(Summary.NONE);
   }
 
   @Test
@@ -202,6 +249,7 @@ final class WorkerTest {
     await().atMost(Duration.ofMinutes(1)).until(() -> worker.summary().completed() == 1);
     further.answer(items("1h"));
     node.take(Call.QUEUE_LEASE).answer(items("1h"));
+    node.take(Call.QUEUE_STATS).refuse(403, "this key may only consume");
 
     assertThat(worker.await().completed()).isEqualTo(1);
   }

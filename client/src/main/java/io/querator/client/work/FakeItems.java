@@ -1,0 +1,83 @@
+package io.querator.client.work;
+
+import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.QueueProduceItem;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The items of a [FakeQueue] that are not done, in order. Guarded by that queue's lock.
+final class FakeItems {
+  private final List<QueueLeaseItem> waiting = new ArrayList<>();
+  private final Map<Group, QueueLeaseItem> running = new HashMap<>();
+
+  /// Items that are unique for a time, which never ends here.
+  private final Map<Group, QueueLeaseItem> remembered = new HashMap<>();
+
+  private static Group group(QueueLeaseItem item) {
+    return new Group(item.getTenant(), item.getGroup());
+  }
+
+  /// @param given says whether `item` is unique
+  Produced add(QueueLeaseItem item, QueueProduceItem given) {
+    Optional<QueueLeaseItem> replaced = given.getReplace() ? first(group(item)) : Optional.empty();
+    if (replaced.isPresent()) {
+      waiting.set(waiting.indexOf(replaced.get()), item);
+      return new Produced(0, item.getId(), false, false);
+    }
+    Optional<QueueLeaseItem> standing =
+        switch (given.getUnique()) {
+          case "" -> Optional.empty();
+          case NewItem.WHILE_WAITING -> first(group(item));
+          case NewItem.UNTIL_DONE ->
+              first(group(item)).or(() -> Optional.ofNullable(running.get(group(item))));
+          default -> Optional.ofNullable(remembered.putIfAbsent(group(item), item));
+        };
+    if (standing.isEmpty()) {
+      waiting.add(item);
+    }
+    return new Produced(0, standing.orElse(item).getId(), false, standing.isPresent());
+  }
+
+  private Optional<QueueLeaseItem> first(Group group) {
+    return waiting.stream().filter(item -> group(item).equals(group)).findFirst();
+  }
+
+  List<QueueLeaseItem> byPriority() {
+    return waiting.stream().sorted(Comparator.comparingInt(QueueLeaseItem::getPriority)).toList();
+  }
+
+  /// @return false if it waits no more, or is not the next of its group
+  boolean lease(QueueLeaseItem item) {
+    Group group = group(item);
+    if (group.isNone()) {
+      return waiting.remove(item);
+    }
+    boolean next =
+        !running.containsKey(group)
+            && waiting.stream()
+                .filter(other -> group(other).equals(group))
+                .min(Comparator.comparingInt(QueueLeaseItem::getPriority))
+                .equals(Optional.of(item));
+    if (next) {
+      waiting.remove(item);
+      running.put(group, item);
+    }
+    return next;
+  }
+
+  void settle(QueueLeaseItem item, Ending ending) {
+    running.remove(group(item));
+    int place = group(item).isNone() ? waiting.size() : 0;
+    if (ending.kind() == Ending.Kind.RETRIED) {
+      waiting.add(
+          place,
+          item.toBuilder().setAttempts(item.getAttempts() + 1).setError(ending.error()).build());
+    } else if (ending.kind() == Ending.Kind.RELEASED) {
+      waiting.add(place, item.toBuilder().setReleases(item.getReleases() + 1).build());
+    }
+  }
+}
