@@ -80,7 +80,7 @@ def test_the_fields_are_those_of_openapi(calls, client, queue):
     client.call("queues.update", {"queue_name": queue, "lease_timeout": "4s"})
     items = [
         NewItem(1, kind="slow", reference="r", headers={"a": "b"}, priority=1),
-        NewItem(b"2", kind="retry", delay=0.001),
+        NewItem(b"2", kind="retry", delay=0.001, tenant="t", group="g", unique=9, replace=True, max_delay=9),
         NewItem(3, delay=datetime.now(timezone.utc)),
     ]
     client.produce_all(queue, items, idempotency_key="k")

@@ -1,8 +1,11 @@
 import { Connection } from "./connection.js";
 import { QueratorError } from "./errors.js";
+import { readFlow, writeFlow, type Flow } from "./flow.js";
 import { ITEMS_MAX } from "./gathering.js";
 import { writeItem, type ItemOptions, type NewItem, type Produced } from "./items.js";
+import type * as messages from "./messages.js";
 import { Producer } from "./producing.js";
+import { readState, writeSchedule, type Schedule, type ScheduleRun, type ScheduleState } from "./schedules.js";
 import { settingsOf, type ClientOptions, type Settings } from "./settings.js";
 import { observe } from "./telemetry.js";
 import { durationText } from "./time.js";
@@ -32,6 +35,8 @@ export interface QueueOptions {
   retryDelayMs?: number;
   /** Default: an hour. */
   retryDelayMaxMs?: number;
+  /** Default: no limits, and equal shares. */
+  flow?: Flow;
 }
 
 /**
@@ -68,7 +73,10 @@ export class Client {
     return (await this.produceAll(queue, [{ ...options, payload }], options))[0]!;
   }
 
-  /** Adds up to 1,000 items to one partition, in order, all or none. */
+  /**
+   * Adds up to 1,000 items, in order, all or none. In a queue of several partitions, that holds for each tenant, or each
+   * group without one.
+   */
   async produceAll<T>(queue: string, items: readonly NewItem<T>[], options: ProduceOptions = {}): Promise<Produced[]> {
     const key = options.idempotencyKey;
     if (items.length > ITEMS_MAX)
@@ -95,6 +103,7 @@ export class Client {
         retry_delay: durationText("retryDelayMs", options.retryDelayMs ?? 1000),
         retry_delay_max: durationText("retryDelayMaxMs", options.retryDelayMaxMs ?? 3_600_000),
         retry_factor: 2,
+        flow: options.flow && writeFlow(options.flow),
       });
       return true;
     } catch (error) {
@@ -106,6 +115,40 @@ export class Client {
   /** Deletes a queue. One that has items needs `force`. */
   async deleteQueue(name: string, options: { force?: boolean } = {}): Promise<void> {
     await this.call("queues.delete", { queue_name: name, force: options.force });
+  }
+
+  /** The limits of a queue, and the shares and limits of its tenants. */
+  async getFlow(queue: string): Promise<Flow> {
+    return readFlow((await this.#info(queue)).flow);
+  }
+
+  /** Replaces the whole flow. The queue's other settings are read, and written back. */
+  async setFlow(queue: string, flow: Flow): Promise<void> {
+    // An update without these would empty them.
+    const { dead_queue, reference, max_attempts } = await this.#info(queue);
+    await this.call("queues.update", { queue_name: queue, dead_queue, reference, max_attempts, flow: writeFlow(flow) });
+  }
+
+  /** Makes a schedule, or replaces the one of that name. */
+  async putSchedule<T>(queue: string, schedule: Schedule<T>): Promise<ScheduleState> {
+    return readState(await this.call("schedules.put", { ...writeSchedule(queue, schedule) }));
+  }
+
+  /** All schedules of a queue, by name. */
+  async listSchedules(queue: string): Promise<ScheduleState[]> {
+    const { items = [] } = await this.call<messages.SchedulesListResponse>("schedules.list", { queue_name: queue });
+    return items.map(readState);
+  }
+
+  /** Runs a schedule now, besides its times. */
+  async runSchedule(queue: string, name: string): Promise<ScheduleRun> {
+    const run = await this.call<messages.SchedulesRunResponse>("schedules.run", { queue_name: queue, name });
+    return { id: run.id ?? "", skipped: run.skipped ?? false };
+  }
+
+  /** Deletes a schedule, if it exists. The items that it has added stay. */
+  async deleteSchedule(queue: string, name: string): Promise<void> {
+    await this.call("schedules.delete", { queue_name: queue, name });
   }
 
   /** Makes any call of the API, such as `call("queue.stats", { queue_name: "email" })`. */
@@ -121,6 +164,10 @@ export class Client {
   async close(): Promise<void> {
     this.#closed = true;
     await Promise.allSettled(this.#underWay);
+  }
+
+  #info(queue: string): Promise<messages.QueueInfo> {
+    return this.call("queues.info", { queue_name: queue });
   }
 
   #whileOpen<R>(begin: () => Promise<R>): Promise<R> {

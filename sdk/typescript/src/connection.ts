@@ -7,7 +7,8 @@ import { durationText, parseDuration, TIMER_MS_MAX } from "./time.js";
 export const ATTEMPT_MS = 10_000;
 const BACKOFF_MS_MIN = 50;
 const BACKOFF_MS_MAX = 5000;
-const HARMLESS_CALL = /\.(complete|retry|extend|pause|resume|stats|explain|info|list|find|overview|me)$/;
+const HARMLESS_CALL =
+  /\.(complete|retry|extend|pause|resume|stats|explain|info|list|find|overview|me)$|^schedules\.(put|delete)$/;
 const TIMED_CALL = /^queue\.(produce|complete|extend|release)$/;
 const NOT_CONNECTED = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"];
 

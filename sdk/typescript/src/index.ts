@@ -13,4 +13,6 @@ export {
   type Route,
   type Schema,
 } from "./handlers.js";
+export type { Flow, FlowLimits, Tenant } from "./flow.js";
+export type { Schedule, ScheduleRun, ScheduleState } from "./schedules.js";
 export { QueratorError, type Outcome } from "./errors.js";

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { QueueLeaseItem, QueueProduceItem } from "./messages.js";
-import { durationText } from "./time.js";
+import { durationText, optionalDuration } from "./time.js";
 
 /** What an item can have besides its payload. */
 export interface ItemOptions {
@@ -16,6 +16,16 @@ export interface ItemOptions {
   at?: Date;
   /** From 1, which is leased first, to 5. Without it, 3. */
   priority?: number;
+  /** Whose share of the workers and whose limits it falls under, such as a customer. */
+  tenant?: string;
+  /** Items of one tenant and group are worked on one after the other, in order. */
+  group?: string;
+  /** It is not added while one of its group is `waiting`, is not `done`, or was added within so many milliseconds. */
+  unique?: "waiting" | "done" | number;
+  /** It takes the place of the item of its group that waits. With `delayMs`, that debounces. */
+  replace?: boolean;
+  /** With `replace`: how long the work may be put off, counted from the first item. */
+  maxDelayMs?: number;
 }
 
 /** An item to produce. */
@@ -28,9 +38,15 @@ export interface NewItem<T = unknown> extends ItemOptions {
 export interface Produced {
   /** Handlers see it as `origin`. Empty if the call was a repeat and the node no longer knows it. */
   id: string;
+  /** That of the first item of the call. Where items have tenants or groups, this one may lie in another. */
   partition: number;
   /** The node had seen your `idempotencyKey` before, and added nothing. */
   repeated: boolean;
+  /**
+   * It was not added, since it is `unique`. `id` is the present id of the item that stands for it. Unknown, and
+   * false, if `id` is empty.
+   */
+  duplicate: boolean;
 }
 
 /** A leased item. */
@@ -51,6 +67,8 @@ export interface Item<T = unknown> {
   readonly headers: Readonly<Record<string, string>>;
   /** From 1, which is leased first, to 5. */
   readonly priority: number;
+  readonly tenant: string;
+  readonly group: string;
   /** 1 on the first delivery. */
   readonly attempts: number;
   /** How often the item was given back. */
@@ -73,17 +91,28 @@ export class Cancelled extends Error {
   }
 }
 
-export function writeItem({ payload, kind, reference, headers, delayMs, at, priority }: NewItem): QueueProduceItem {
-  const delay = delayMs === undefined ? undefined : durationText("delayMs", delayMs);
+export function writeItem(item: NewItem): QueueProduceItem {
+  const { payload, kind, reference, headers, at, priority, tenant, group, replace } = item;
   return {
     kind,
     reference,
     headers: headers && { ...headers },
-    delay,
+    delay: optionalDuration("delayMs", item.delayMs),
     enqueue_at: at?.toISOString(),
     priority,
+    tenant,
+    group,
+    unique: uniqueText(item.unique),
+    replace,
+    max_delay: optionalDuration("maxDelayMs", item.maxDelayMs),
     ...encode(payload),
   };
+}
+
+function uniqueText(unique: unknown): string | undefined {
+  if (unique === undefined || unique === "waiting" || unique === "done") return unique;
+  if (typeof unique === "number") return durationText("unique", unique);
+  throw new TypeError(`unique must be 'waiting', 'done' or milliseconds, not ${JSON.stringify(unique)}`);
 }
 
 function encode(payload: unknown): QueueProduceItem {
@@ -121,6 +150,8 @@ export function readItem(queue: string, partition: number, leased: QueueLeaseIte
     encoding: leased.encoding ?? "",
     headers: leased.headers ?? {},
     priority: leased.priority ?? 3,
+    tenant: leased.tenant ?? "",
+    group: leased.group ?? "",
     attempts: leased.attempts ?? 1,
     releases: leased.releases ?? 0,
     error: leased.error ?? "",

@@ -7,6 +7,7 @@ export interface Reply {
   partition?: number;
   ids?: string[];
   repeated?: boolean;
+  duplicates?: number[];
 }
 
 export interface QueueProduceRequest {
@@ -25,6 +26,11 @@ export interface QueueProduceItem {
   delay?: string;
   priority?: number;
   enqueue_at?: string;
+  tenant?: string;
+  group?: string;
+  unique?: string;
+  replace?: boolean;
+  max_delay?: string;
 }
 
 export interface QueueLeaseResponse {
@@ -45,6 +51,8 @@ export interface QueueLeaseItem {
   releases?: number;
   priority?: number;
   error?: string;
+  tenant?: string;
+  group?: string;
 }
 
 export interface QueueRetryItem {
@@ -62,4 +70,58 @@ export interface QueueExtendedItem {
   id: string;
   lease_left?: string;
   lost?: boolean;
+}
+
+export interface QueueInfo {
+  queue_name: string;
+  dead_queue?: string;
+  reference?: string;
+  max_attempts?: number;
+  flow?: QueueFlow;
+}
+
+export interface QueueFlow {
+  max_leased?: number;
+  rate?: number;
+  burst?: number;
+  group_batch?: number;
+  patience?: string;
+  tenants?: QueueTenant[];
+}
+
+export interface QueueTenant {
+  name?: string;
+  weight?: number;
+  max_leased?: number;
+  rate?: number;
+  burst?: number;
+  paused?: boolean;
+}
+
+export interface Schedule {
+  queue_name: string;
+  name: string;
+  cron?: string;
+  every?: string;
+  time_zone?: string;
+  item: QueueProduceItem;
+  overlap?: string;
+  catch_up?: string;
+  jitter?: string;
+  paused?: boolean;
+  note?: string;
+  next?: string[];
+  last_at?: string;
+  last_id?: string;
+  missed?: number | string;
+  skipped?: number | string;
+}
+
+export interface SchedulesListResponse {
+  items?: Schedule[];
+}
+
+export interface SchedulesRunResponse {
+  id?: string;
+  skipped?: boolean;
 }

@@ -55,8 +55,15 @@ export class Producer {
     const answer = await this.connection.repeat({ name: "queue.produce", fields, traceparent }, deadline);
     const { ids = [], partition = 0 } = answer;
     const repeated = Boolean(key && answer.repeated);
+    const duplicates = new Set(answer.duplicates);
+    const produced = (index: number) => ({
+      id: ids[index] ?? "",
+      partition,
+      repeated,
+      duplicate: duplicates.has(index),
+    });
     let next = 0;
-    return shares.map((share) => share.items.map(() => ({ id: ids[next++] ?? "", partition, repeated })));
+    return shares.map((share) => share.items.map(() => produced(next++)));
   }
 }
 

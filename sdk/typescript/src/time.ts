@@ -16,6 +16,10 @@ export function durationText(name: string, ms: number): string {
   return `${Math.round(checkedMs(name, ms))}ms`;
 }
 
+export function optionalDuration(name: string, ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : durationText(name, ms);
+}
+
 /** Returns milliseconds; 0 for a negative duration. */
 export function parseDuration(text: string): number {
   const parts = text.startsWith("-") ? [] : [...text.matchAll(/([\d.]+)(ns|us|µs|ms|s|m|h)/g)];

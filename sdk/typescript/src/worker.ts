@@ -14,7 +14,7 @@ import { verbOf, verdictOf, type Counts, type Verdict } from "./verdicts.js";
 export interface WorkerOptions {
   /** Supplies the URL and the key. Default: `new Client()`. */
   client?: Client;
-  /** How many items it holds at a time, 1 to 1,000. Default: 10. */
+  /** How many handlers run at a time, 1 to 1,000. Default: 10. */
   concurrency?: number;
   /** How long handlers may go on after a stop. Default: 25,000. */
   graceMs?: number;

@@ -3,8 +3,10 @@
 from ._async_client import AsyncClient
 from ._client import Client
 from ._errors import QueratorError
+from ._flow import Flow, Tenant
 from ._handlers import Handler, Middleware
 from ._items import Cancelled, CancelReason, Item, NewItem, Produced
+from ._schedules import Schedule, ScheduleRun, ScheduleState
 from ._verdicts import Counts, GiveBack, Reject, RetryLater, Verdict
 from ._worker import Worker
 
@@ -14,6 +16,7 @@ __all__ = [
     "Cancelled",
     "Client",
     "Counts",
+    "Flow",
     "GiveBack",
     "Handler",
     "Item",
@@ -23,6 +26,10 @@ __all__ = [
     "QueratorError",
     "Reject",
     "RetryLater",
+    "Schedule",
+    "ScheduleRun",
+    "ScheduleState",
+    "Tenant",
     "Verdict",
     "Worker",
 ]

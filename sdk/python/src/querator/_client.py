@@ -6,13 +6,15 @@ import threading
 import weakref
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Any
+from typing import Any, Literal
 
 from . import _calls
 from ._durations import Duration
 from ._errors import QueratorError
+from ._flow import Flow, read_flow, with_flow, write_flow
 from ._items import NewItem, Produced
 from ._producing import prepare
+from ._schedules import Schedule, ScheduleRun, ScheduleState, read_run, read_state, write_schedule
 from ._sender import Sender
 from ._settings import Configured
 from ._telemetry import Telemetry
@@ -40,6 +42,11 @@ class Client(Configured):
         headers: Mapping[str, str] | None = None,
         delay: Duration | datetime | None = None,
         priority: int | None = None,
+        tenant: str = "",
+        group: str = "",
+        unique: Literal["waiting", "done"] | Duration | None = None,
+        replace: bool = False,
+        max_delay: Duration | None = None,
         idempotency_key: str | None = None,
     ) -> Produced:
         """Adds an item, and returns when it is stored. `NewItem` explains the arguments.
@@ -49,14 +56,27 @@ class Client(Configured):
         minutes, give an `idempotency_key`; such an item takes a call of its own.
         """
         item = NewItem(
-            payload, kind=kind, reference=reference, headers=headers, delay=delay, priority=priority
+            payload,
+            kind=kind,
+            reference=reference,
+            headers=headers,
+            delay=delay,
+            priority=priority,
+            tenant=tenant,
+            group=group,
+            unique=unique,
+            replace=replace,
+            max_delay=max_delay,
         )
         return self.produce_all(queue, [item], idempotency_key=idempotency_key)[0]
 
     def produce_all(
         self, queue: str, items: Iterable[NewItem], *, idempotency_key: str | None = None
     ) -> list[Produced]:
-        """Adds up to 1,000 items to one partition, in order, all or none."""
+        """Adds up to 1,000 items, in order, all or none.
+
+        In a queue of several partitions, that holds for each tenant, or each group without one.
+        """
         if not (items := list(items)):
             return []
         with Telemetry(self._settings.urls[0], queue).send(len(items)) as trace:
@@ -76,6 +96,7 @@ class Client(Configured):
         expire_timeout: Duration = 30 * 24 * 3600,
         retry_delay: Duration = 1,
         retry_delay_max: Duration = 3600,
+        flow: Flow | None = None,
     ) -> bool:
         """Creates a queue. Returns false, and changes nothing, if it exists.
 
@@ -95,6 +116,8 @@ class Client(Configured):
             retry_delay=retry_delay,
             retry_delay_max=retry_delay_max,
         )
+        if flow is not None:
+            info["flow"] = write_flow(flow)
         try:
             self.call("queues.create", info)
         except QueratorError as error:
@@ -106,6 +129,31 @@ class Client(Configured):
     def delete_queue(self, name: str, *, force: bool = False) -> None:
         """Deletes a queue. One that has items needs `force`."""
         self.call("queues.delete", {"queue_name": name, "force": force})
+
+    def get_flow(self, queue: str) -> Flow:
+        """The limits of a queue, and the shares and limits of its tenants."""
+        return read_flow(self.call("queues.info", {"queue_name": queue}))
+
+    def set_flow(self, queue: str, flow: Flow) -> None:
+        """Replaces the whole flow. The queue's other settings are read, and written back."""
+        self.call("queues.update", with_flow(self.call("queues.info", {"queue_name": queue}), flow))
+
+    def put_schedule(self, queue: str, schedule: Schedule) -> ScheduleState:
+        """Makes a schedule, or replaces the one of that name."""
+        return read_state(self.call("schedules.put", write_schedule(queue, schedule)))
+
+    def list_schedules(self, queue: str) -> list[ScheduleState]:
+        """All schedules of a queue, by name."""
+        answer = self.call("schedules.list", {"queue_name": queue})
+        return [read_state(each) for each in answer.get("items", ())]
+
+    def run_schedule(self, queue: str, name: str) -> ScheduleRun:
+        """Runs a schedule now, besides its times."""
+        return read_run(self.call("schedules.run", {"queue_name": queue, "name": name}))
+
+    def delete_schedule(self, queue: str, name: str) -> None:
+        """Deletes a schedule, if it exists. The items that it has added stay."""
+        self.call("schedules.delete", {"queue_name": queue, "name": name})
 
     def call(self, name: str, fields: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Makes any call of the API, such as `call("queue.stats", {"queue_name": "email"})`."""

@@ -37,6 +37,7 @@ _HARMLESS_VERBS = (
     "overview",
     "me",
 )
+_HARMLESS_CALLS = ("schedules.put", "schedules.delete")
 _TIMED_CALLS = ("queue.produce", "queue.complete", "queue.extend", "queue.release")
 _parse_url = functools.lru_cache(maxsize=256)(httpx.URL)
 
@@ -55,7 +56,11 @@ class Call:
 
     @property
     def repeatable(self) -> bool:
-        return self.name.rpartition(".")[2] in _HARMLESS_VERBS or bool(self.fields.get("idempotency_key"))
+        return (
+            self.name.rpartition(".")[2] in _HARMLESS_VERBS
+            or self.name in _HARMLESS_CALLS
+            or bool(self.fields.get("idempotency_key"))
+        )
 
 
 class Connection:

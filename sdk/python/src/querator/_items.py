@@ -32,6 +32,16 @@ class NewItem:
     """Hides the item for so long, or until a time, which must have a time zone."""
     priority: int | None = None
     """From 1, which is leased first, to 5. Without it, 3."""
+    tenant: str = ""
+    """Whose share of the workers and whose limits it falls under, such as a customer."""
+    group: str = ""
+    """Items of one tenant and group are worked on one after the other, in order."""
+    unique: Literal["waiting", "done"] | Duration | None = None
+    """It is not added while one of its group is `waiting`, is not `done`, or was added within this time."""
+    replace: bool = False
+    """It takes the place of the item of its group that waits. With a `delay`, that debounces."""
+    max_delay: Duration | None = None
+    """With `replace`: how long the work may be put off, counted from the first item."""
 
 
 @dataclass(frozen=True)
@@ -41,8 +51,14 @@ class Produced:
     id: str
     """Handlers see it as `Item.origin`. Empty if the call was a repeat and the node no longer knows it."""
     partition: int
+    """That of the call's first item. Where items have tenants or groups, this one may lie in another."""
     repeated: bool
     """The node had seen your `idempotency_key` before, and added nothing."""
+    duplicate: bool = False
+    """It was not added, since it is `unique`. `id` is the present id of the item that stands for it.
+
+    Unknown, and false, if `id` is empty.
+    """
 
 
 class Cancelled(BaseException):
@@ -80,6 +96,8 @@ class Item(Generic[T]):
     """Why the previous attempt failed."""
     priority: int = field(default=3, kw_only=True)
     """From 1, which is leased first, to 5."""
+    tenant: str = field(default="", kw_only=True)
+    group: str = field(default="", kw_only=True)
     cancelled: CancelReason | None = None
     """`lease-lost`, `stopping` or `max-runtime` once the handler should stop. Its result is then ignored."""
     _wake: threading.Event = field(default_factory=threading.Event, repr=False)
@@ -122,7 +140,25 @@ def write_item(item: NewItem) -> dict[str, Any]:
         fields["enqueue_at"] = item.delay.isoformat()
     elif item.delay is not None:
         fields["delay"] = as_text("delay", item.delay)
+    _write_flow(item, fields)
     return fields
+
+
+def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
+    if item.tenant != "":
+        fields["tenant"] = item.tenant
+    if item.group != "":
+        fields["group"] = item.group
+    if item.unique in ("waiting", "done"):
+        fields["unique"] = item.unique
+    elif isinstance(item.unique, str | bool):
+        raise ValueError(f"unique must be 'waiting', 'done', seconds or a timedelta, not {item.unique!r}")
+    elif item.unique is not None:
+        fields["unique"] = as_text("unique", item.unique)
+    if item.replace:
+        fields["replace"] = True
+    if item.max_delay is not None:
+        fields["max_delay"] = as_text("max_delay", item.max_delay)
 
 
 def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any]:
@@ -142,4 +178,6 @@ def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any
         releases=fields.get("releases", 0),
         error=fields.get("error", ""),
         priority=fields.get("priority", 3),
+        tenant=fields.get("tenant", ""),
+        group=fields.get("group", ""),
     )

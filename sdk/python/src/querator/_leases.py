@@ -2,12 +2,14 @@
 
 import asyncio
 import time
+from collections import deque
 from collections.abc import Callable, Coroutine
 from typing import Any
 
 from ._connection import ATTEMPT_SECONDS, Call, Connection
 from ._durations import parse
 from ._errors import KEY_REFUSED, QueratorError
+from ._gathering import ITEMS_MAX
 from ._items import CancelReason, Item
 from ._log import warn
 
@@ -29,6 +31,15 @@ class Lease:
     def interrupt(self, reason: CancelReason) -> None:
         if not self.interrupted.done():
             self.interrupted.set_result(reason)
+
+
+def by_group(leases: list[Lease]) -> list[deque[Lease]]:
+    """The items of each tenant and group, in order. An item without a group is alone."""
+    groups: dict[object, deque[Lease]] = {}
+    for lease in leases:
+        key = (lease.item.tenant, lease.item.group) if lease.item.group else lease
+        groups.setdefault(key, deque()).append(lease)
+    return list(groups.values())
 
 
 class LeaseKeeper:
@@ -74,7 +85,8 @@ class LeaseKeeper:
         ]
         for lease in leases:
             lease.extending = True
-        self._spawn(self._extend(first, leases))
+        for start in range(0, len(leases), ITEMS_MAX):
+            self._spawn(self._extend(first, leases[start : start + ITEMS_MAX]))
 
     async def _extend(self, first: Lease, leases: list[Lease]) -> None:
         ids = [lease.item.id for lease in leases]

@@ -1,5 +1,6 @@
 """Turns the produces of many callers into few calls."""
 
+import itertools
 import json
 import time
 import uuid
@@ -82,4 +83,6 @@ class Producer:
         answer = await self.connection.repeat(Call("queue.produce", fields, traceparent), deadline)
         ids, partition = iter(answer.get("ids", ())), answer.get("partition", 0)
         repeated = key is not None and answer.get("repeated", False)
-        return [[Produced(next(ids, ""), partition, repeated) for _ in share.items] for share in shares]
+        duplicates = set(answer.get("duplicates", ()))
+        produced = (Produced(next(ids, ""), partition, repeated, i in duplicates) for i in range(len(items)))
+        return [list(itertools.islice(produced, len(share.items))) for share in shares]

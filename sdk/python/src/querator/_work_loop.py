@@ -2,7 +2,7 @@
 
 import asyncio
 import time
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Collection, Coroutine
 from dataclasses import dataclass
 from typing import Any
@@ -10,7 +10,7 @@ from typing import Any
 from ._connection import Connection
 from ._errors import KEY_REFUSED, QueratorError
 from ._handlers import Result
-from ._leases import Lease, LeaseKeeper
+from ._leases import Lease, LeaseKeeper, by_group
 from ._log import warn, warn_of
 from ._polling import Poller
 from ._running import Run, Runner
@@ -129,19 +129,37 @@ class WorkLoop:
         leases = await poller.poll(slots)
         for lease in leases:
             self._keeper.hold(lease)
-            self._items.add(self._spawn(self._work(lease)))
+        groups = by_group(leases)
+        for group in groups:
+            self._items.add(self._spawn(self._work(group)))
         self._came_full = len(leases) == slots
         self._idle.append(poller)
-        self._free_slots(slots - len(leases))
+        self._free_slots(slots - len(groups))
 
-    async def _work(self, lease: Lease) -> None:
+    async def _work(self, group: deque[Lease]) -> None:
+        """Works on the items of a group in one slot. Each begins when the node has removed the one before."""
         if self._stopping:
-            await self._settle(lease, Result(Verdict("release")))
+            await asyncio.gather(*(self._settle(lease, Result(Verdict("release"))) for lease in group))
             return
-        run = self._runner.start(lease.item)
-        await self._settle(lease, await self._watch(lease, run))
+        while True:
+            lease = group.popleft()
+            run = self._runner.start(lease.item)
+            fate = await self._settle(lease, await self._watch(lease, run))
+            if not group or fate not in ("complete", "reject") or self._stopping or group[0].lost:
+                break
+        if group:
+            await asyncio.gather(*map(self._drop, group))
         # A handler that ignores its cancellation keeps its slot.
         run.ended.add_done_callback(lambda _: self._free_slots(1))
+
+    async def _drop(self, lease: Lease) -> None:
+        """Releases an unworked item. If the node has taken it back already, it has a new id and stays."""
+        self._keeper.drop(lease)
+        try:
+            if not lease.lost:
+                await self._settler.settle(lease, Result(Verdict("release")))
+        except QueratorError as error:
+            warn_of(lease.item, "cannot release; the item comes back when its lease ends", error=str(error))
 
     async def _watch(self, lease: Lease, run: Run) -> Result | None:
         """Returns what to tell the node; nothing if the lease is lost."""
@@ -171,7 +189,7 @@ class WorkLoop:
         )
         return Result(verdict, ended.result().trace if ended.done() else {})
 
-    async def _settle(self, lease: Lease, result: Result | None) -> None:
+    async def _settle(self, lease: Lease, result: Result | None) -> str:
         item, fate = lease.item, "lost"
         if result and result.verdict.action == "reject":
             warn_of(item, "item rejected", error=result.verdict.error)
@@ -189,6 +207,7 @@ class WorkLoop:
         finally:
             self._keeper.drop(lease)
         self._counts[fate] += 1
+        return fate
 
 
 async def _wait(futures: Collection[asyncio.Future[Any]], seconds: float) -> None:

@@ -45,7 +45,7 @@ class Worker:
         - `handler`: a function that takes an `Item`, or one for each kind, with `"*"` for all others. An item
           without a handler is retried, since a newer worker may know its kind.
         - `client`: supplies the URL, key and TLS settings. The worker opens its own connections.
-        - `concurrency`: how many items it holds at a time, 1 to 1,000.
+        - `concurrency`: how many handlers run at a time, 1 to 1,000.
         - `grace`: how long handlers may go on after a stop.
         - `max_runtime`: a handler that runs longer is cancelled, and its item is retried.
         - `middleware`: functions that take the item and return a context manager to run the handler in,

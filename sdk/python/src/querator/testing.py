@@ -73,15 +73,16 @@ class FakeQueue(httpx.AsyncBaseTransport):
     """Records what `Client(transport=fake)` or `AsyncClient(transport=fake)` produces, without a network.
 
     It honours idempotency keys and accepts `create_queue`. For all other calls, use `local_node`.
+    Its items wait for ever and no time passes: a `unique` item is a duplicate of any other of its group.
     """
 
     def __init__(self) -> None:
-        self._items: dict[str, list[NewItem]] = {}
-        self._ids: dict[tuple[str, str], list[str]] = {}
+        self._items: dict[str, list[tuple[str, NewItem]]] = {}
+        self._answers: dict[tuple[str, str], dict[str, Any]] = {}
 
     def items(self, queue: str) -> list[NewItem]:
         """What was produced, in order, with payloads as parsed JSON or bytes. `run_item` takes these."""
-        return list(self._items.get(queue, ()))
+        return [item for _, item in self._items.get(queue, ())]
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if request.url.path.endswith("/queues.create"):
@@ -92,11 +93,30 @@ class FakeQueue(httpx.AsyncBaseTransport):
             )
         fields = json.loads(request.content)
         key = (fields["queue_name"], fields.get("idempotency_key") or uuid.uuid4().hex)
-        repeated = key in self._ids
+        items = [_recorded(each) for each in fields["items"]]
+        if any((item.unique or item.replace) and not item.group for item in items):
+            message = "group is invalid; 'unique' and 'replace' need one"
+            return httpx.Response(400, json={"code": 400, "message": message})
+        repeated = key in self._answers
         if not repeated:
-            self._ids[key] = [uuid.uuid4().hex for _ in fields["items"]]
-            self._items.setdefault(fields["queue_name"], []).extend(map(_recorded, fields["items"]))
-        return httpx.Response(200, json={"ids": self._ids[key], "repeated": repeated})
+            added = [self._add(fields["queue_name"], item) for item in items]
+            self._answers[key] = {
+                "ids": [item_id for item_id, _ in added],
+                "duplicates": [index for index, (_, duplicate) in enumerate(added) if duplicate],
+            }
+        return httpx.Response(200, json={**self._answers[key], "repeated": repeated})
+
+    def _add(self, queue: str, item: NewItem) -> tuple[str, bool]:
+        """Returns the id, and whether the item is a duplicate."""
+        waiting, new_id = self._items.setdefault(queue, []), uuid.uuid4().hex
+        for index, (other_id, other) in enumerate(waiting if item.unique or item.replace else ()):
+            if (other.tenant, other.group) == (item.tenant, item.group):
+                if not item.replace:
+                    return other_id, True
+                waiting[index] = new_id, item
+                return new_id, False
+        waiting.append((new_id, item))
+        return new_id, False
 
 
 def _recorded(fields: Mapping[str, Any]) -> NewItem:
@@ -106,9 +126,20 @@ def _recorded(fields: Mapping[str, Any]) -> NewItem:
         kind=fields.get("kind", ""),
         reference=fields.get("reference", ""),
         headers=fields.get("headers"),
-        delay=round(parse(fields["delay"]), 3) if "delay" in fields else at,
+        delay=at or _seconds(fields, "delay"),
         priority=fields.get("priority"),
+        tenant=fields.get("tenant", ""),
+        group=fields.get("group", ""),
+        unique=fields.get("unique")
+        if fields.get("unique") in ("waiting", "done")
+        else _seconds(fields, "unique"),
+        replace=fields.get("replace", False),
+        max_delay=_seconds(fields, "max_delay"),
     )
+
+
+def _seconds(fields: Mapping[str, Any], name: str) -> float | None:
+    return round(parse(fields[name]), 3) if name in fields else None
 
 
 @contextmanager

@@ -1,4 +1,5 @@
 import { ATTEMPT_MS, type Connection } from "../connection.js";
+import { ITEMS_MAX } from "../gathering.js";
 import type { CancelReason } from "../items.js";
 import type { QueueExtendResponse, QueueLeaseItem } from "../messages.js";
 import { deferred, parseDuration, TIMER_MS_MAX } from "../time.js";
@@ -26,6 +27,18 @@ export class Lease {
   }
 }
 
+/** The items of each tenant and group, in order. An item without a group is alone. */
+export function byGroup(leases: Lease[]): Lease[][] {
+  const groups = new Map<unknown, Lease[]>();
+  for (const lease of leases) {
+    const key = lease.item.group ? JSON.stringify([lease.item.tenant, lease.item.group]) : lease;
+    const group = groups.get(key);
+    if (group) group.push(lease);
+    else groups.set(key, [lease]);
+  }
+  return [...groups.values()];
+}
+
 /** Extends all leases of a partition in one call when a third of one is over, and notices when one is lost. */
 export class LeaseKeeper {
   readonly #timers = new Map<Lease, NodeJS.Timeout[]>();
@@ -41,7 +54,7 @@ export class LeaseKeeper {
     const left = Math.min(Math.max(lease.deadline - performance.now(), 0), TIMER_MS_MAX);
     lease.extending = false;
     this.#timers.set(lease, [
-      setTimeout(() => void this.#extend(lease), Math.max(left / 3, INTERVAL_MS_MIN)),
+      setTimeout(() => this.#due(lease), Math.max(left / 3, INTERVAL_MS_MIN)),
       setTimeout(() => this.#lose(lease), left),
     ]);
   }
@@ -61,10 +74,14 @@ export class LeaseKeeper {
     lease.interrupted.resolve("lease-lost");
   }
 
-  async #extend({ extending, partition, deadline, patienceMs }: Lease): Promise<void> {
-    if (extending) return;
-    const leases = [...this.#timers.keys()].filter((lease) => lease.partition === partition && !lease.extending);
+  #due(first: Lease): void {
+    if (first.extending) return;
+    const leases = [...this.#timers.keys()].filter((lease) => lease.partition === first.partition && !lease.extending);
     for (const lease of leases) lease.extending = true;
+    while (leases.length > 0) void this.#extend(first, leases.splice(0, ITEMS_MAX));
+  }
+
+  async #extend({ partition, deadline, patienceMs }: Lease, leases: Lease[]): Promise<void> {
     const fields = { queue_name: this.queue, partition, ids: leases.map((lease) => lease.item.id) };
     let answer: QueueExtendResponse = {};
     try {

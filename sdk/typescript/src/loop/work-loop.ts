@@ -4,7 +4,7 @@ import { Connection } from "../connection.js";
 import { refusesKey, type QueratorError } from "../errors.js";
 import { atMost, deferred } from "../time.js";
 import type { Counts } from "../verdicts.js";
-import { LeaseKeeper, type Lease } from "./leases.js";
+import { byGroup, LeaseKeeper, type Lease } from "./leases.js";
 import { Poller } from "./polling.js";
 import type { Command, Failure, Plan, Report, Result, Warn } from "./protocol.js";
 import { Settler } from "./settling.js";
@@ -119,20 +119,38 @@ export class WorkLoop {
       const headers = leases.map((lease) => lease.item.headers ?? {});
       this.report({ type: "received", headers, waitedMs: performance.now() - began });
     }
-    for (const lease of leases) this.#spawn(this.#items, this.#work(this.#nextKey++, lease));
+    for (const lease of leases) this.#keeper.hold(lease);
+    const groups = byGroup(leases);
+    for (const group of groups) this.#spawn(this.#items, this.#work(group));
     this.#cameFull = leases.length === slots;
     this.#idle.push(poller);
-    this.#freeSlots(slots - leases.length);
+    this.#freeSlots(slots - groups.length);
   }
 
-  async #work(key: number, lease: Lease): Promise<void> {
-    this.#keeper.hold(lease);
-    const handled = this.#stopping ? Promise.resolve(RELEASE) : this.#start(key, lease);
-    const fate = await this.#settle(lease, await this.#watch(key, lease, handled));
-    this.#keeper.drop(lease);
-    this.report({ type: "settled", key, fate });
+  /** Works on the items of a group in one slot. Each begins when the node has removed the one before. */
+  async #work(group: Lease[]): Promise<void> {
+    let handled: Promise<Result>;
+    let fate: keyof Counts;
+    do {
+      const [key, lease] = [this.#nextKey++, group.shift()!];
+      handled = this.#stopping ? Promise.resolve(RELEASE) : this.#start(key, lease);
+      fate = await this.#settle(lease, await this.#watch(key, lease, handled));
+      this.#keeper.drop(lease);
+      this.report({ type: "settled", key, fate });
+    } while (group[0] && !group[0].lost && !this.#stopping && (fate === "completed" || fate === "rejected"));
+    await Promise.all(group.map((lease) => this.#drop(lease)));
     // A handler that ignores its cancellation keeps its slot.
     void handled.then(() => this.#freeSlots(1));
+  }
+
+  /** Releases an unworked item. If the node has taken it back already, it has a new id and stays. */
+  async #drop(lease: Lease): Promise<void> {
+    this.#keeper.drop(lease);
+    try {
+      if (!lease.lost) await this.#settler.settle(lease, RELEASE);
+    } catch (error) {
+      this.#warnOf(lease, "cannot release; the item comes back when its lease ends", { error: String(error) });
+    }
   }
 
   #start(key: number, { partition, item, cancelled }: Lease): Promise<Result> {

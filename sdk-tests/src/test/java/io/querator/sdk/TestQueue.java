@@ -16,6 +16,7 @@ import io.querator.client.message.QueuePartition;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueStatsRequest;
+import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsListRequest;
 import java.net.URI;
@@ -63,6 +64,22 @@ final class TestQueue {
             .setCountRetries(true)
             .build());
     return dead;
+  }
+
+  void groupBatch(int items) {
+    QueueInfo.Builder changed =
+        client.queueInfo(QueuesInfoRequest.newBuilder().setQueueName(name).build()).toBuilder();
+    changed.getFlowBuilder().setGroupBatch(items);
+    client.updateQueue(changed.build());
+  }
+
+  /// Into a group that has the same name for all tenants.
+  void produceInGroup(String tenant, Job... jobs) {
+    QueueProduceRequest.Builder request = QueueProduceRequest.newBuilder().setQueueName(name);
+    for (Job job : jobs) {
+      request.addItemsBuilder().setTenant(tenant).setGroup("g").setUtf8(job.json());
+    }
+    client.produce(request.build());
   }
 
   void produce(Job... jobs) {

@@ -96,6 +96,53 @@ final class WorkerScenariosIT {
   }
 
   @Scenario
+  void worksOnTheItemsOfAGroupOneAfterTheOther(Sdk sdk) throws Exception {
+    TestQueue queue = nodes.queue(LONG_LEASE, 1);
+    queue.deadAfter(2);
+    queue.groupBatch(10);
+    queue.produceInGroup(
+        "stuck", Job.of("stuck", "sleep", Job.FOR_EVER), Job.of("never", "return"));
+    queue.produceInGroup(
+        "acme",
+        Job.of("slow", "sleep", Duration.ofMillis(100)),
+        Job.of("fails", "fail"),
+        Job.of("back", "giveback"),
+        Job.of("bad", "reject"),
+        Job.of("dies", "fail").always(),
+        Job.of("last", "return"));
+
+    try (Driver worker = queue.with(sdk).worker(10, Duration.ZERO)) {
+      worker.awaitLines("start stuck 1", "done last");
+      // A group takes one slot. With all of them taken, no lease call waits at the stop.
+      for (int slot = 2; slot <= 10; slot++) {
+        queue.produce(Job.of("stuck" + slot, "sleep", Job.FOR_EVER));
+      }
+      worker.awaitLines("start stuck10 1");
+      worker.stop();
+
+      assertThat(worker.lines())
+          .filteredOn(line -> !line.equals("ready") && !line.contains("stuck"))
+          .containsExactly(
+              "start slow 1",
+              "done slow",
+              "start fails 1",
+              "start fails 2",
+              "done fails",
+              "start back 1",
+              "start back 1",
+              "done back",
+              "start bad 1",
+              "start dies 1",
+              "start dies 2",
+              "start last 1",
+              "done last");
+      assertThat(queue.items())
+          .hasSize(11)
+          .allMatch(item -> !item.getIsLeased() && item.getAttempts() == 0);
+    }
+  }
+
+  @Scenario
   void buriesPoisonedItemsWithTheirErrorsAndGoesOn(Sdk sdk) throws Exception {
     TestQueue queue = nodes.queue(LONG_LEASE, 1);
     TestQueue dead = queue.deadAfter(3);

@@ -1,0 +1,80 @@
+"""The limits of a queue, and the shares and limits of its tenants."""
+
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, field, fields
+
+from ._connection import Json
+from ._durations import Duration, as_text, parse
+
+
+@dataclass(frozen=True, kw_only=True)
+class Tenant:
+    """The share and the limits of a tenant."""
+
+    weight: float | None = None
+    """Its share of the workers' time, from 0.001 to 1000. Default: 1."""
+    max_leased: int | None = None
+    """How many of its items may be leased at a time. Default: no limit."""
+    rate: float | None = None
+    """Deliveries a second. Default: no limit."""
+    burst: int | None = None
+    """Deliveries at once. Default: one second's worth."""
+    paused: bool = False
+    """None of its items is leased."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Flow:
+    """What decides which item of a queue is next."""
+
+    max_leased: int | None = None
+    """How many items may be leased at a time. Default: no limit."""
+    rate: float | None = None
+    """Deliveries a second. Default: no limit."""
+    burst: int | None = None
+    """Deliveries at once. Default: one second's worth."""
+    group_batch: int | None = None
+    """How many items of one group a lease call may get. Default: 1."""
+    patience: Duration | None = None
+    """After so long, items of lower priority get every eighth delivery. Default: 5 minutes."""
+    tenants: Mapping[str, Tenant] = field(default_factory=dict)
+    """By name. The name `""` stands for each tenant that is not listed."""
+
+
+_NUMBERS = ("max_leased", "rate", "burst", "group_batch")
+
+
+def write_flow(flow: Flow) -> Json:
+    """Returns a QueueFlow."""
+    if not isinstance(flow, Flow):
+        raise TypeError(f"expected Flow(...), not {type(flow).__name__}")
+    written = _given({name: getattr(flow, name) for name in _NUMBERS})
+    if flow.patience is not None:
+        written["patience"] = as_text("patience", flow.patience)
+    written["tenants"] = [_given({"name": name, **asdict(tenant)}) for name, tenant in flow.tenants.items()]
+    return written
+
+
+def _given(values: Json) -> Json:
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def read_flow(info: Json) -> Flow:
+    """Reads that of a QueueInfo."""
+    flow = info.get("flow", {})
+    return Flow(
+        **{name: flow.get(name) for name in _NUMBERS},
+        patience=parse(flow["patience"]) if "patience" in flow else None,
+        tenants={
+            tenant.get("name", ""): Tenant(
+                **{each.name: tenant.get(each.name, each.default) for each in fields(Tenant)}
+            )
+            for tenant in flow.get("tenants", ())
+        },
+    )
+
+
+def with_flow(info: Json, flow: Flow) -> Json:
+    """Returns an update of the queue `info`. It repeats the fields that would otherwise be emptied."""
+    kept = {name: info.get(name) for name in ("queue_name", "dead_queue", "reference", "max_attempts")}
+    return {**_given(kept), "flow": write_flow(flow)}

@@ -1,0 +1,77 @@
+import asyncio
+from datetime import datetime, timedelta, timezone
+
+import pytest
+from support import Tap, stored, until
+
+from querator import AsyncClient, Client, Flow, NewItem, QueratorError, Schedule, Tenant, Worker
+from querator.testing import FakeQueue
+
+
+def produce_unique(client, queue):
+    first = client.produce(queue, 1, tenant="a", group="g", unique=timedelta(hours=1))
+    for unique in ("waiting", "done", 3600):
+        again = client.produce(queue, 2, tenant="a", group="g", unique=unique)
+        assert (again.id, again.duplicate) == (first.id, True)
+    assert not client.produce(queue, 3, tenant="b", group="g", unique="done").duplicate
+    assert not client.produce(queue, 4, tenant="a", group="g", replace=True, max_delay=60).duplicate
+    with pytest.raises(QueratorError, match="group is invalid"):
+        client.produce(queue, 5, unique="done")
+    with pytest.raises(ValueError, match="'waiting', 'done'"):
+        client.produce(queue, 6, group="g", unique=True)
+
+
+def test_a_node_and_the_fake_keep_the_same_unique_items(client, queue):
+    seen, fake = [], FakeQueue()
+    produce_unique(client, queue)
+    with Client(transport=fake) as faked:
+        produce_unique(faked, queue)
+    with Worker(queue, seen.append, client=client):
+        until(lambda: not stored(client, queue))
+    for items in (seen, fake.items(queue)):
+        assert sorted((each.tenant, each.group, each.payload) for each in items) == [
+            ("a", "g", 4),
+            ("b", "g", 3),
+        ]
+
+
+def test_each_caller_of_one_call_learns_of_its_own_duplicate(url, queue):
+    async def produce():
+        async with AsyncClient(url, transport=tap) as client:
+            return await asyncio.gather(*(client.produce(queue, 0, group=g, unique="done") for g in "aaba"))
+
+    tap = Tap()
+    assert [each.duplicate for each in asyncio.run(produce())] == [False, True, False, True]
+    assert len(tap.calls) == 1
+
+
+def test_a_new_flow_leaves_the_other_settings(client, queue):
+    name = f"{queue}-limited"
+    tenants = {"": Tenant(max_leased=2), "a": Tenant(weight=3, rate=0.5, burst=2, paused=True)}
+    flow = Flow(max_leased=9, rate=2.5, burst=4, group_batch=3, patience=90, tenants=tenants)
+    client.create_queue(name, dead_queue=queue, flow=flow)
+    try:
+        assert client.get_flow(name) == flow
+        client.set_flow(name, Flow())
+        assert client.get_flow(name) == Flow()
+        info = client.call("queues.info", {"queue_name": name})
+        assert (info["dead_queue"], info["max_attempts"]) == (queue, 10)
+    finally:
+        client.delete_queue(name)
+
+
+def test_a_schedule_is_put_run_listed_and_deleted(client, queue):
+    leap = Schedule("leap", NewItem(1), cron="0 12 29 2 *", time_zone="Asia/Tokyo", catch_up=60, jitter=1)
+    first = client.put_schedule(queue, leap).next[0]
+    assert first > datetime.now(timezone.utc)
+    assert (first.month, first.day, first.hour) == (2, 29, 3)
+    client.put_schedule(queue, Schedule("often", NewItem(2), every=90, overlap="allow", paused=True))
+
+    runs = [client.run_schedule(queue, "leap") for _ in range(2)]
+    assert [run.skipped for run in runs] == [False, True]
+    assert stored(client, queue) == [runs[0].id]
+
+    client.delete_schedule(queue, "leap")
+    assert [(each.name, each.every, each.paused) for each in client.list_schedules(queue)] == [
+        ("often", 90, True)
+    ]

@@ -1,0 +1,83 @@
+import { writeItem, type NewItem } from "./items.js";
+import type { Schedule as Message } from "./messages.js";
+import { optionalDuration, parseDuration } from "./time.js";
+
+/** Adds an item at the times of `cron`, or of `everyMs`. */
+export interface Schedule<T = unknown> {
+  name: string;
+  item: NewItem<T>;
+  /** Five fields, such as `0 2 * * *`, or `@hourly`, `@daily` and so on. */
+  cron?: string;
+  /** A second or more. */
+  everyMs?: number;
+  /** Of `cron`, such as `Europe/Berlin`. Default: UTC. */
+  timeZone?: string;
+  /** While the last item is not done: add none (the default), let one wait, or add it regardless. */
+  overlap?: "skip" | "queue" | "allow";
+  /** How late a run may be after nobody served the queue. Default: an hour. */
+  catchUpMs?: number;
+  /** Each run is up to so much later. */
+  jitterMs?: number;
+  paused?: boolean;
+  note?: string;
+}
+
+/** When a schedule runs, and what it has done. */
+export interface ScheduleState {
+  name: string;
+  cron?: string;
+  everyMs?: number;
+  timeZone?: string;
+  paused: boolean;
+  note: string;
+  /** The next ten times; none while it is paused. */
+  next: Date[];
+  /** The time of the last run that added an item. */
+  lastAt?: Date;
+  lastId?: string;
+  /** Times that passed while nobody served the queue. */
+  missed: number;
+  /** Runs that added nothing because of `overlap`. */
+  skipped: number;
+}
+
+/** What `runSchedule` did. */
+export interface ScheduleRun {
+  id: string;
+  /** Nothing was added because of `overlap`. `id` is that of the earlier item. */
+  skipped: boolean;
+}
+
+export function writeSchedule(queue: string, schedule: Schedule): Message {
+  const { name, cron, overlap, paused, note } = schedule;
+  return {
+    queue_name: queue,
+    name,
+    cron,
+    overlap,
+    paused,
+    note,
+    item: writeItem(schedule.item),
+    every: optionalDuration("everyMs", schedule.everyMs),
+    time_zone: schedule.timeZone,
+    catch_up: optionalDuration("catchUpMs", schedule.catchUpMs),
+    jitter: optionalDuration("jitterMs", schedule.jitterMs),
+  };
+}
+
+export function readState(stored: Message): ScheduleState {
+  const { name, cron, every, paused = false, note = "", next = [], last_at } = stored;
+  return {
+    name,
+    cron,
+    paused,
+    note,
+    everyMs: every ? parseDuration(every) : undefined,
+    timeZone: stored.time_zone,
+    next: next.map((time) => new Date(time)),
+    lastAt: last_at ? new Date(last_at) : undefined,
+    lastId: stored.last_id,
+    missed: Number(stored.missed ?? 0),
+    skipped: Number(stored.skipped ?? 0),
+  };
+}
