@@ -6,6 +6,7 @@ import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import io.querator.client.Limits;
+import io.querator.client.Outcome;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.Text;
@@ -48,6 +49,7 @@ final class Batches {
   private int bytes;
   private long produced;
   private long repeated;
+  private long duplicates;
 
   /// @param request names the queue, and the idempotency key of all items together, if any
   Batches(QueratorClient client, QueueProduceRequest request, Consumer<Reply> answered) {
@@ -69,6 +71,7 @@ final class Batches {
             || item.getPriority() > Limits.PRIORITY_LAST)) {
       throw new UsageException(PRIORITIES);
     }
+    ItemFlowOptions.check(item);
     StringBuilder headers = new StringBuilder();
     item.getHeadersMap()
         .forEach((name, value) -> {
@@ -97,9 +100,16 @@ final class Batches {
       flush();
     } catch (IOException | UsageException | QueratorException e) {
       CommandFailure failure = CommandFailure.of(e);
-      throw produced + repeated == 0
+      if (e instanceof QueratorException call && call.outcome() == Outcome.UNKNOWN && sent() > 0) {
+        throw failure.after(
+            "produced the first "
+                + Words.count(sent(), "item")
+                + ", and perhaps some of the next "
+                + batch.getItemsCount());
+      }
+      throw sent() == 0
           ? failure
-          : failure.after("produced only the first " + Words.count(produced + repeated, "item"));
+          : failure.after("produced only the first " + Words.count(sent(), "item"));
     }
   }
 
@@ -145,19 +155,24 @@ final class Batches {
     if (batch.getItemsCount() == 0) {
       return;
     }
-    if (!key.isEmpty() && produced + repeated > 0) {
-      batch.setIdempotencyKey(key + "#" + (produced + repeated));
+    if (!key.isEmpty() && sent() > 0) {
+      batch.setIdempotencyKey(key + "#" + sent());
     }
     Reply reply = client.produceWithIds(batch.build());
     // without a key of the user's, a repeat is the client's own, after a lost answer
     if (reply.getRepeated() && !key.isEmpty()) {
       repeated += batch.getItemsCount();
     } else {
-      produced += batch.getItemsCount();
+      produced += batch.getItemsCount() - reply.getDuplicatesCount();
+      duplicates += reply.getDuplicatesCount();
     }
     batch.clearItems();
     bytes = 0;
     answered.accept(reply);
+  }
+
+  private long sent() {
+    return produced + repeated + duplicates;
   }
 
   void report(Output output) {
@@ -166,10 +181,12 @@ final class Batches {
             + Words.count(produced, "item")
             + " into "
             + batch.getQueueName()
+            + (duplicates == 0 ? "" : "; left out " + Words.count(duplicates, "duplicate"))
             + (repeated == 0 ? "" : "; " + repeated + " had been produced under this key before"),
         Json.object()
             .put("queue_name", batch.getQueueName())
             .put("produced", produced)
-            .put("repeated", repeated));
+            .put("repeated", repeated)
+            .put("duplicates", duplicates));
   }
 }

@@ -32,7 +32,7 @@ public final class ExportCommand extends NodeCommand {
   @Override
   public Integer call() {
     Listing<QueueItem> listing = new Listing<>(output(), ItemSelection.COLUMNS, ItemJson::of);
-    selection.print(client(), listing, Long.MAX_VALUE);
+    selection.export(client(), listing, output()::note);
     listing.end();
     return ExitStatus.OK;
   }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "produce the items of a JSON file, such as export writes",
-      "%nThe file is checked whole first. Items keep payload, kind, reference, encoding, headers, priority and schedule. They get new ids, and their attempts begin at 0."
+      "%nThe file is checked whole first. Items keep payload, kind, reference, encoding, headers, priority, tenant, group and schedule. They get new ids, and their attempts begin at 0."
     },
     footer = {
       "%nExample:",

@@ -48,6 +48,19 @@ final class ItemCursor {
     request = StorageItemsListRequest.newBuilder().setQueueName(queue).setPartition(partition);
   }
 
+  /// Another one for the same list, at its beginning and without a filter.
+  ItemCursor anew() {
+    return new ItemCursor(client, request.getQueueName(), request.getPartition(), scheduled);
+  }
+
+  /// Has the node leave out the items of others.
+  ItemCursor only(GroupFilter filter) {
+    if (filter.isGiven()) {
+      request.setTenant(filter.tenant()).setGroup(filter.group());
+    }
+    return this;
+  }
+
   /// Whether the last page had all that was there.
   boolean atEnd() {
     return atEnd;

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 /// An item as `items`, `tail` and `export` print it, and as `import` reads it.
 public final class ItemJson {
   private static final String FIELDS =
-      "an item has utf8 or bytes (base64), and may have kind, reference, encoding, headers, priority, and enqueue_at or delay";
+      "an item has utf8 or bytes (base64), and may have kind, reference, encoding, headers, priority, tenant, group, unique, replace, max_delay, and enqueue_at or delay";
 
   /// What is printed of an item's past; an imported item begins anew.
   private static final Set<String> HISTORY =
@@ -138,6 +138,17 @@ public final class ItemJson {
           throw new UsageException(Batches.PRIORITIES);
         }
         item.setPriority(field.getValue().intValue());
+      }
+      case "tenant" -> item.setTenant(text(field));
+      case "group" -> item.setGroup(text(field));
+      case "unique" -> item.setUnique(ItemFlowOptions.unique(text(field)));
+      case "max_delay" ->
+          item.setMaxDelay(ItemFlowOptions.maxDelay(DurationArgument.parse(text(field))));
+      case "replace" -> {
+        if (!field.getValue().isBoolean()) {
+          throw new UsageException("replace must be true or false");
+        }
+        item.setReplace(field.getValue().booleanValue());
       }
       case "headers" -> {
         if (!field.getValue().isObject()) {

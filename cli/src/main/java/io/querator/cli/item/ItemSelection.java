@@ -15,7 +15,11 @@ import io.querator.client.message.StorageItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -62,12 +66,32 @@ final class ItemSelection {
       description = "only items with this reference")
   private @Nullable String reference;
 
+  @Mixin private final GroupFilter filter = new GroupFilter();
+
   /// @return whether that was all of them
   boolean print(QueratorClient client, Listing<QueueItem> listing, long most) {
+    return print(client, listing, most, _ -> page -> page);
+  }
+
+  /// Prints all, and those of a group in its order.
+  void export(QueratorClient client, Listing<QueueItem> listing, Consumer<String> notes) {
+    print(
+        client,
+        listing,
+        Long.MAX_VALUE,
+        cursor -> new GroupFronts(cursor.anew().only(filter), notes)::ordered);
+  }
+
+  private boolean print(
+      QueratorClient client,
+      Listing<QueueItem> listing,
+      long most,
+      Function<ItemCursor, UnaryOperator<List<QueueItem>>> orders) {
     for (ItemCursor cursor : cursors(client)) {
+      UnaryOperator<List<QueueItem>> order = orders.apply(cursor);
       while (!cursor.atEnd()) {
         List<QueueItem> page =
-            cursor.next().stream()
+            order.apply(cursor.next()).stream()
                 .filter(this::matches)
                 .map(found ->
                     state == State.DEAD ? found.toBuilder().setState("dead").build() : found)
@@ -102,7 +126,7 @@ final class ItemSelection {
         cursors.add(new ItemCursor(client, source.getQueueName(), partition.getPartition(), false));
       }
     }
-    return cursors;
+    return cursors.stream().map(cursor -> cursor.only(filter)).toList();
   }
 
   private boolean matches(QueueItem found) {
@@ -112,6 +136,7 @@ final class ItemSelection {
             ? item.getDeadFrom().isEmpty() || item.getDeadFrom().equals(queue)
             : state == null || state.toString().equals(found.getState());
     return inState
+        && filter.matches(item)
         && (kind == null || kind.equals(item.getKind()))
         && (reference == null || reference.equals(item.getReference()));
   }

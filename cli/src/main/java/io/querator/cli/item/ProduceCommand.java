@@ -89,6 +89,8 @@ public final class ProduceCommand extends NodeCommand {
       description = "1 is leased first, 5 last; without it 3")
   private @Nullable Integer priority;
 
+  @Mixin private final ItemFlowOptions flow = new ItemFlowOptions();
+
   @Option(names = "--ids", description = "print the id of each item")
   private boolean ids;
 
@@ -188,6 +190,7 @@ public final class ProduceCommand extends NodeCommand {
     if (priority != null) {
       item.setPriority(priority);
     }
+    flow.applyTo(item);
     return item.setDelay(delay == null ? "" : GoDuration.format(delay)).build();
   }
 }

@@ -6,6 +6,7 @@ import io.querator.client.message.QueueInfo;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The settings of a queue that `create` and `edit` take.
@@ -59,6 +60,14 @@ final class QueueOptions {
       paramLabel = "TIME",
       description = "after which items of lower priority get every eighth delivery; at first 5m")
   private @Nullable Duration patience;
+
+  @Mixin private final LimitOptions limits = new LimitOptions();
+
+  @Option(
+      names = "--group-batch",
+      paramLabel = "N",
+      description = "items of one group that a lease call may get; at first 1")
+  private @Nullable Integer groupBatch;
 
   @Option(names = "--partitions", paramLabel = "N", description = "at first 1")
   private @Nullable Integer partitions;
@@ -120,6 +129,10 @@ final class QueueOptions {
     text(retryDelay).ifPresent(queue::setRetryDelay);
     text(retryDelayMax).ifPresent(queue::setRetryDelayMax);
     text(patience).ifPresent(time -> queue.getFlowBuilder().setPatience(time));
+    Optional.ofNullable(groupBatch).ifPresent(items -> queue.getFlowBuilder().setGroupBatch(items));
+    if (!limits.isEmpty()) {
+      limits.applyTo(queue.getFlowBuilder());
+    }
     Optional.ofNullable(retryFactor).ifPresent(queue::setRetryFactor);
     Optional.ofNullable(maxAttempts).ifPresent(queue::setMaxAttempts);
     Optional.ofNullable(countRetries).ifPresent(queue::setCountRetries);

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.item.GroupFilter;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
+import io.querator.cli.text.UsageException;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +44,9 @@ import picocli.CommandLine.Parameters;
       "  querator queues ls '~dead'"
     })
 public final class QueuesCommand extends NodeCommand {
+  /// The items of a tenant are counted by reading them.
+  private static final int COUNTED_MAX = 10_000;
+
   public QueuesCommand(Shell shell) {
     super(shell);
   }
@@ -160,6 +166,32 @@ public final class QueuesCommand extends NodeCommand {
     new Listing<>(output(), columns, Map.Entry::getValue).add(List.copyOf(info.properties())).end();
   }
 
+  @Command(description = "list the tenants that have a share or limits of their own")
+  void tenants(@Parameters(paramLabel = "QUEUE") String name) {
+    new Listing<>(output(), TenantRules.COLUMNS, Json::of)
+        .add(rules(name).all())
+        .end("all tenants have the same share, and no limits");
+  }
+
+  @Command(description = "change the share or the limits of one tenant, and keep all else")
+  void tenant(
+      @Parameters(index = "0", paramLabel = "QUEUE") String name,
+      @Parameters(index = "1", paramLabel = "TENANT", arity = "0..1", defaultValue = "")
+          String tenant,
+      @Option(names = "--others", description = "each tenant that has no settings of its own")
+          boolean others,
+      @Mixin TenantOptions options) {
+    if (others != tenant.isEmpty()) {
+      throw new UsageException("give either the name of a tenant, or --others");
+    }
+    client().updateQueue(options.over(rules(name), tenant));
+    changed(name, "changed " + (others ? "the other tenants" : "tenant " + tenant) + " of " + name);
+  }
+
+  private TenantRules rules(String name) {
+    return new TenantRules(QueueList.info(client(), name));
+  }
+
   @Command(description = "give consumers nothing, or refuse producers, until it is resumed")
   void pause(
       @Parameters(paramLabel = "QUEUE") String name,
@@ -170,7 +202,20 @@ public final class QueuesCommand extends NodeCommand {
               paramLabel = "TEXT",
               defaultValue = "",
               description = "why; explain and the dashboard show it")
-          String note) {
+          String note,
+      @Option(
+              names = "--tenant",
+              paramLabel = "NAME",
+              description = "consumers get none of this tenant's items")
+          @Nullable String tenant) {
+    if (tenant != null) {
+      if (produce || !note.isEmpty()) {
+        throw new UsageException("--tenant goes with neither --produce nor --note");
+      }
+      client().updateQueue(rules(name).paused(tenant, true));
+      changed(name, "paused tenant " + tenant + " of " + name);
+      return;
+    }
     client()
         .pause(
             QueuePauseRequest.newBuilder()
@@ -183,7 +228,15 @@ public final class QueuesCommand extends NodeCommand {
   }
 
   @Command(description = "end a pause")
-  void resume(@Parameters(paramLabel = "QUEUE") String name) {
+  void resume(
+      @Parameters(paramLabel = "QUEUE") String name,
+      @Option(names = "--tenant", paramLabel = "NAME", description = "that of this tenant")
+          @Nullable String tenant) {
+    if (tenant != null) {
+      client().updateQueue(rules(name).paused(tenant, false));
+      changed(name, "resumed tenant " + tenant + " of " + name);
+      return;
+    }
     client().resume(QueueResumeRequest.newBuilder().setQueueName(name).build());
     changed(name, "resumed " + name);
   }
@@ -192,22 +245,54 @@ public final class QueuesCommand extends NodeCommand {
   void clear(
       @Parameters(paramLabel = "QUEUE") String name,
       @Option(names = "--leased", description = "those that workers hold, too") boolean leased,
+      @Mixin GroupFilter filter,
       @Mixin RemovalOptions removal)
       throws IOException {
-    QueueOverview queue = QueueList.explained(client(), name).getFigures();
-    long items = items(queue) - (leased ? 0 : queue.getLeased());
     QueueClearRequest request =
         QueueClearRequest.newBuilder()
             .setQueueName(name)
             .setQueue(true)
             .setScheduled(true)
             .setDestructive(leased)
+            .setTenant(filter.tenant())
+            .setGroup(filter.group())
             .build();
+    if (filter.isGiven()) {
+      clearSome(request, filter, removal);
+      return;
+    }
+    QueueOverview queue = QueueList.explained(client(), name).getFigures();
+    long items = items(queue) - (leased ? 0 : queue.getLeased());
     removal.remove(
         output(),
         Words.count(items, "item") + " of " + name,
         Json.object().put("queue_name", name).put("items", items),
         () -> client().clear(request));
+  }
+
+  private void clearSome(QueueClearRequest request, GroupFilter filter, RemovalOptions removal)
+      throws IOException {
+    String name = request.getQueueName();
+    long items =
+        filter.count(
+            client(), QueueList.info(client(), name), request.getDestructive(), COUNTED_MAX);
+    removal.remove(
+        output(),
+        (items == COUNTED_MAX ? "at least " : "")
+            + Words.count(items, "item")
+            + filter.words()
+            + " of "
+            + name,
+        Json.object()
+            .put("queue_name", name)
+            .put("items", items)
+            .put("at_least", items == COUNTED_MAX),
+        () -> {
+          // a node that knows no tenants shows no such items, and would clear all others
+          if (items > 0) {
+            client().clear(request);
+          }
+        });
   }
 
   @Command(

@@ -29,6 +29,10 @@ interface Job extends AutoCloseable {
         "item-reference",
         item.reference(),
         "item-encoding",
-        item.encoding());
+        item.encoding(),
+        "item-tenant",
+        item.tenant(),
+        "item-group",
+        item.group());
   }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "  65     move it to the dead queue",
       "  75     retry it later, see --retry-after",
       "  other  retry it with back-off",
-      "The end of its stderr becomes the item's error. It gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ATTEMPTS, _KIND, _REFERENCE, _ENCODING and _QUEUE, and QUERATOR_HEADER_<NAME>."
+      "The end of its stderr becomes the item's error. It gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ATTEMPTS, _KIND, _REFERENCE, _ENCODING, _TENANT, _GROUP and _QUEUE, and QUERATOR_HEADER_<NAME>."
     },
     footer = {"%nExample:", "  querator work thumbnails -j 8 -- ./resize.sh"})
 public final class WorkCommand extends WorkerCommand {

@@ -14,6 +14,8 @@ import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.QueratorException;
 import io.querator.client.ReplyCode;
+import io.querator.client.message.QueueFlow;
+import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.work.Codec;
@@ -83,7 +85,7 @@ abstract class WorkerCommand extends NodeCommand {
               + PREFETCH
               + ", or 0 unless the queue is known to allow "
               + PREFETCH_ATTEMPTS_MIN
-              + " attempts")
+              + " attempts and to have no limits")
   private @Nullable Integer prefetch;
 
   @Option(
@@ -161,7 +163,9 @@ abstract class WorkerCommand extends NodeCommand {
       builder.clientId(name);
     }
     if (untilEmpty && !mayCount()) {
-      output().note("the key may not count items, so this ends as soon as none is ready");
+      output()
+          .note(
+              "the key may not count items, so this ends as soon as none is ready, even if some wait behind a limit or a retry; give it queue.stats");
       untilEmpty = false;
       builder.stopWhenEmpty();
     }
@@ -172,19 +176,24 @@ abstract class WorkerCommand extends NodeCommand {
   }
 
   /// A kill costs each prefetched item an attempt, and `--max-items` would count those that go
-  /// back.
+  /// back. They would also take from other workers what a limit allows, and begin faster than a
+  /// rate.
   private int safePrefetch() {
     if (maxItems != null) {
       return 0;
     }
     try {
-      int attempts =
+      QueueInfo info =
           client()
               .call(
                   Call.QUEUES_INFO,
                   QueuesInfoRequest.newBuilder().setQueueName(queue).build(),
-                  LOOK_TIMEOUT)
-              .getMaxAttempts();
+                  LOOK_TIMEOUT);
+      QueueFlow flow = info.getFlow();
+      if (flow.getMaxLeased() > 0 || flow.getRate() > 0 || flow.getTenantsCount() > 0) {
+        return 0;
+      }
+      int attempts = info.getMaxAttempts();
       return attempts == 0 || attempts >= PREFETCH_ATTEMPTS_MIN ? PREFETCH : 0;
     } catch (QueratorException e) {
       // the key may only consume, or the worker is about to meet the same failure and to tell of it

@@ -172,7 +172,8 @@ final class WorkIT {
 
   @Test
   void letsTheStatusOfAServerDecide() throws IOException {
-    user.ok("produce -H authorization=forged --kind", "ü\r\nx: y", queue, 200, 422, 429);
+    user.ok(
+        "produce --tenant acme -H authorization=forged --kind", "ü\r\nx: y", queue, 200, 422, 429);
     List<Headers> seen = new CopyOnWriteArrayList<>();
     HttpServer hook =
         HttpServer.create(
@@ -207,6 +208,7 @@ final class WorkIT {
         .isAfter(Instant.now().plusSeconds(3600));
     assertThat(seen.getFirst().get("Authorization")).containsExactly("mine");
     assertThat(seen.getFirst().get("Querator-Item-Kind")).containsExactly("%C3%BC%0D%0Ax: y");
+    assertThat(seen.getFirst().get("Querator-Item-Tenant")).containsExactly("acme");
   }
 
   @Test

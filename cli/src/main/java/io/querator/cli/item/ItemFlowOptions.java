@@ -1,0 +1,94 @@
+package io.querator.cli.item;
+
+import io.querator.cli.text.DurationArgument;
+import io.querator.cli.text.UsageException;
+import io.querator.client.GoDuration;
+import io.querator.client.Limits;
+import io.querator.client.Text;
+import io.querator.client.message.QueueProduceItem;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The tenant and group of produced items, and whether they are unique.
+final class ItemFlowOptions {
+  private static final Duration TIME_MIN = Duration.ofMillis(1);
+
+  @Option(
+      names = "--tenant",
+      paramLabel = "NAME",
+      description = "whose share and limits they fall under")
+  private String tenant = "";
+
+  @Option(
+      names = "--group",
+      paramLabel = "NAME",
+      description = "whose items are worked on one after the other")
+  private String group = "";
+
+  @Option(
+      names = "--unique",
+      paramLabel = "RULE",
+      description =
+          "waiting, done or a time: add none while one of the group waits, is not done, or was added within that time")
+  private String unique = "";
+
+  @Option(names = "--replace", description = "take the place of the group's waiting item")
+  private boolean replace;
+
+  @Option(
+      names = "--max-delay",
+      paramLabel = "TIME",
+      description = "with --replace: how long the first item may be put off")
+  private @Nullable Duration maxDelay;
+
+  void applyTo(QueueProduceItem.Builder item) {
+    item.setTenant(tenant).setGroup(group).setUnique(unique(unique)).setReplace(replace);
+    if (maxDelay != null) {
+      item.setMaxDelay(maxDelay(maxDelay));
+    }
+  }
+
+  /// As the API writes it.
+  static String unique(String rule) {
+    try {
+      return switch (rule) {
+        case "", "waiting", "done" -> rule;
+        default ->
+            GoDuration.format(
+                DurationArgument.within(
+                    "unique", DurationArgument.parse(rule), TIME_MIN, Limits.UNIQUE_MAX));
+      };
+    } catch (UsageException e) {
+      throw new UsageException(
+          "unique must be waiting, done, or a time from 1ms to 24h, not '" + rule + "'");
+    }
+  }
+
+  /// As the API writes it.
+  static String maxDelay(Duration time) {
+    return GoDuration.format(
+        DurationArgument.within("the max delay", time, TIME_MIN, Limits.DELAY_MAX));
+  }
+
+  /// @throws UsageException if a node would refuse these fields of the item
+  static void check(QueueProduceItem item) {
+    for (String name : List.of(item.getTenant(), item.getGroup())) {
+      if (name.codePointCount(0, name.length()) > Limits.FLOW_NAME_CHARACTERS_MAX
+          || Text.containsNul(name)) {
+        throw new UsageException(
+            "a tenant or group has up to "
+                + Limits.FLOW_NAME_CHARACTERS_MAX
+                + " characters, without NUL");
+      }
+    }
+    if (item.getGroup().isEmpty() && (item.getReplace() || !item.getUnique().isEmpty())) {
+      throw new UsageException(
+          "unique and replace need a group, which says what items are the same");
+    }
+    if (!item.getMaxDelay().isEmpty() && !item.getReplace()) {
+      throw new UsageException("a max delay needs replace");
+    }
+  }
+}
