@@ -116,18 +116,21 @@ final class Drains {
   }
 
   private boolean tryToRetire(ServedQueue queue, PartitionSlot slot) {
+    Instant drainsSince = queue.record().repartitionedAt();
     // the mark is read before the partition is closed: whatever comes meanwhile lies above it
     Partition partition = slot.partition(deadline());
     Outcome<Command.Description> described =
         slot.call(new Command.Describe(new long[0]), deadline());
     if (partition == null
         || !(described instanceof Outcome.Done<Command.Description>(var description))
-        || (description.marks().hasStrands() && !queue.homes().isVacated(slot, deadline()))
+        || !queue.homes().isVacated(slot, deadline())
         || !slot.isCertainlyEmpty()) {
       return false;
     }
     pause(slot);
-    if (!isEmptyInStorage(partition, description.marks())) {
+    // if it was active again meanwhile, it may have got keys
+    if (!queue.record().repartitionedAt().equals(drainsSince)
+        || !isEmptyInStorage(partition, description.marks())) {
       return false;
     }
     List<PartitionRecord> forgotten = definitions.forget(queue.name(), Set.of(slot.key()));

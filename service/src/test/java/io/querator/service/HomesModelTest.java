@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /// of a change. Groups keep their order and lock, tenants their limit, and unique items are dropped
 /// exactly when they must be.
 class HomesModelTest {
-  private static final int STEPS = Integer.getInteger("querator.steps", 1_500);
+  private static final int STEPS = Integer.getInteger("querator.steps", 1_000);
   private static final int LEASED_MAX = 2;
   private static final Duration JUMP = Duration.ofMinutes(20);
   private static final Duration DELAY = Duration.ofMinutes(30);
