@@ -91,6 +91,7 @@ export interface Lineup {
 
 export interface LineupTenant {
   name?: string;
+  partition?: number;
   priority: number;
   weight: number;
   leased?: number;

@@ -4922,7 +4922,7 @@ components:
       properties:
         tenants:
           description: |
-            With waiting items: up to 20 that may go, in the order in which they are next, then up to 20 that are held back.
+            With waiting items: up to 20 that may go, in the order in which they are next in their partitions, then up to 20 that are held back.
           type: array
           items: {$ref: '#/components/schemas/LineupTenant'}
           x-protobuf-name: tenants

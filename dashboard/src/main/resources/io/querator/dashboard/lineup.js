@@ -52,13 +52,14 @@ const tenant = (queue, free) => (one, index) => html`<tr>
   <td class="n" data-l="Rate limit">${one.rate ? `${one.rate}/s` : html`<span class="zero">–</span>`}</td>
   <td class="n" data-l="Weight">${one.weight}</td>
   <td class="n small-off">${one.priority}</td>
+  <td class="n late">${one.partition ?? 0}</td>
 </tr>`;
 
 /** @param {string} queue @returns {(one: Group) => unknown} */
 const group = queue => one => html`<tr>
   <td class="half" data-l="Group">${itemsOf(queue, one)}</td>
   <td class="half" data-l="Tenant">${itemsOf(queue, { tenant: one.tenant })}</td>
-  <td class="row mono" data-l="Waits for"><a href=${link(['item', queue, one.id])}>${one.id}</a></td>
+  <td class="row" data-l="Waits for"><a class="mono" href=${link(['item', queue, one.id])}>${one.id}</a></td>
   <td class="row"><span class="cut">${one.is_leased
     ? html`<span class="tag leased">leased by</span> <bdi>${one.client_id || 'an import'}</bdi>`
     : html`<span class="tag scheduled">came back with a delay</span>`}</span></td>
@@ -69,9 +70,10 @@ const group = queue => one => html`<tr>
 
 /** @param {Lineup} lineup @param {string} queue @param {string} free */
 const tenants = ({ tenants: some = [], more_tenants: more = 0 }, queue, free) => html`<section class="part" aria-labelledby="next">
-  <header><h2 id="next">Who is next</h2><span class="soft">${more > 0 ? `${some.length} of ` : ''}${count(some.length + more, 'tenant')} with waiting items</span></header>
+  <header><h2 id="next">Who is next</h2><span class="soft">${more > 0 ? `${some.length} of ` : ''}${count(some.length + more, 'tenant')} with waiting items${
+    some.some(one => one.partition !== some[0].partition) ? '; the order holds within each partition' : ''}</span></header>
   <table class="fold">
-    <thead><tr><th class="w2">Turn</th><th>Tenant</th><th>State</th><th class="n w6">Waiting</th><th class="n w6">Leased</th><th class="n w5">Rate limit</th><th class="n w4">Weight</th><th class="n w4">Priority</th></tr></thead>
+    <thead><tr><th class="w2">Turn</th><th>Tenant</th><th>State</th><th class="n w6">Waiting</th><th class="n w6">Leased</th><th class="n w5">Rate limit</th><th class="n w4">Weight</th><th class="n w4">Priority</th><th class="n w4 late">Partition</th></tr></thead>
     <tbody>${some.map(tenant(queue, free))}</tbody>
   </table>
 </section>`;

@@ -1,6 +1,7 @@
 package io.querator.queue;
 
 import io.querator.queue.Lineup.Brake;
+import io.querator.queue.Lineup.Cause;
 import io.querator.queue.Lineup.GroupWait;
 import io.querator.queue.Lineup.Tally;
 import io.querator.queue.Lineup.TenantPlace;
@@ -29,13 +30,23 @@ final class FlowInquiries {
   Lineup lineup() {
     List<Lane> waiting = tenants.waiting();
     List<Long> blocked = groups.blocked();
+    List<Lane> chosen = tenants.choose(waiting);
+    List<TenantPlace> places = tenants.places(chosen);
+    int count = waiting.size() - chosen.size() + places.size();
     return new Lineup(
-        waiting.isEmpty() ? Brake.NONE : Brake.of(flow.throttle, moves.now),
+        count == 0 ? Brake.NONE : queueBrake(),
         flow.groups.isFull(),
-        tenants.places(waiting),
-        waiting.size(),
+        places,
+        count,
         groups.waits(blocked),
         blocked.size());
+  }
+
+  /// A partition is paused while it has no part of the queue's limit.
+  private Brake queueBrake() {
+    Brake brake = Brake.of(flow.throttle, moves.now);
+    Cause limit = moves.settings.flow().limit().maxLeased() > 0 ? Cause.MAX_LEASED : Cause.RATE;
+    return brake.cause() == Cause.PAUSED ? new Brake(limit, 0) : brake;
   }
 
   /// Empty unless the item waits with a tenant or a group.

@@ -47,12 +47,15 @@ record TenantInquiry(ItemMoves moves, FlowControl flow) {
 
   /// The first tenants that may go, and some of the other `waiting` ones: those at a limit before
   /// those whose groups wait.
-  List<TenantPlace> places(List<Lane> waiting) {
+  List<Lane> choose(List<Lane> waiting) {
     Stream<Lane> held =
         Stream.of(Cause.PAUSED, Cause.MAX_LEASED, Cause.RATE, Cause.GROUPS)
             .flatMap(cause -> waiting.stream().filter(lane -> brake(lane.tenant).cause() == cause));
-    List<Lane> lanes =
-        Stream.concat(next().limit(Lineup.NAMED_MAX), held.limit(Lineup.NAMED_MAX)).toList();
+    return Stream.concat(next().limit(Lineup.NAMED_MAX), held.limit(Lineup.NAMED_MAX)).toList();
+  }
+
+  /// Without those whose rows were deleted before they were read.
+  List<TenantPlace> places(List<Lane> lanes) {
     Map<Long, String> names = names(lanes);
     Map<Long, Holder> longest = longest(lanes);
     List<TenantPlace> places = new ArrayList<>();

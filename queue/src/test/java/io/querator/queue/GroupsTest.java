@@ -137,4 +137,15 @@ class GroupsTest {
     assertThat(queue.work(10)).containsExactly("/a/2");
     assertThat(queue.work(10)).containsExactly("/a/1");
   }
+
+  @Test
+  void hasAClearLookAgainForAnItemThatCameBack() {
+    Command.ClearPage page = new Command.ClearPage(queue.produce("/a/1").ids(), false);
+    LeasedItem leased = queue.loop.lease(1).getFirst();
+    assertThat(queue.ask(page).changed()).isFalse();
+
+    queue.retry(leased, DELAY);
+
+    assertThat(queue.ask(page).changed()).isTrue();
+  }
 }

@@ -113,4 +113,16 @@ class LineupTest {
     assertThat(lineup.groups()).hasSize(Lineup.NAMED_MAX);
     assertThat(List.of(lineup.tenantCount(), lineup.groupCount())).containsExactly(100, 50);
   }
+
+  @Test
+  void countsNoTenantWhoseItemsWereRemovedUnread() {
+    FlowHarness queue =
+        new FlowHarness(FlowHarness.tenants(new TenantRule("", 0, new FlowLimit(0, 0, 0, true))));
+    List<ItemId> ids = queue.produce("off//1").ids();
+    queue.loop.restart();
+
+    queue.ask(new Command.ClearPage(ids, false));
+
+    assertThat(lineup(queue)).isEqualTo(Lineup.NONE);
+  }
 }

@@ -1,6 +1,7 @@
 package io.querator.cli.watch;
 
 import io.querator.cli.shell.Column;
+import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Output;
@@ -21,17 +22,19 @@ final class LineupTable {
             Column.fixed("NEXT", one -> one.getHeldBy().isEmpty() ? tenants.indexOf(one) + 1 : "-"),
             Column.text("TENANT", one -> one.getName().isEmpty() ? "(none)" : one.getName()),
             Column.fixed("HELD BY", one -> one.getHeldBy().isEmpty() ? "-" : one.getHeldBy()),
-            Column.number("WAITING", one -> one.getWaiting() + (one.getAtLeast() ? "+" : "")),
+            Column.number("WAITING", LineupTable::waiting),
             Column.number(
                 "LEASED",
                 one ->
                     one.getLeased() + (one.getMaxLeased() > 0 ? " of " + one.getMaxLeased() : "")),
             Column.number("RATE", one -> one.getRate() > 0 ? plain(one.getRate()) + "/s" : "-"),
             Column.number("WEIGHT", one -> plain(one.getWeight())),
-            Column.number("PRIORITY", LineupTenant::getPriority));
+            Column.number("PRIORITY", LineupTenant::getPriority),
+            Column.number("PARTITION", LineupTenant::getPartition));
     if (!tenants.isEmpty()) {
       output.line("");
-      new Listing<>(output, columns, Json::of).add(tenants).end();
+      // part of a text, so it keeps its head in a pipe, too
+      new Listing<>(new Output(output.shell(), Format.TABLE), columns, Json::of).add(tenants).end();
     }
     if (lineup.getMoreTenants() > 0) {
       output.line("and " + Words.count(lineup.getMoreTenants(), "more tenant"));
@@ -43,5 +46,12 @@ final class LineupTable {
 
   private static String plain(double number) {
     return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+  }
+
+  private static String waiting(LineupTenant tenant) {
+    if (!tenant.getAtLeast()) {
+      return Integer.toString(tenant.getWaiting());
+    }
+    return tenant.getWaiting() == 0 ? "?" : tenant.getWaiting() + "+";
   }
 }

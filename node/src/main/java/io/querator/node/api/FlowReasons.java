@@ -120,8 +120,9 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
   }
 
   private static String atRate(double rate, double seconds) {
-    return "is at its rate of %s a second: the next item may go in %s."
-        .formatted(BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString(), time(seconds));
+    String next = seconds > 0 ? ": the next item may go in " + time(seconds) : "";
+    return "is at its rate of %s a second%s."
+        .formatted(BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString(), next);
   }
 
   private QueueReason group(LineupGroup group) {

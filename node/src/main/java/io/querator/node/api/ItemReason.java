@@ -108,12 +108,12 @@ final class ItemReason {
     } else {
       place = before.more() ? "among the items" : "as the next item";
     }
+    long first = item.tenantsBefore();
     String others =
-        item.tenantsBefore() == 0
+        first == 0
             ? ""
-            : " Before its tenant, it is the turn of "
-                + Words.count(item.tenantsBefore(), "other")
-                + ".";
+            : " %s %s first."
+                .formatted(Words.count(first, "other tenant"), first == 1 ? "is" : "are");
     String advice =
         item.names().group().isEmpty()
             ? "Tenants take turns; a higher weight in flow.tenants gives one more of them."

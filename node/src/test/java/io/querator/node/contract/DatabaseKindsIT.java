@@ -75,6 +75,10 @@ final class DatabaseKindsIT {
       assertThat(leased).hasSize(4);
       assertThat(queue.isEmpty()).isTrue();
       assertThat(queue.items()).isEmpty();
+
+      TenantItemsIT tenants = new TenantItemsIT(server);
+      tenants.listsAndSearchesAllOrByName();
+      tenants.clearsLeasedAndScheduledItemsOnlyOnRequest();
     }
   }
 
