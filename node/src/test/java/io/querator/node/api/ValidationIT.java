@@ -464,7 +464,7 @@ class ValidationIT {
         .with("sort", "'out'")
         .refused(
             "filter is invalid; after '~' must come one of 'notice', 'dead', 'not_served',"
-                + " 'paused', 'no_consumer', 'stuck', 'failing', 'growing', 'late'")
+                + " 'paused', 'no_consumer', 'stuck', 'failing', 'growing', 'late', 'held_back'")
         .rows;
   }
 

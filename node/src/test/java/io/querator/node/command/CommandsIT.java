@@ -245,6 +245,18 @@ final class CommandsIT {
   }
 
   @Test
+  void explainsWhichTenantIsNext() {
+    user.ok("queues create turns");
+    user.ok("schedules put turns once a --every 24h --paused --tenant", "acme\033[2J");
+    user.ok("schedules run turns once");
+
+    assertThat(user.ok("explain turns").out())
+        .containsPattern("NEXT +TENANT.*\n1 +acme")
+        .doesNotContain("\033");
+    user.ok("queues rm turns --yes");
+  }
+
+  @Test
   void tellsOfAPauseEverywhereWithoutCommandingTheTerminal() {
     user.ok("queues create held");
     String id = user.ok("produce held --ids", "a\033[2J\tb").out().strip();

@@ -743,6 +743,15 @@ class SeveralNodesIT {
     var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name());
     assertThat(cluster.api("a").refused(Call.STORAGE_ITEMS_SEARCH, search).getMessage())
         .isEqualTo("items cannot be searched; a node of the cluster is too old");
+    var clear =
+        QueueClearRequest.newBuilder().setQueueName(queue.name()).setQueue(true).setTenant("a");
+    assertThat(cluster.api("a").refused(Call.QUEUE_CLEAR, clear).getMessage())
+        .isEqualTo("tenant and group are invalid; a node of the cluster is too old")
+        .isEqualTo(
+            cluster
+                .api("a")
+                .refused(Call.STORAGE_ITEMS_LIST, queue.listRequest().setGroup("g"))
+                .getMessage());
     Schedule.Builder schedule = TestSchedules.paused("a").setQueueName(queue.name());
     assertThat(cluster.api("a").refused(Call.SCHEDULES_PUT, schedule).getMessage())
         .isEqualTo("schedules cannot be used; a node of the cluster is too old");
