@@ -247,8 +247,7 @@ final class CommandsIT {
   @Test
   void explainsWhichTenantIsNext() {
     user.ok("queues create turns");
-    user.ok("schedules put turns once a --every 24h --paused --tenant", "acme\033[2J");
-    user.ok("schedules run turns once");
+    user.ok("produce turns a --tenant", "acme\033[2J");
 
     assertThat(user.ok("explain turns").out())
         .containsPattern("NEXT +TENANT.*\n1 +acme")
