@@ -57,6 +57,18 @@ final class CommandsIT {
   }
 
   @Test
+  void importsAGroupInOrderIntoAQueueWithOtherPartitions() {
+    user.ok("queues create grouped --partitions 2");
+    user.ok("queues create regrouped --partitions 5");
+    user.pipe(lines(20), "produce --tenant acme --group order grouped").with(0);
+
+    user.pipe(user.ok("export grouped").out().getBytes(UTF_8), "import regrouped").with(0);
+
+    assertThat(user.items("regrouped", "utf8")).isEqualTo(numbers(20));
+    assertThat(user.items("regrouped", "group")).containsOnly("order");
+  }
+
+  @Test
   void editsOnlyWhatIsGiven() {
     user.ok("queues create edited --reference shop --max-attempts 3");
 
