@@ -203,7 +203,8 @@ public final class Partition {
       return new NotExecuted<>(Reason.FAILING);
     }
     boolean brings =
-        submission.command instanceof Command.Produce
+        submission.command instanceof Command.Schedules<?>(TimetableRequest.RunNow _)
+            || submission.command instanceof Command.Produce
             || submission.command instanceof Command.AtHome<?>(_, Command.Produce _);
     boolean gathers =
         submission.command.gathers() && remaining(submission.deadline) > GATHERS_MICROS;

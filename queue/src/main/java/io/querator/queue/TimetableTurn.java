@@ -53,7 +53,7 @@ final class TimetableTurn {
         && runs < RUNS_MAX
         && steps < STEPS_MAX
         && bytes < BYTES_MAX) {
-      if (context.full().getAsBoolean() || !context.runs().admits(moves.settings.queue())) {
+      if (!takesItem()) {
         timetable.putOff(moves.now + RETRY_MICROS);
         return;
       }
@@ -64,6 +64,13 @@ final class TimetableTurn {
       steps += passed.steps();
       bytes += entry.definition().sizeBytes();
     }
+  }
+
+  /// Items that cannot reach their homes pile up only as far as memory knows all of them.
+  private boolean takesItem() {
+    return memory.redriven.isComplete()
+        && !context.full().getAsBoolean()
+        && context.runs().admits(moves.settings.queue());
   }
 
   private void runNewest(Entry entry, RunTimes.Passed passed) {

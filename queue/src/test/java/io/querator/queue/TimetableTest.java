@@ -12,6 +12,7 @@ import io.querator.storage.ScheduleDefinition.Overlap;
 import io.querator.storage.ScheduleDefinition.Timing;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,22 @@ final class TimetableTest {
 
     assertThat(queue.workOff()).containsExactly("00:02");
     assertThat(queue.progress().missed()).isOne();
+  }
+
+  @Test
+  void pilesUpOnlyFewRunsWhileTheirHomeIsAway() {
+    TimetableHarness apart = new TimetableHarness(true);
+    Predicate<List<DeadItem>> home = apart.first.recipient;
+    apart.first.recipient = _ -> false;
+    apart.put(Overlap.ALLOW);
+    IntStream.range(0, 20).forEach(_ -> apart.advance(MINUTE));
+
+    apart.first.recipient = home;
+    IntStream.range(0, 2).forEach(_ -> apart.advance(Duration.ofSeconds(1)));
+
+    assertThat(apart.workOff())
+        .containsExactly("00:01", "00:02", "00:03", "00:04", "00:05", "00:06", "00:20");
+    assertThat(apart.progress().missed()).isEqualTo(13);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.node.http.CallContext;
 import io.querator.node.http.ReplyException;
+import io.querator.service.PartitionFigures;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -27,7 +28,7 @@ record ShownSchedules(ScheduleHandlers schedules) {
 
   /// None where they cannot be read now: the rest of the answer is needed all the more then.
   List<Schedule> read(SchedulesListRequest request, Situation situation, CallContext context) {
-    if (situation.unserved().stream().anyMatch(one -> one.index() == ScheduleHandlers.PARTITION)) {
+    if (situation.figures().partitions().stream().noneMatch(ShownSchedules::mayTell)) {
       return List.of();
     }
     try {
@@ -39,5 +40,12 @@ record ShownSchedules(ScheduleHandlers schedules) {
           .log("explained without schedules");
       return List.of();
     }
+  }
+
+  /// A partition that has only had plain items has no schedules.
+  private static boolean mayTell(PartitionFigures partition) {
+    return partition.index() == ScheduleHandlers.PARTITION
+        && partition.flow() != null
+        && !partition.stalled();
   }
 }
