@@ -46,6 +46,7 @@ class RepetitionTest {
           "/v1/queue.next",
           "/v1/queue.release",
           "/v1/queue.redrive",
+          "/v1/schedules.run",
           "/v1/queues.delete",
           "/v1/storage/items.import",
           "/v1/namespaces.delete",
