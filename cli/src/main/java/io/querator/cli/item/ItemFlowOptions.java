@@ -11,21 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The tenant and group of produced items, and whether they are unique.
+/// Whether produced items are unique in their group.
 final class ItemFlowOptions {
   private static final Duration TIME_MIN = Duration.ofMillis(1);
-
-  @Option(
-      names = "--tenant",
-      paramLabel = "NAME",
-      description = "whose share and limits they fall under")
-  private String tenant = "";
-
-  @Option(
-      names = "--group",
-      paramLabel = "NAME",
-      description = "whose items are worked on one after the other")
-  private String group = "";
 
   @Option(
       names = "--unique",
@@ -44,7 +32,7 @@ final class ItemFlowOptions {
   private @Nullable Duration maxDelay;
 
   void applyTo(QueueProduceItem.Builder item) {
-    item.setTenant(tenant).setGroup(group).setUnique(unique(unique)).setReplace(replace);
+    item.setUnique(unique(unique)).setReplace(replace);
     if (maxDelay != null) {
       item.setMaxDelay(maxDelay(maxDelay));
     }

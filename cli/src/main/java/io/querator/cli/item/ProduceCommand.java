@@ -19,10 +19,7 @@ import java.io.Reader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,32 +59,10 @@ public final class ProduceCommand extends NodeCommand {
   @Option(names = "--whole", description = "all of the input is one item, byte for byte")
   private boolean whole;
 
-  @Option(names = "--kind", paramLabel = "TEXT", description = "of each item")
-  private String kind = "";
-
-  @Option(names = "--reference", paramLabel = "TEXT", description = "of each item")
-  private String reference = "";
-
-  @Option(
-      names = "--encoding",
-      paramLabel = "TEXT",
-      description = "tells consumers what the payload is, such as application/json")
-  private String encoding = "";
-
-  @Option(
-      names = {"-H", "--header"},
-      paramLabel = "NAME=VALUE",
-      description = "of each item; may be repeated")
-  private Map<String, String> headers = new LinkedHashMap<>();
+  @Mixin private final ItemOptions fields = new ItemOptions();
 
   @Option(names = "--delay", paramLabel = "TIME", description = "until the items are ready")
   private @Nullable Duration delay;
-
-  @Option(
-      names = "--priority",
-      paramLabel = "N",
-      description = "1 is leased first, 5 last; without it 3")
-  private @Nullable Integer priority;
 
   @Mixin private final ItemFlowOptions flow = new ItemFlowOptions();
 
@@ -180,16 +155,7 @@ public final class ProduceCommand extends NodeCommand {
   }
 
   private QueueProduceItem item(ByteString payload) {
-    QueueProduceItem.Builder item =
-        QueueProduceItem.newBuilder()
-            .setBytes(payload)
-            .setKind(kind)
-            .setReference(reference)
-            .setEncoding(encoding);
-    headers.forEach((name, value) -> item.putHeaders(name.toLowerCase(Locale.ROOT), value));
-    if (priority != null) {
-      item.setPriority(priority);
-    }
+    QueueProduceItem.Builder item = fields.item(payload);
     flow.applyTo(item);
     return item.setDelay(delay == null ? "" : GoDuration.format(delay)).build();
   }
