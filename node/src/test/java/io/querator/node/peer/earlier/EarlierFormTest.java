@@ -40,6 +40,7 @@ class EarlierFormTest {
   }
 
   static Stream<Arguments> isWhatNodesOfVersion010WriteAndRead() {
+    var ready = Wire.Ready.newBuilder().setPartition(PARTITION).setWaiting(2).setHeadPlacedAt(3);
     return Stream.of(
         Arguments.of(Wire.Announcement.newBuilder().setQueue("q").build(), "01 00000001 71"),
         Arguments.of(
@@ -91,6 +92,10 @@ class EarlierFormTest {
         Arguments.of(
             Wire.IsEmpty.newBuilder().setPartition(PARTITION).build(),
             "01 00000001 71 0000000000000007"),
+        Arguments.of(
+            Wire.InterestAnswer.newBuilder().addPartitions(ready).addPartitions(ready).build(),
+            "01 00000002"
+                + " 00000001 71 0000000000000007 0000000000000002 0000000000000003".repeat(2)),
         Arguments.of(Wire.Done.getDefaultInstance(), "01"));
   }
 
