@@ -184,7 +184,8 @@ final class ClusterConnection implements AutoCloseable {
           ready.partition(),
           ready.waiting(),
           ready.headPlacedAt(),
-          ready.priority());
+          ready.priority(),
+          ready.flow());
     }
   }
 

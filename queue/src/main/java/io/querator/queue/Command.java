@@ -480,6 +480,9 @@ public sealed interface Command<R> {
     }
   }
 
+  /// Changes its part of the limits of the queue.
+  record ChangePart(PartChange change) implements Command<PartAnswer> {}
+
   /// Tries the dead queue again, since it may exist now.
   record WakeDead() implements Command<Boolean> {}
 

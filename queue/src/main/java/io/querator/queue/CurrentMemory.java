@@ -7,7 +7,6 @@ import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
-import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.StorageException;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -109,17 +108,17 @@ final class CurrentMemory {
   ///
   /// @return false if there is a seal instead
   /// @throws StorageException if the storage is away: there is no memory then
-  boolean loadAnew(Flow flow) {
+  boolean loadAnew(QueueSettings settings) {
     discard();
     // the time in [#opened] may be long past
     clockOffset = context.databaseClocks().offset(store);
-    return load(flow, null);
+    return load(settings, null);
   }
 
   /// Reads the memory again. As [#loadAnew], but relies on the clocks as they were.
   ///
   /// @param counts from before, kept if they are exact; else, or if null, items are counted
-  boolean load(Flow flow, @Nullable ItemCounts counts) {
+  boolean load(QueueSettings settings, @Nullable ItemCounts counts) {
     discard();
     positions.raise(opened.epoch());
     PartitionMemory loaded =
@@ -135,7 +134,7 @@ final class CurrentMemory {
             context.leases(),
             consumers,
             context.memory());
-    loaded.beginLoad(flow, now());
+    loaded.beginLoad(settings, now());
     try {
       seal = new MemoryLoader(store, context.limits(), loaded, context.leases(), now()).load();
     } catch (StorageException e) {

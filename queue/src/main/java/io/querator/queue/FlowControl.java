@@ -62,7 +62,7 @@ final class FlowControl {
     now = at;
     tenants.letTimePass(now, strands::file);
     groups.letTimePass(now, strands::fileGroup);
-    throttle.follow(settings.limit(), now);
+    throttle.follow(memory.limit.current(), now);
     if (!settings.tenants().equals(flow.tenants())) {
       tenants.follow(settings.tenants());
       tenants.all().forEach(strands::file);

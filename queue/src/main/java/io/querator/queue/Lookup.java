@@ -109,6 +109,7 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
           Command.Schedules<?> _,
           Command.Configure _,
           Command.WakeDead _,
+          Command.ChangePart _,
           Command.Reload _ -> {}
     }
   }

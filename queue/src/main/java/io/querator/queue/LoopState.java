@@ -76,14 +76,14 @@ final class LoopState {
   ///
   /// @return whether the partition serves; else it fails for a while, or has ended
   boolean loadAnew() {
-    return load(() -> current.loadAnew(settings.flow()));
+    return load(() -> current.loadAnew(settings));
   }
 
   /// Reads the memory again, as [#loadAnew()] does.
   ///
   /// @param counts as in [CurrentMemory#load]
   boolean load(@Nullable ItemCounts counts) {
-    return load(() -> current.load(settings.flow(), counts));
+    return load(() -> current.load(settings, counts));
   }
 
   private boolean load(BooleanSupplier loading) {

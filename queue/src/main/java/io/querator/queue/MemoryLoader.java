@@ -57,6 +57,7 @@ final class MemoryLoader {
     if (seal.isEmpty()) {
       List<StoredLease> leases = new ArrayList<>(stored);
       leases.removeIf(memory.layout::load);
+      leases.removeIf(memory.limit.note::load);
       boolean hasNotes = leases.removeIf(memory::loadNote);
       // an older version deletes notes, but no rows
       boolean hasStrandRows = notQueued();

@@ -199,7 +199,8 @@ final class PartitionLoop {
   private boolean followLoopCommands(List<Submission<?>> commands) {
     boolean reloads = false;
     for (Submission<?> submission : commands) {
-      if (submission.command instanceof Command.Configure(var configured)) {
+      if (submission.command instanceof Command.Configure(var configured)
+          && configured.scope().version() >= state.settings.scope().version()) {
         state.settings = configured;
       }
       reloads |= submission.command instanceof Command.Reload;

@@ -27,6 +27,7 @@ final class PartitionMemory {
   final DeadPipeline dead;
   final DeadPipeline redriven;
 
+  final OwnLimit limit = new OwnLimit();
   final Releases releases = new Releases();
   final UntoldLeases untold;
 
@@ -143,17 +144,18 @@ final class PartitionMemory {
   // Flow control
 
   /// Before anything is read.
-  void beginLoad(Flow settings, long at) {
+  void beginLoad(QueueSettings settings, long at) {
     loadedAt = at;
     beginTurn(settings, at);
   }
 
-  void beginTurn(Flow settings, long at) {
-    flowSettings = settings;
+  void beginTurn(QueueSettings settings, long at) {
+    limit.follow(settings, flow, at);
+    flowSettings = settings.flow();
     now = at;
     if (flow != null) {
-      flow.beginTurn(settings, at);
-    } else if (settings.limit().limits()) {
+      flow.beginTurn(flowSettings, at);
+    } else if (limit.current().limits()) {
       flow();
     }
   }

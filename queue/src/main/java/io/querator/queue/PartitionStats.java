@@ -3,6 +3,7 @@ package io.querator.queue;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.storage.Strand;
+import org.jspecify.annotations.Nullable;
 
 /// The numbers of a partition after a turn. Times are microseconds since 1970.
 ///
@@ -21,6 +22,7 @@ import io.querator.storage.Strand;
 ///   if there is none in memory
 /// @param priority the first of which items wait
 /// @param nextPlacedAt as `headPlacedAt`, of the item that is next by priority
+/// @param flow null as long as it has had neither strands nor limits
 /// @param clockOffset the clock by which these are meant, the database's, minus this node's
 public record PartitionStats(
     Status status,
@@ -37,6 +39,7 @@ public record PartitionStats(
     long headPlacedAt,
     int priority,
     long nextPlacedAt,
+    @Nullable FlowStats flow,
     long clockOffset,
     long produced,
     long leases,
@@ -76,6 +79,7 @@ public record PartitionStats(
         Long.MAX_VALUE,
         Strand.PRIORITY_NORMAL,
         Long.MAX_VALUE,
+        null,
         0,
         0,
         0,

@@ -50,6 +50,7 @@ final class Publisher {
     }
     stats = memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused);
     room.sawPriority(stats.priority());
+    room.sawFlow(stats.flow());
     room.changed();
     if (memory != null && !paused) {
       lookAgain(memory);
@@ -75,6 +76,7 @@ final class Publisher {
         offer.oldestPlacedAt(),
         offer.priority(),
         offer.nextPlacedAt(),
+        memory.hasFlow() ? FlowStats.of(memory, offer.priority(), totals) : null,
         memory.clockOffset,
         totals.produced,
         totals.leased,

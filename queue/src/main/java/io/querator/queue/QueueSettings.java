@@ -24,7 +24,8 @@ public record QueueSettings(
     String deadQueue,
     RetryRule retries,
     boolean paused,
-    Flow flow) {
+    Flow flow,
+    LimitScope scope) {
   /// By which the delay of a retry grows where the queue has a delay and no factor.
   private static final double FACTOR = 2;
 
@@ -33,6 +34,28 @@ public record QueueSettings(
   public QueueSettings(
       Duration leaseTimeout, Duration expireTimeout, int maxAttempts, String deadQueue) {
     this("", leaseTimeout, expireTimeout, maxAttempts, deadQueue, RetryRule.NONE, false, Flow.NONE);
+  }
+
+  /// Of a queue with one partition.
+  public QueueSettings(
+      String queue,
+      Duration leaseTimeout,
+      Duration expireTimeout,
+      int maxAttempts,
+      String deadQueue,
+      RetryRule retries,
+      boolean paused,
+      Flow flow) {
+    this(
+        queue,
+        leaseTimeout,
+        expireTimeout,
+        maxAttempts,
+        deadQueue,
+        retries,
+        paused,
+        flow,
+        LimitScope.ALONE);
   }
 
   public QueueSettings {

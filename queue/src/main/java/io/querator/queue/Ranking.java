@@ -12,7 +12,9 @@ final class Ranking {
   /// @param serial of equal charges, the earlier one is first
   /// @param rows how many rows of its strands may go
   /// @param pull see [#pull]
-  record Entry(Lane lane, double charge, long serial, int rows, double pull) {}
+  /// @param guessed 1 if nothing is known of how long its leases take, else 0
+  record Entry(
+      Lane lane, double charge, long serial, int rows, double pull, double weight, int guessed) {}
 
   private final TreeSet<Entry> entries =
       new TreeSet<>((a, b) ->
@@ -23,6 +25,8 @@ final class Ranking {
   private long serial;
   private int rows;
   private double pull;
+  private double weight;
+  private int guessed;
 
   /// The charge of the lane that has left last.
   private double lastCharge;
@@ -50,13 +54,31 @@ final class Ranking {
     return pull;
   }
 
+  /// Whether [#pull] rests on the times of leases, for all lanes.
+  boolean isMeasured() {
+    return guessed == 0;
+  }
+
+  /// Of all lanes together.
+  double weight() {
+    return weight;
+  }
+
+  boolean hasNamedTenant() {
+    return size() > 1 || (size() == 1 && entries.first().lane.tenant.key != 0);
+  }
+
   /// Puts `lane` where it belongs now.
   void rank(Lane lane) {
     int room = lane.tenant.throttle.room();
     boolean competes = room > 0 && (lane.hasPlain || lane.freeRows > 0);
     int free = Math.min(room, lane.freeRows);
     Entry old = lane.entry;
-    if (old != null && competes && old.charge == lane.share.charge() && old.rows == free) {
+    if (old != null
+        && competes
+        && old.charge == lane.share.charge()
+        && old.rows == free
+        && old.weight == lane.tenant.weight) {
       return;
     }
     remove(lane);
@@ -72,10 +94,20 @@ final class Ranking {
     }
     double charge = lane.share.charge();
     long since = old != null && old.charge == charge ? old.serial : ++serial;
-    Entry entry = new Entry(lane, charge, since, free, 1 / step);
+    Entry entry =
+        new Entry(
+            lane,
+            charge,
+            since,
+            free,
+            1 / step,
+            lane.tenant.weight,
+            lane.share.mean() == 0 ? 1 : 0);
     entries.add(entry);
     rows += entry.rows;
     pull += entry.pull;
+    weight += entry.weight;
+    guessed += entry.guessed;
     lane.entry = entry;
   }
 
@@ -85,6 +117,8 @@ final class Ranking {
       entries.remove(old);
       rows -= old.rows;
       pull = entries.isEmpty() ? 0 : pull - old.pull;
+      weight = entries.isEmpty() ? 0 : weight - old.weight;
+      guessed -= old.guessed;
       lastCharge = old.charge;
       lane.entry = null;
     }

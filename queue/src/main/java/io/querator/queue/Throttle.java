@@ -34,6 +34,19 @@ final class Throttle {
     fill(now);
   }
 
+  /// As [#follow], but the time without a rate has brought no tokens.
+  ///
+  /// @param added tokens from another bucket
+  /// @return the tokens for which there is no room
+  double resize(FlowLimit changed, double added, long now) {
+    fill(now);
+    double all = tokens + added;
+    limit = changed;
+    tokens = changed.rate() == 0 ? 0 : Math.min(all, changed.tokensMax());
+    filledAt = now;
+    return Math.max(0, all - tokens);
+  }
+
   /// Adds the tokens of the time until `now`.
   void fill(long now) {
     if (limit.rate() > 0 && now >= filledAt) {

@@ -36,7 +36,7 @@ final class Turn {
       int rowsMax,
       PartitionContext context) {
     this.context = context;
-    memory.beginTurn(settings.flow(), now);
+    memory.beginTurn(settings, now);
     moves = new ItemMoves(store, memory, settings, totals, now);
     time = new TimePassing(moves, rowsMax);
     arrivals = new Arrivals(moves, lookup.keys());
@@ -153,6 +153,7 @@ final class Turn {
             keys.forEach(moves.changes::removeKey);
             yield true;
           }
+          case Command.ChangePart(var change) -> memory().limit.change(change, moves);
           // the loop itself has followed them
           case Command.Configure _, Command.WakeDead _, Command.Reload _ -> true;
         };

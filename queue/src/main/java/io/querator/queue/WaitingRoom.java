@@ -44,6 +44,7 @@ public final class WaitingRoom {
 
   private volatile int size;
   private volatile boolean hasPriorities;
+  private volatile boolean hasTenants;
   private final AtomicLong changes = new AtomicLong();
 
   /// A room of one partition.
@@ -88,6 +89,18 @@ public final class WaitingRoom {
   public void sawPriority(int priority) {
     if (priority != Strand.PRIORITY_NORMAL) {
       hasPriorities = true;
+    }
+  }
+
+  /// Whether the queue is known to have had items with a tenant.
+  public boolean hasTenants() {
+    return hasTenants;
+  }
+
+  /// A partition of the queue, on any node, has published `flow`.
+  public void sawFlow(@Nullable FlowStats flow) {
+    if (flow != null && flow.weight() > 0) {
+      hasTenants = true;
     }
   }
 

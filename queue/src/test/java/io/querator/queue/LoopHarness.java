@@ -84,7 +84,7 @@ final class LoopHarness {
 
   private final MemoryPartitionStore store = new MemoryPartitionStore(clock);
   private final PartitionContext context;
-  private final QueueSettings settings;
+  private QueueSettings settings;
 
   /// Whether the storage has no room for new items.
   volatile boolean full;
@@ -137,6 +137,13 @@ final class LoopHarness {
   /// Opens the partition again, as another process would.
   void restart() {
     loop.close(Outcome.Reason.SHUTDOWN);
+    mailbox = new Mailbox(context.limits());
+    loop = opened();
+  }
+
+  /// Opens the partition as another process would, while the loop before notices nothing.
+  void takeOver(QueueSettings known) {
+    settings = known;
     mailbox = new Mailbox(context.limits());
     loop = opened();
   }

@@ -1,5 +1,7 @@
 package io.querator.queue;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.util.function.LongConsumer;
@@ -7,6 +9,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /// Random histories of commands, faults, restarts and time against the plain model.
@@ -39,6 +43,22 @@ final class ModelTest {
     run(
         Integer.getInteger("querator.flow.histories", 200),
         seed -> new FlowHistory(seed).run(STEPS));
+  }
+
+  @Test
+  void exceedsNoLimitOverSeveralPartitions() {
+    run(
+        Integer.getInteger("querator.limit.histories", 200),
+        seed -> new LimitHistory(seed, LimitHistory.Defect.NONE).run(STEPS));
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void findsADefectInTheDivisionOfLimits(LimitHistory.Defect defect) {
+    assertThatThrownBy(() ->
+            LongStream.range(0, HISTORIES)
+                .forEach(seed -> new LimitHistory(seed, defect).run(STEPS)))
+        .hasMessageContaining("excess of");
   }
 
   private static void run(int histories, LongConsumer history) {

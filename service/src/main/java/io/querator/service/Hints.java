@@ -44,7 +44,7 @@ final class Hints {
     }
 
     synchronized void end() {
-      until = 0;
+      until = Long.MIN_VALUE;
     }
 
     synchronized boolean isOver(long now) {
@@ -129,6 +129,7 @@ final class Hints {
         Hinted hinted = peers.hint(node, queue, slot.key(), slot.readyItems());
         if (hinted == Hinted.NOBODY) {
           interest.end();
+          ready(queue, slot.key()); // calls may wait on a third node
         }
         slot = hinted == Hinted.TOOK ? readyHere(queue) : null;
       }
@@ -140,16 +141,7 @@ final class Hints {
   /// there is none.
   private @Nullable PartitionSlot readyHere(String queue) {
     ServedQueue served = queues.find(queue);
-    if (served == null) {
-      return null;
-    }
-    PartitionSlot best = null;
-    for (PartitionSlot slot : served.partitions()) {
-      if (slot.hasReady() && (best == null || slot.priority() < best.priority())) {
-        best = slot;
-      }
-    }
-    return best;
+    return served == null ? null : served.partitionForHint();
   }
 
   /// A queue is gone.

@@ -36,7 +36,7 @@ final class LeaseCalls {
   /// How long the partition that was chosen is waited for before the others are asked.
   private static final long FIRST_MICROS = 10_000;
 
-  /// The same in a queue with priorities, where the others may have less urgent items.
+  /// The same in a queue with priorities or tenants, where it is not the turn of the others.
   private static final long FIRST_RANKED_MICROS = 250_000;
 
   /// How long after its deadline a call waits for a lease that is being written.
@@ -147,7 +147,8 @@ final class LeaseCalls {
 
   /// @return the answer of the partition that was chosen; null if the others are to be asked
   private @Nullable LeaseAnswer awaitFirst(Waiter waiter, PartitionSlot slot, long deadline) {
-    long until = room.hasPriorities() ? Math.min(deadline, in(FIRST_RANKED_MICROS)) : 0;
+    long until =
+        room.hasPriorities() || room.hasTenants() ? Math.min(deadline, in(FIRST_RANKED_MICROS)) : 0;
     LeaseAnswer got;
     do {
       got = await(waiter.answer(), Math.min(FIRST_MICROS, remaining(deadline)));
@@ -167,13 +168,8 @@ final class LeaseCalls {
         return new NextResult.Refused(new LeaseResult.Full());
       }
     }
-    boolean ranked = room.hasPriorities();
-    if ((waits || ranked) && slots.get().size() > 1) {
-      otherNodes.peers().notifyLeasing(otherNodes.queue());
-      if ((waits && choice.movesOn(slots.get(), slot))
-          || (ranked && choice.givesWay(slots.get(), slot))) {
-        room.leave(waiter, Reason.TIMEOUT);
-      }
+    if (goesElsewhere(slot, waits)) {
+      room.leave(waiter, Reason.TIMEOUT);
     }
     Outcome<List<ItemId>> ended = slot.call(command, deadline);
     if (ended instanceof Outcome.Done) {
@@ -185,6 +181,19 @@ final class LeaseCalls {
       giveBack(GiveBack.of(leased));
     }
     return new NextResult.Executed(ended, new LeaseAnswer.Unknown());
+  }
+
+  /// Whether a worker that ends items of `slot` is to lease as one that has just come.
+  private boolean goesElsewhere(PartitionSlot slot, boolean waits) {
+    List<PartitionSlot> all = slots.get();
+    boolean ranked = room.hasPriorities();
+    if (all.size() == 1 || !(waits || ranked || room.hasTenants())) {
+      return false;
+    }
+    otherNodes.peers().notifyLeasing(otherNodes.queue());
+    boolean shared = room.hasTenants() && all.stream().anyMatch(PartitionSlot::hasTenants);
+    return (shared ? choice.isDrawnAnew(all, slot) : waits && choice.movesOn(all, slot))
+        || (ranked && choice.givesWay(all, slot));
   }
 
   /// @param begun microseconds since 1970
@@ -306,6 +315,9 @@ final class LeaseCalls {
 
   /// Leases what is ready in a partition here to a call that waits on another node.
   LeaseAnswer leaseHere(Waiter waiter, PartitionSlot slot, long deadline) {
+    if (slot.flow() != null && !slot.hasReady()) {
+      return new LeaseAnswer.Ended(Reason.TIMEOUT); // all is held back: a hint tells when that ends
+    }
     if (room.park(waiter, slot.key()) != WaitingRoom.Parked.WAITING) {
       return new LeaseAnswer.Ended(Reason.OVERLOADED);
     }

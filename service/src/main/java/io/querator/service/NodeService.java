@@ -3,6 +3,7 @@ package io.querator.service;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.queue.DatabaseClocks;
+import io.querator.queue.FlowStats;
 import io.querator.queue.LeaseBudget;
 import io.querator.queue.MemoryBudget;
 import io.querator.queue.Outcome.Reason;
@@ -22,6 +23,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -200,6 +202,8 @@ public final class NodeService implements AutoCloseable {
     CompletableFuture<?> loaded = follower.start(CATALOGUE_CHECK);
     loaded.thenRun(() -> thread.runInBackground(leftovers::drop));
     drains.begin();
+    new DividedLimits(thread, queues, peers, clock).begin();
+    new OlderNodes(thread, queues, member).begin();
     thread.run(() -> droppedItems.begin(thread));
     relocations.begin();
     redrives.begin();
@@ -304,11 +308,18 @@ public final class NodeService implements AutoCloseable {
   /// @param headPlacedAt when the first of them took its place, [Long#MAX_VALUE] if there is none
   /// @param priority of that one
   public void learn(
-      String queue, PartitionKey partition, long waiting, long headPlacedAt, int priority) {
+      String queue,
+      PartitionKey partition,
+      long waiting,
+      long headPlacedAt,
+      int priority,
+      @Nullable FlowStats flow) {
     ServedQueue served = queues.find(queue);
     PartitionSlot slot = served == null ? null : served.partition(partition);
     if (served != null && slot != null) {
       served.room().sawPriority(priority);
+      served.room().sawFlow(flow);
+      slot.remoteFlow(flow);
       slot.remoteReady(new PartitionSlot.Ready(waiting, headPlacedAt, priority));
     }
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Which partition of a queue takes a produce or gives a lease, by the numbers that the partitions
@@ -41,6 +42,7 @@ final class PartitionChoice {
   private final AtomicLong leases = new AtomicLong();
   private final AtomicLong stays = new AtomicLong();
   private final LongSupplier overdueBefore;
+  private final TenantDraw draw;
   private final AtomicLong rankedStays = new AtomicLong();
 
   /// Whether a worker has left its partition so that the next lease takes an overdue one.
@@ -48,7 +50,8 @@ final class PartitionChoice {
 
   /// @param overdueBefore an item that took its place before has waited longer than the queue's
   ///   patience
-  PartitionChoice(LongSupplier overdueBefore) {
+  PartitionChoice(LongSupplier overdueBefore, TenantDraw draw) {
+    this.draw = draw;
     this.overdueBefore = overdueBefore;
   }
 
@@ -117,7 +120,7 @@ final class PartitionChoice {
   /// For a lease, of the partitions with something ready of the first priority, draining ones too:
   /// of those of this node the one with the most waiting items, else of the others'; now and then,
   /// of all, the one whose head has waited longest. Of equal ones that which was chosen longest
-  /// ago.
+  /// ago. Where tenants compete, it is drawn instead.
   ///
   /// @return null if none has anything ready
   @Nullable PartitionSlot forLease(List<PartitionSlot> slots) {
@@ -128,6 +131,7 @@ final class PartitionChoice {
     long bestRank = 0;
     int bestPriority = Strand.PRIORITY_LAST;
     boolean ranked = false;
+    boolean shared = false;
     for (int i = 0; i < slots.size(); i++) {
       PartitionSlot slot = slots.get(i);
       boolean here = slot.hasReady();
@@ -136,6 +140,7 @@ final class PartitionChoice {
       }
       int priority = slot.priority();
       ranked |= priority != Strand.PRIORITY_NORMAL;
+      shared |= slot.hasTenants();
       if (priority > bestPriority) {
         continue;
       }
@@ -157,8 +162,11 @@ final class PartitionChoice {
         ranked && (owesOverdue.getAndSet(false) || number % OLDEST_EVERY == OVERDUE_TURN)
             ? overdue(slots, bestPriority)
             : null;
+    PartitionSlot drawn = shared ? drawn(slots, bestPriority, PartitionChoice::isReady) : null;
     if (overdue != null) {
       best = overdue;
+    } else if (drawn != null) {
+      best = drawn;
     } else if (!oldest) {
       PartitionSlot last = leased;
       if (last != null
@@ -175,6 +183,27 @@ final class PartitionChoice {
       best.leasedAt(number);
     }
     return best;
+  }
+
+  /// For calls that wait on another node: a partition with something of the first priority that is
+  /// ready here; null if there is none.
+  ///
+  /// @param shared whether the queue may have tenants
+  @Nullable PartitionSlot forHint(List<PartitionSlot> slots, boolean shared) {
+    PartitionSlot best = null;
+    for (PartitionSlot slot : slots) {
+      if (slot.hasReady() && (best == null || slot.priority() < best.priority())) {
+        best = slot;
+      }
+    }
+    PartitionSlot drawn =
+        shared && best != null ? drawn(slots, best.priority(), PartitionSlot::hasReady) : null;
+    return drawn == null ? best : drawn;
+  }
+
+  private @Nullable PartitionSlot drawn(
+      List<PartitionSlot> slots, int priority, Predicate<PartitionSlot> ready) {
+    return draw.among(slots, ready.and(slot -> slot.priority() == priority));
   }
 
   /// Of the partitions with a lower priority, the one whose head has waited longest; null unless
@@ -210,6 +239,11 @@ final class PartitionChoice {
       return true;
     }
     return slots.stream().anyMatch(slot -> slot.priority() < priority && isReady(slot));
+  }
+
+  /// In the place of [#movesOn], where tenants compete.
+  boolean isDrawnAnew(List<PartitionSlot> slots, PartitionSlot current) {
+    return draw.leaves() && slots.stream().anyMatch(slot -> slot != current && isReady(slot));
   }
 
   private static boolean mayJoin(int underWay) {

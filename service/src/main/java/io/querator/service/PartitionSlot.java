@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command;
+import io.querator.queue.FlowStats;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -46,6 +47,7 @@ public final class PartitionSlot {
   private volatile State state = new State.Opening(new CompletableFuture<>());
   private volatile @Nullable PartitionCopy copy;
   private volatile Ready remoteReady = Ready.NOTHING;
+  private volatile @Nullable FlowStats remoteFlow;
   private volatile long lastProduce;
   private volatile long lastLease;
   private volatile Instant keyedAt = Instant.EPOCH;
@@ -261,6 +263,23 @@ public final class PartitionSlot {
   /// The owner, another node, has told how much is ready.
   void remoteReady(Ready ready) {
     remoteReady = ready;
+  }
+
+  /// The owner, another node, has told these numbers; null: it has none, or does not answer.
+  void remoteFlow(@Nullable FlowStats flow) {
+    remoteFlow = flow;
+  }
+
+  /// See [PartitionStats#flow]; also of another node's.
+  @Nullable FlowStats flow() {
+    PartitionStats stats = stats();
+    return stats == null ? remoteFlow : stats.flow();
+  }
+
+  /// Whether a tenant with a name competes in its first priority.
+  boolean hasTenants() {
+    FlowStats flow = flow();
+    return flow != null && flow.weight() > 0;
   }
 
   /// Whether another node that owns it has said that something is ready.
@@ -496,6 +515,7 @@ public final class PartitionSlot {
       // whoever owned it before may have been sent keys
       keyedAt = clock.instant();
     }
+    remoteFlow = null;
     remoteReady = Ready.NOTHING;
     noted = partition.opened().epoch();
     become(new State.Open(partition));

@@ -7,6 +7,8 @@ import io.querator.queue.DeadItem;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeaseHolder;
 import io.querator.queue.Outcome;
+import io.querator.queue.PartAnswer;
+import io.querator.queue.PartChange;
 import io.querator.queue.Presence;
 import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
@@ -127,4 +129,6 @@ public interface Peers {
 
   /// Whether a partition certainly has no items.
   boolean isEmpty(Target target, long deadline);
+
+  Outcome<PartAnswer> changePart(Target target, PartChange change, long deadline);
 }

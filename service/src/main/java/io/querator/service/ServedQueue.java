@@ -7,6 +7,7 @@ import io.querator.queue.Command.Next;
 import io.querator.queue.Command.Produce;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeaseHolder;
+import io.querator.queue.LimitScope;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -88,7 +90,8 @@ public final class ServedQueue {
     view = View.of(record, settingsOf(record), slots);
     choice =
         new PartitionChoice(
-            () -> Micros.of(clock.instant()) - view.settings().flow().patienceMicros());
+            () -> Micros.of(clock.instant()) - view.settings().flow().patienceMicros(),
+            new TenantDraw(() -> ThreadLocalRandom.current().nextLong()));
     leases = new LeaseCalls(() -> view.slots(), choice, clock, waitersMax, otherNodes);
     produces = new ProduceCalls(() -> view, choice, clock, otherNodes.peers());
     homes = new HomeCalls(this::view, produces, otherNodes.peers(), clock);
@@ -109,7 +112,10 @@ public final class ServedQueue {
         definition.deadQueue(),
         definition.retries(),
         definition.pause().lease(),
-        definition.flow());
+        definition.flow(),
+        new LimitScope(
+            Micros.of(record.updatedAt()),
+            definition.flow().limit().limits() && record.partitions().size() > 1));
   }
 
   public String name() {
@@ -227,6 +233,11 @@ public final class ServedQueue {
                 ? holders.stream()
                 : Stream.of())
         .toList();
+  }
+
+  /// See [PartitionChoice#forHint].
+  @Nullable PartitionSlot partitionForHint() {
+    return choice.forHint(view.slots(), room().hasTenants());
   }
 
   /// The number of the partition that new items should go to now.

@@ -32,6 +32,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,11 @@ final class HomesHarness implements AutoCloseable {
     int staleLooks = Math.min(2, stale.slots().size());
     AtomicInteger looks = new AtomicInteger();
     ProduceCalls plain =
-        new ProduceCalls(this::view, new PartitionChoice(() -> 0), clock, new NoPeers());
+        new ProduceCalls(
+            this::view,
+            new PartitionChoice(() -> 0, new TenantDraw(new SplittableRandom(1))),
+            clock,
+            new NoPeers());
     return new HomeCalls(
         () -> looks.incrementAndGet() <= staleLooks ? stale : view(), plain, new NoPeers(), clock);
   }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -124,7 +125,7 @@ class LeaseCallsTest {
     Hints hints = new Hints(new Queues(), peers);
     return new LeaseCalls(
         slots,
-        new PartitionChoice(() -> 0),
+        new PartitionChoice(() -> 0, new TenantDraw(new SplittableRandom(1))),
         clock,
         10,
         new LeaseCalls.OtherNodes("queue", peers, clients, hints));

@@ -9,6 +9,8 @@ import io.querator.queue.LeaseHolder;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.PartAnswer;
+import io.querator.queue.PartChange;
 import io.querator.queue.Presence;
 import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
@@ -137,5 +139,10 @@ public final class NoPeers implements Peers {
   @Override
   public boolean isEmpty(Target target, long deadline) {
     return false;
+  }
+
+  @Override
+  public Outcome<PartAnswer> changePart(Target target, PartChange change, long deadline) {
+    return new Outcome.NotExecuted<>(Outcome.Reason.MOVED);
   }
 }

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
@@ -119,7 +120,8 @@ class PartitionChoiceTest {
   @Test
   void leasesFromThePartitionWithTheFirstPriority() {
     List<PartitionSlot> slots = ranked();
-    PartitionChoice choice = new PartitionChoice(() -> Long.MIN_VALUE);
+    PartitionChoice choice =
+        new PartitionChoice(() -> Long.MIN_VALUE, new TenantDraw(new SplittableRandom(1)));
 
     for (int i = 0; i < 8; i++) {
       assertThat(choice.forLease(slots)).isSameAs(slots.get(1));
@@ -131,7 +133,8 @@ class PartitionChoiceTest {
   @Test
   void givesEveryEighthLeaseToAPartitionThatIsOverdue() {
     List<PartitionSlot> slots = ranked();
-    PartitionChoice choice = new PartitionChoice(() -> Long.MAX_VALUE);
+    PartitionChoice choice =
+        new PartitionChoice(() -> Long.MAX_VALUE, new TenantDraw(new SplittableRandom(1)));
 
     assertThat(IntStream.range(0, 16).filter(_ -> choice.forLease(slots) != slots.get(1)))
         .containsExactly(3, 11);
@@ -140,7 +143,8 @@ class PartitionChoiceTest {
   @Test
   void sendsEveryEighthWorkerOnToAPartitionThatIsOverdue() {
     List<PartitionSlot> slots = ranked();
-    PartitionChoice choice = new PartitionChoice(() -> Long.MAX_VALUE);
+    PartitionChoice choice =
+        new PartitionChoice(() -> Long.MAX_VALUE, new TenantDraw(new SplittableRandom(1)));
 
     assertThat(IntStream.range(0, 8).filter(_ -> choice.givesWay(slots, slots.get(1))))
         .containsExactly(7);

@@ -1,6 +1,7 @@
 package io.querator.node.api;
 
 import io.querator.cluster.member.ClusterMember;
+import io.querator.service.OlderNodes;
 
 /// Whether all nodes of the cluster know what a request wants: during an upgrade some may not.
 record FeatureLevel(ClusterMember member) {
@@ -22,7 +23,7 @@ record FeatureLevel(ClusterMember member) {
 
   /// From which on items have priorities, and queues a flow. An older owner leases no item of a
   /// strand.
-  private static final int PRIORITIES = 5;
+  private static final int PRIORITIES = OlderNodes.FLOW_LEVEL;
 
   /// From which on owners search and group the items of their partitions.
   private static final int SEARCHES = 5;

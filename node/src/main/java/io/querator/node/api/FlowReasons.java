@@ -73,6 +73,14 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
           "The queue " + atRate(limit.rate(), lineup.getSeconds()),
           "Raise flow.rate if that is too slow.");
     }
+    if (lineup.getHeldBy().equals(LineupMessages.PAUSED)
+        && (limit.maxLeased() == 0 || leased < limit.maxLeased())) {
+      return Reasons.reason(
+          QUEUE_LIMIT,
+          0,
+          "A partition waits for a part of the queue's limits.",
+          "If that lasts, see whether all partitions are served, or raise the limits in flow.");
+    }
     String text = "The queue " + atMost(leased, limit.maxLeased());
     return Reasons.reason(
         QUEUE_LIMIT,

@@ -16,14 +16,18 @@ import io.querator.node.quota.QuotaUse;
 import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
 import io.querator.queue.DeadItem;
+import io.querator.queue.FlowStats;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeaseHolder;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.PartAnswer;
+import io.querator.queue.PartChange;
 import io.querator.queue.Presence;
 import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
+import io.querator.service.OlderNodes;
 import io.querator.service.Parallel;
 import io.querator.service.Peers;
 import io.querator.service.QueueActivity;
@@ -81,7 +85,12 @@ public final class QueuePeers implements Peers, AutoCloseable {
   ///
   /// @param headPlacedAt see [io.querator.queue.PartitionStats#nextPlacedAt]
   public record Ready(
-      String queue, PartitionKey partition, long waiting, long headPlacedAt, int priority) {}
+      String queue,
+      PartitionKey partition,
+      long waiting,
+      long headPlacedAt,
+      int priority,
+      @Nullable FlowStats flow) {}
 
   /// Is told what is ready elsewhere.
   @FunctionalInterface
@@ -265,7 +274,8 @@ public final class QueuePeers implements Peers, AutoCloseable {
         QueueCodec.key(message.getPartition()),
         message.getWaiting(),
         message.getHeadPlacedAt(),
-        Strand.PRIORITY_NORMAL + message.getPriorityOffset());
+        Strand.PRIORITY_NORMAL + message.getPriorityOffset(),
+        message.hasFlow() ? FlowCodec.stats(message.getFlow()) : null);
   }
 
   @Override
@@ -343,6 +353,15 @@ public final class QueuePeers implements Peers, AutoCloseable {
         outcome instanceof NotExecuted<R>(var reason)
             && (reason == Reason.SHUTDOWN || reason == Reason.LEFT);
     return stops ? new NotExecuted<>(Reason.MOVED) : outcome;
+  }
+
+  @Override
+  public Outcome<PartAnswer> changePart(Target target, PartChange change, long deadline) {
+    if (level(target.owner()) < OlderNodes.FLOW_LEVEL) {
+      return new NotExecuted<>(Reason.MOVED);
+    }
+    Wire.PartChange message = FlowCodec.message(QueueCodec.message(target), change);
+    return command(target, QueueSubject.CHANGE_PART, message, deadline, FlowCodec::answer);
   }
 
   @Override

@@ -12,11 +12,13 @@ import io.querator.queue.Command.FindKey;
 import io.querator.queue.Command.ForgetDead;
 import io.querator.queue.Command.GiveBack;
 import io.querator.queue.Command.TakeDead;
+import io.querator.queue.FlowStats;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeaseHolder;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.PartAnswer;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
@@ -81,6 +83,7 @@ public final class QueueServer {
     on(QueueSubject.WAIT, this::register);
     on(QueueSubject.WAIT_NO_MORE, this::unregister);
     on(QueueSubject.YIELD, (_, message) -> yields(message));
+    on(QueueSubject.CHANGE_PART, this::changePart);
     on(QueueSubject.INTEREST, this::interest);
     on(QueueSubject.HINT, (_, message) -> hint(message));
     on(QueueSubject.BRING, this::bring);
@@ -220,13 +223,24 @@ public final class QueueServer {
       Wire.InterestAnswer.Builder ready, String queue, PartitionSlot slot) {
     PartitionStats stats = slot.stats();
     if (stats != null) {
-      ready.addPartitions(
-          Wire.Ready.newBuilder()
+      Wire.Ready.Builder one =
+          ready
+              .addPartitionsBuilder()
               .setPartition(QueueCodec.message(queue, slot.key()))
               .setWaiting(stats.waiting())
               .setPriorityOffset(stats.priority() - Strand.PRIORITY_NORMAL)
-              .setHeadPlacedAt(slot.hasReady() ? stats.nextPlacedAt() : Long.MAX_VALUE));
+              .setHeadPlacedAt(slot.hasReady() ? stats.nextPlacedAt() : Long.MAX_VALUE);
+      FlowStats flow = stats.flow();
+      if (flow != null) {
+        one.setFlow(FlowCodec.message(flow));
+      }
     }
+  }
+
+  private Wire.CommandOutcome changePart(Asker asker, Wire.PartChange message) {
+    Command<PartAnswer> command = new Command.ChangePart(FlowCodec.change(message));
+    return QueueCodec.message(
+        call(message.getPartition(), command, asker.deadline()), FlowCodec::done);
   }
 
   private Wire.HintAnswer hint(Wire.Hint message) {

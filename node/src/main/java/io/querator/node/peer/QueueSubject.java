@@ -97,6 +97,9 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           Wire.QuotasRequest.getDefaultInstance(),
           Wire.QuotasAnswer.getDefaultInstance());
 
+  static final QueueSubject<Wire.PartChange, Wire.CommandOutcome> CHANGE_PART =
+      command("queue/change-part", Wire.PartChange.getDefaultInstance());
+
   static final Set<QueueSubject<?, ?>> ALL =
       Set.of(
           ANNOUNCE,
@@ -110,6 +113,7 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           HINT,
           BRING,
           FIND_HOMES,
+          CHANGE_PART,
           TAKE_DEAD,
           FORGET_DEAD,
           FIND_KEY,

@@ -3,8 +3,10 @@ package io.querator.node.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.Call;
+import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueInfo;
+import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.QueuesInfoRequest;
 import org.junit.jupiter.api.Test;
@@ -71,5 +73,42 @@ class QueueFlowIT {
         .send(Call.QUEUES_CREATE, info, Encoding.PROTOBUF, "application/json")
         .as(Call.QUEUES_CREATE.answer())
         .getMessage();
+  }
+
+  @Test
+  void keepsItsLimitThroughChangesOfThePartitionCount() {
+    TestQueue queue =
+        server.queue(
+            info -> info.setLeaseTimeout("1h").setFlow(QueueFlow.newBuilder().setMaxLeased(1)));
+    queue.produce("first");
+    QueueLeaseResponse first = queue.lease(10);
+
+    queue.update(info -> info.setRequestedPartitions(3));
+    queue.imported(2, 2);
+    assertThat(queue.isEmpty()).isTrue();
+
+    queue.update(
+        info -> info.setRequestedPartitions(1).setFlow(QueueFlow.newBuilder().setMaxLeased(2)));
+    assertThat(queue.lease(10).getItemsList()).hasSize(1);
+    assertThat(queue.isEmpty()).isTrue();
+
+    queue.complete(first);
+    assertThat(queue.lease(10).getItemsList()).hasSize(1);
+    queue.delete();
+  }
+
+  @Test
+  void explainsThatAPartitionHasNoPart() {
+    TestQueue queue =
+        server.queue(
+            info -> info.setRequestedPartitions(2).setFlow(QueueFlow.newBuilder().setRate(0.0001)));
+    queue.imported(0, 1);
+    queue.imported(1, 1);
+
+    var why = QueueExplainRequest.newBuilder().setQueueName(queue.name());
+
+    assertThat(server.api().ok(Call.QUEUE_EXPLAIN, why).toString())
+        .contains("A partition waits for a part");
+    queue.delete();
   }
 }

@@ -714,13 +714,34 @@ class SeveralNodesIT {
     return cluster.api(node).send(Call.QUEUE_PRODUCE, request, Encoding.any(), accept).reply();
   }
 
+  // Limits
+
+  @Test
+  void leasesOneItemAtATimeFromThePartitionsOfAllNodes() {
+    TestQueue queue = queue("a");
+    queue.update(info -> info.setFlow(QueueFlow.newBuilder().setMaxLeased(1)));
+    IntStream.range(0, PARTITIONS).forEach(partition -> queue.imported(partition, 1));
+
+    for (int i = 0; i < PARTITIONS; i++) {
+      QueueLeaseResponse leased = on(NODES.get(i % NODES.size()), queue).lease(10);
+
+      assertThat(NODES).allMatch(node -> on(node, queue).isEmpty());
+      queue.complete(leased);
+    }
+    assertThat(queue.total()).isZero();
+    queue.delete();
+  }
+
   // Versions
 
   @Test
   void doesWhatAllOfItsNodesCan() throws IOException, InterruptedException {
     TestQueue queue = queue("a");
     int level = cluster.page("a").path("feature_level").asInt();
+    TestQueue ranked = queue("a");
+    ranked.produce(ranked.ranked("1"));
     cluster.startOfLevel("e", 1).takeOut("e");
+    staysDrainedUntilPeopleSaySo("e");
 
     awaitLevel(1);
     await().atMost(PATIENCE).until(() -> cluster.page("e").path("feature_level").asInt() == 1);
@@ -780,6 +801,22 @@ class SeveralNodesIT {
     assertThat(waiting.join().status()).isEqualTo(200);
     assertThat(cluster.stop("e", "TERM")).isZero();
     awaitLevel(level);
+  }
+
+  /// Several nodes may drain it at one time, so that one of them comes after the first order.
+  private static void staysDrainedUntilPeopleSaySo(String older) {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> node(older).path("state").asText().equals("draining") && owned(older) == 0);
+    await()
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> {
+          boolean active = node(older).path("state").asText().equals("active");
+          order("a", Call.CLUSTER_UNDRAIN, ClusterNodeRequest.newBuilder().setNode(older));
+          return active;
+        });
   }
 
   private static StorageItemsImportRequest.Builder urgent(TestQueue queue, int partition) {

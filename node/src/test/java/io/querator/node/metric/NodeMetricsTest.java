@@ -243,6 +243,7 @@ class NodeMetricsTest {
             Micros.of(NOW.minusSeconds(60)),
             Strand.PRIORITY_NORMAL,
             Micros.of(NOW.minusSeconds(60)),
+            null,
             0,
             counted,
             counted + 1,
