@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Timestamp;
 import io.querator.client.Call;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueInfo;
@@ -336,7 +337,10 @@ class TransportIT {
       assertKnown(call, "{'%s':null}", field.getJsonName());
       assertKnown(call, "{'%s':null}", field.getName());
       assertOnce(call, "{'%s':null,'%s':null}", field);
-      if (field.isRepeated() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+      // in JSON a timestamp is a text
+      if (field.isRepeated()
+          && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+          && !field.getMessageType().equals(Timestamp.getDescriptor())) {
         for (FieldDescriptor inner : field.getMessageType().getFields()) {
           String path = "{'" + field.getJsonName() + "':[{'%s':null}]}";
           assertKnown(call, path, inner.getJsonName());
