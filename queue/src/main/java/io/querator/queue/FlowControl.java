@@ -5,8 +5,6 @@ import io.querator.storage.Position;
 import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.StoredItem;
 import io.querator.storage.Strand;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +29,6 @@ final class FlowControl {
 
   private final PartitionMemory memory;
   private final StrandRoom room;
-  private final List<Hold> newHolds = new ArrayList<>();
   private Flow flow = Flow.NONE;
   private long now;
 
@@ -73,12 +70,9 @@ final class FlowControl {
   /// Finds out who may go, after what the turn has changed.
   void catchUp(TurnRows rows) {
     if (groups.countHolds()) {
-      reader.openHeld(groups.holds(), rows);
+      reader.openHeld(rows);
       strands.fileAll();
-    } else if (groups.isFull()) {
-      reader.openHeld(newHolds, rows);
     }
-    newHolds.clear();
     for (Line line : memory.lines.all()) {
       file(line);
     }
@@ -196,7 +190,6 @@ final class FlowControl {
     Hold hold = new Hold(memory.nextLease(), place, head, until);
     changes.lease(hold.stored(memory.clockOffset));
     groups.add(hold, now);
-    newHolds.add(hold);
     strands.fileGroup(head.dueAt());
   }
 

@@ -5,7 +5,6 @@ import io.querator.storage.DueRange;
 import io.querator.storage.ItemHead;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.Strand;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -151,10 +150,10 @@ final class StrandReader {
     strands.file(lane);
   }
 
-  /// Brings the strands of `holds` into memory. While there are too many holds, no strands are
+  /// Brings each strand into memory that has a hold. While there are too many holds, no strands are
   /// looked for, and only these can go on.
-  void openHeld(Collection<Hold> holds, TurnRows rows) {
-    for (Hold hold : holds) {
+  void openHeld(TurnRows rows) {
+    for (Hold hold : groups.holds()) {
       long number = hold.head().dueAt();
       if (strands.find(number) == null) {
         take(open(strands.lane(number), number, rows), List.of(), true, 1, rows);

@@ -110,8 +110,6 @@ class GroupsTest {
     assertThat(small.ask(new Command.WhoIsNext()).tooManyHolds()).isTrue();
     small.loop.restart();
     small.loop.advance(DELAY);
-    small.loop.lease(200).forEach(item -> small.retry(item, DELAY));
-    small.loop.advance(DELAY);
     assertThat(small.workOff(10)).hasSize(200);
   }
 
