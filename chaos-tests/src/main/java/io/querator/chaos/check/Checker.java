@@ -22,6 +22,7 @@ public final class Checker {
     violations.addAll(HolderRules.check(evidence));
     violations.addAll(PlaceRule.check(evidence));
     violations.addAll(OrderRule.check(evidence));
+    violations.addAll(FlowRules.check(history));
     violations.addAll(TimeRule.check(evidence));
     violations.addAll(StateRules.check(evidence));
     violations.addAll(Linearizability.check(evidence));

@@ -2,6 +2,7 @@ package io.querator.chaos.check;
 
 import io.querator.chaos.check.Item.Delivery;
 import io.querator.chaos.history.Entry;
+import io.querator.chaos.history.FlowItem;
 import io.querator.chaos.history.Result;
 import io.querator.chaos.history.Span;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class Evidence {
 
   static Evidence of(List<Entry> history) {
     Evidence evidence = new Evidence();
-    history.forEach(evidence::take);
+    history.stream().filter(entry -> !FlowRules.judges(entry)).forEach(evidence::take);
     evidence.rests.forEach(evidence::takeRest);
     return evidence;
   }
@@ -116,7 +117,7 @@ final class Evidence {
 
   /// The last of a partition counts.
   private void takeRest(Entry.Rest rest) {
-    if (rest == last(rest)) {
+    if (rest == last(rest) && !rest.queue().equals(FlowItem.QUEUE.name())) {
       rest.waiting().forEach(payload -> item(payload).add(rest));
       rest.due().forEach(payload -> item(payload).add(rest));
     }

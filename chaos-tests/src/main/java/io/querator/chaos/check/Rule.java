@@ -30,6 +30,12 @@ public enum Rule {
   /// Within a partition, ids rise over leases that do not overlap in time. What was leased to
   /// nobody has its place again, so that leases say nothing while that may happen.
   ORDER_IS_KEPT,
+  /// At most one item of a group is leased.
+  ONE_OF_A_GROUP_AT_A_TIME,
+  /// An item of a group is leased only when the one before it is completed.
+  A_GROUP_KEEPS_ITS_ORDER,
+  /// No more is leased than `max_leased` allows, and no more delivered than `rate` and `burst` do.
+  LIMITS_HOLD,
   /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
   /// the way, or the machine stands still.
   A_CALL_ENDS_IN_TIME,

@@ -2,6 +2,7 @@ package io.querator.chaos.workload;
 
 import com.google.protobuf.Timestamp;
 import io.querator.chaos.history.Entry;
+import io.querator.chaos.history.FlowItem;
 import io.querator.chaos.history.Result;
 import io.querator.chaos.history.Span;
 import io.querator.chaos.workload.Caller.Ended;
@@ -62,6 +63,9 @@ final class Calls {
     }
     for (String payload : payloads) {
       QueueProduceItem.Builder item = QueueProduceItem.newBuilder().setUtf8(payload);
+      if (queue.equals(FlowItem.QUEUE)) {
+        item.setTenant(FlowItem.of(payload).tenant()).setGroup(FlowItem.of(payload).group());
+      }
       if (due.delay() != null) {
         item.setDelay(GoDuration.format(due.delay()));
       } else if (due.at() != 0) {

@@ -1,6 +1,7 @@
 package io.querator.chaos.workload;
 
 import io.querator.chaos.history.Entry;
+import io.querator.chaos.history.FlowItem;
 import io.querator.chaos.history.History;
 import io.querator.client.Backoff;
 import io.querator.client.ClientSettings;
@@ -92,6 +93,14 @@ public final class Workload implements AutoCloseable {
       create(queue);
     }
     probes.forEach(this::create);
+    if (!run.mixed()) {
+      create(FlowItem.QUEUE);
+      client.updateQueue(
+          QueueInfo.newBuilder()
+              .setQueueName(FlowItem.QUEUE.name())
+              .setFlow(FlowClient.FLOW)
+              .build());
+    }
   }
 
   private void create(Entry.Queue queue) {
@@ -129,6 +138,17 @@ public final class Workload implements AutoCloseable {
     for (int i = 0; i < QUITTERS; i++) {
       begin(new Quitter(run, Queues.LEFT, ++clients, random(clients))::work);
     }
+    if (!run.mixed()) {
+      begin(flowClient()::produce);
+      begin(flowClient()::repartition);
+      for (int i = 0; i < CONSUMERS; i++) {
+        begin(flowClient()::consume);
+      }
+    }
+  }
+
+  private FlowClient flowClient() {
+    return new FlowClient(run, ++clients, random(clients));
   }
 
   private RandomGenerator random(int client) {
@@ -181,6 +201,9 @@ public final class Workload implements AutoCloseable {
     }
     List<Entry.Queue> all = new ArrayList<>(Queues.worked());
     all.addAll(probes);
+    if (!run.mixed()) {
+      all.add(FlowItem.QUEUE);
+    }
     recordRest(all);
     List<Future<?>> drains = new ArrayList<>();
     for (Entry.Queue queue : Queues.worked()) {

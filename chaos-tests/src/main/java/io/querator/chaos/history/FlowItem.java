@@ -1,0 +1,37 @@
+package io.querator.chaos.history;
+
+/// An item of the queue with tenants, groups and limits, as its payload tells.
+///
+/// @param number from 0 within its tenant and group; each is produced when the one before is
+///   acknowledged
+public record FlowItem(String tenant, String group, int number) {
+  public static final Entry.Queue QUEUE = new Entry.Queue("flow", 4, 3_000, "", 0);
+
+  /// How many items of the whole queue may be leased.
+  public static final int QUEUE_MAX_LEASED = 10;
+
+  /// The tenant that may have [#MAX_LEASED] items leased.
+  public static final String NARROW = "narrow";
+
+  public static final int MAX_LEASED = 2;
+
+  /// The tenant that may have [#RATE] deliveries a second, and [#BURST] at once.
+  public static final String SLOW = "slow";
+
+  public static final int RATE = 3;
+  public static final int BURST = 2;
+
+  public static FlowItem of(String payload) {
+    String[] parts = payload.split("/", -1);
+    return new FlowItem(parts[0], parts[1], Integer.parseInt(parts[2]));
+  }
+
+  public String payload() {
+    return tenant + "/" + group + "/" + number;
+  }
+
+  /// The item of its tenant and group that has `other` as its number.
+  public FlowItem numbered(int other) {
+    return new FlowItem(tenant, group, other);
+  }
+}
