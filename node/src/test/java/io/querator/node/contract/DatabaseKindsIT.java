@@ -116,8 +116,11 @@ final class DatabaseKindsIT {
         queue.produce("item " + i);
       }
       QueueLeaseResponse held = queue.lease(10);
+      StoredFlow flow = new StoredFlow(server);
 
       server.restart();
+
+      flow.check();
 
       assertThat(status(server, kept)).isEqualTo(200);
       assertThat(status(server, deleted)).isEqualTo(401);
