@@ -96,16 +96,18 @@ class UniqueTest {
     assertThat(queue.loop.storedRows()).isEmpty();
   }
 
-  @Test void dropsNothingForAnItemThatWasCleared() {
-queue.produce(Unique.WAITING, DELAY, "/a/1");
-queue.produce(Unique.WAITING, NOW, "/b/1");
+  @Test
+  void dropsNothingForAnItemThatWasCleared() {
+    queue.produce(Unique.WAITING, DELAY, "/a/1");
+    queue.produce(Unique.WAITING, NOW, "/b/1");
 
-queue.loop.submit(new Command.Clear(true, true, false));
+    queue.loop.submit(new Command.Clear(true, true, false));
 
-assertThat(queue.produce(Unique.WAITING, NOW, "/a/2", "/b/2").duplicates()).isEmpty();
-}
+    assertThat(queue.produce(Unique.WAITING, NOW, "/a/2", "/b/2").duplicates()).isEmpty();
+  }
 
-@Test void findsDuplicatesThatMemoryDoesNotHold() {
+  @Test
+  void findsDuplicatesThatMemoryDoesNotHold() {
     FlowHarness small = new FlowHarness(Flow.NONE, LoopHarness.small(4, 4));
     String[] texts = IntStream.range(0, 100).mapToObj(i -> "/g" + i + "/1").toArray(String[]::new);
     List<ItemId> ids = small.produce(texts).ids();
