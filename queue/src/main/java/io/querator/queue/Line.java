@@ -41,6 +41,9 @@ final class Line {
 
   private long refills;
 
+  /// What the window held when a row that was read did not fit. It is not read again for nothing.
+  private long refusedAtBytes = Long.MAX_VALUE;
+
   /// Items added at the tail while a refill is under way.
   private final List<StoredItem> sinceRefill = new ArrayList<>();
 
@@ -159,7 +162,10 @@ final class Line {
         Math.max(
             WINDOW_BYTES_MIN,
             Math.min(limits.windowSize().bytes(), window.bytes() + budget.freeBytes()));
-    return hasBeyond() && window.size() <= limits.windowItems() / 2 && window.bytes() <= room / 2;
+    return hasBeyond()
+        && window.size() <= limits.windowItems() / 2
+        && window.bytes() <= room / 2
+        && window.bytes() < refusedAtBytes;
   }
 
   /// Whether to be refilled before `other`. Lines that are equally short take turns, or a low
@@ -263,6 +269,7 @@ final class Line {
 
   /// Adds rows as long as there is room.
   private boolean addAll(List<StoredItem> rows) {
+    refusedAtBytes = Long.MAX_VALUE;
     for (StoredItem row : rows) {
       long position = row.position();
       if (position <= windowEnd) {
@@ -270,6 +277,7 @@ final class Line {
       }
       if (!memory.isCleared(row.head()) && !memory.leases.holds(position)) {
         if (!admit(row)) {
+          refusedAtBytes = window.bytes();
           return false;
         }
         window.add(row);

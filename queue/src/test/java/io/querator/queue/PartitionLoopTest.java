@@ -488,4 +488,18 @@ final class PartitionLoopTest {
     assertThat(got)
         .containsExactlyElementsOf(IntStream.range(0, 40).mapToObj(i -> "p" + i).toList());
   }
+
+  @Test
+  void doesNotReadAgainAndAgainWhatDoesNotFitItsWindow() {
+    LoopHarness tight = LoopHarness.simple();
+    tight.produce("small", "x".repeat(3 << 20));
+    tight.background.forEach(Runnable::run);
+    tight.background.clear();
+
+    tight.loop.step();
+
+    assertThat(tight.background).isEmpty();
+    assertThat(tight.lease(1)).hasSize(1);
+    assertThat(tight.lease(1)).hasSize(1);
+  }
 }
