@@ -89,7 +89,10 @@ final class Ranking {
     if (old == null) {
       // a new one begins a step behind, or a stream of new tenants would starve the others
       double floor = entries.isEmpty() ? lastCharge : entries.first().charge;
-      lane.share.raiseTo(lane.fresh && !entries.isEmpty() ? floor + step : floor);
+      lane.share.raiseTo(
+          lane.fresh && !entries.isEmpty()
+              ? floor + Math.min(step, 1 / entries.first().pull)
+              : floor);
       lane.fresh = false;
     }
     double charge = lane.share.charge();

@@ -37,6 +37,20 @@ class TenantsTest {
   }
 
   @Test
+  void doesNotChargeANewTenantWithTheLongJobOfAnother() {
+    FlowHarness queue = new FlowHarness(Flow.NONE);
+    queue.produce("slow//1");
+    List<LeasedItem> slow = queue.loop.lease(1);
+    queue.produce(100, "large//#");
+    queue.loop.advance(Duration.ofSeconds(50));
+    queue.complete(slow);
+
+    queue.produce("small//1");
+
+    assertThat(queue.work(3)).contains("small//1");
+  }
+
+  @Test
   void servesALargeTenantAmongEverNewOnes() {
     FlowHarness queue = new FlowHarness(Flow.NONE);
     queue.produce(100, "large//#");
