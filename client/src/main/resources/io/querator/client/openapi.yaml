@@ -5424,7 +5424,7 @@ components:
           x-protobuf-number: 101
           x-protobuf-type: string
         retry_factor:
-          description: Raises `retry_delay` with each failure of an item. Absent is 1.
+          description: Raises `retry_delay` with each failure of an item. Absent is 2.
           minimum: 1
           maximum: 1000
           type: number
