@@ -9,8 +9,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The groups of a partition that have leased items or [Hold]s. Owned by the partition loop.
@@ -84,6 +86,21 @@ final class Groups {
             .filter(head -> head.dueAt() == dueAt && place(head.position()) > place)
             .map(ItemHead::position)
             .toList();
+  }
+
+  /// The positions of those of `items` that stand behind another one of them in a group.
+  Set<Long> followers(List<ItemHead> items) {
+    return items.stream()
+        .filter(head -> Strand.hasGroup(head.dueAt()))
+        .collect(Collectors.groupingBy(ItemHead::dueAt))
+        .values()
+        .stream()
+        .flatMap(strand ->
+            strand.stream()
+                .map(ItemHead::position)
+                .sorted(Comparator.comparingLong(this::place))
+                .skip(1))
+        .collect(Collectors.toSet());
   }
 
   /// Where the row at `position` stands in its strand.

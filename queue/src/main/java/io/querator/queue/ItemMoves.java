@@ -126,10 +126,10 @@ final class ItemMoves {
   }
 
   /// The row moves as any other, which gives it a new id: a late worker can end nothing. A [Hold]
-  /// keeps its place. As a scheduled item, it does not expire by its delay.
+  /// keeps its place. It expires before those behind it, unless its delay alone is too long.
   private void keepPlace(ItemHead head, int attempts, long until, String error) {
     long place = memory.flow().groups.place(head.position());
-    boolean outlasts = until != Command.AT_ONCE && head.expireAt() <= until;
+    boolean outlasts = until - now > settings.expireMicros();
     Long expireAt = outlasts ? until + settings.expireMicros() : null;
     ItemHead moved = toTail(head.withAttempts(attempts), head.dueAt(), expireAt, error);
     memory.flow().hold(moved, place, until, changes);

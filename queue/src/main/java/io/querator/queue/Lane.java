@@ -13,7 +13,7 @@ final class Lane {
   final Tenant tenant;
   final Share share;
 
-  /// For strands that are not among [#strands].
+  /// For groups that are not among [#strands]. The strand without a group is never left out.
   final Walk walk;
 
   /// By number.
@@ -39,8 +39,7 @@ final class Lane {
     this.tenant = tenant;
     share = tenant.share(priority);
     long number = number();
-    // the strand without tenant and group is a line
-    walk = new Walk(tenant.key == 0 ? number + 1 : number, Strand.lastOfTenant(number));
+    walk = new Walk(number + 1, Strand.lastOfTenant(number));
   }
 
   /// The lowest that its strands may have.

@@ -72,7 +72,7 @@ final class Strands {
   /// Whether a strand that is not found has no waiting rows.
   boolean knows(long number) {
     Lane lane = lanes.get(Lane.number(number));
-    return (lane == null ? walk : lane.walk).knows(number);
+    return lane == null ? walk.knows(number) : !Strand.hasGroup(number) || lane.walk.knows(number);
   }
 
   /// Whether every waiting row is here. Looks at all strands.
@@ -101,8 +101,8 @@ final class Strands {
     Lane lane = lane(number);
     StrandWindow strand = lane.strands.get(number);
     if (strand == null) {
-      if (!lane.walk.knows(number)
-          || (lane.strands.size() >= LANE_STRANDS_MIN && !room.hasRoomForStrand())) {
+      boolean fits = lane.strands.size() < LANE_STRANDS_MIN || room.hasRoomForStrand();
+      if (Strand.hasGroup(number) && !(fits && lane.walk.knows(number))) {
         lane.walk.missed(number);
         file(lane);
         return false;
@@ -142,10 +142,19 @@ final class Strands {
       tenant.lanes.add(lane);
       tenants.filed(tenant);
       if (!walk.isDone()) {
-        lane.walk.begin();
+        search(lane);
       }
     }
     return lane;
+  }
+
+  private void search(Lane lane) {
+    lane.walk.begin();
+    if (lane.tenant.key != 0) {
+      StrandWindow withoutGroup = open(lane, lane.number());
+      withoutGroup.more = true;
+      file(withoutGroup);
+    }
   }
 
   /// Makes an empty window. It is to be filed.
@@ -169,7 +178,10 @@ final class Strands {
     if (lane != null && lane.tenant.key != 0 && !walk.isDone() && !hasRoomForLane()) {
       empty(lane);
       walk.missed(lane.number(), Strand.lastOfTenant(number));
-    } else if (strand != null && !strand.lane.walk.isDone() && room.isCrowded()) {
+    } else if (strand != null
+        && Strand.hasGroup(number)
+        && !strand.lane.walk.isDone()
+        && room.isCrowded()) {
       strand.lane.walk.missed(number);
       empty(strand);
     }

@@ -7,6 +7,7 @@ import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// What a turn does without a command: it ends leases that ran out, buries expired items, wakes
@@ -63,11 +64,15 @@ final class TimePassing {
     if (memory.leases.firstDeadline() > ended || rowsLeft() == 0) {
       return;
     }
-    for (ItemHead head : memory.leases.expired(ended, rowsLeft())) {
+    List<ItemHead> lapsed = memory.leases.expired(ended, rowsLeft());
+    Set<Long> notBegun = memory.hasFlow() ? memory.flow().groups.followers(lapsed) : Set.of();
+    for (ItemHead head : lapsed) {
       moves.totals.leasesExpired++;
       moves.endLease(head);
       boolean exhausted = moves.settings.isExhausted(head.attempts());
-      if (exhausted || head.expireAt() <= moves.now) {
+      if (notBegun.contains(head.position())) {
+        moves.requeue(head, Math.max(0, head.attempts() - 1));
+      } else if (exhausted || head.expireAt() <= moves.now) {
         moves.bury(head, exhausted ? DropReason.ATTEMPTS_EXHAUSTED : DropReason.EXPIRED);
       } else {
         moves.requeue(head, head.attempts());

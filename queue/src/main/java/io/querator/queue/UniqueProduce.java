@@ -8,7 +8,6 @@ import io.querator.storage.KeyEntry;
 import io.querator.storage.KeyHash;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,9 +27,6 @@ final class UniqueProduce {
 
   private final GroupSearch found;
   private final Map<ItemFlow, KeyEntry> keys = new HashMap<>();
-
-  /// The groups whose waiting item may stand behind others, so that it must have no [Hold].
-  private final Set<ItemFlow> atTail = new HashSet<>();
 
   private final List<ItemId> ids = new ArrayList<>();
   private final List<Integer> duplicates = new ArrayList<>();
@@ -54,7 +50,7 @@ final class UniqueProduce {
     keys.forEach((group, key) -> {
       ItemHead head = heads.get(key.first());
       if (head != null && head.isScheduled() && moves.rows().waits(head)) {
-        found.waiting.putIfAbsent(group, head);
+        found.waiting.put(group, head);
       }
     });
   }
@@ -121,10 +117,11 @@ final class UniqueProduce {
     long place = flow.groups.place(old.position());
     found.waiting.remove(group(item));
     new Removals(moves, Map.of()).deleteUnleased(old);
+    // behind any others of its strand, so that the newest is done last
+    boolean alone =
+        old.isQueued() && flow.strands.find(old.dueAt()) == null && flow.strands.knows(old.dueAt());
     ItemHead head = arrivals.insert(bounded(item, old.createdAt()), old.createdAt());
-    if (head.dueAt() != old.dueAt() || !head.isQueued() || !flow.groups.hasSpareHolds()) {
-      atTail.add(group(item));
-    } else if (!atTail.contains(group(item))) {
+    if (alone && head.dueAt() == old.dueAt() && flow.groups.hasSpareHolds()) {
       flow.strands.remove(head);
       flow.hold(head, place, Command.AT_ONCE, moves.changes);
       flow.add(head);

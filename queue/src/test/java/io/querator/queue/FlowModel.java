@@ -82,15 +82,17 @@ final class FlowModel {
   void produced(String text, NewItem given, ItemId id, boolean duplicate) {
     Item item = new Item(text, id, given.enqueueAt(), now);
     Unique unique = given.unique();
-    int place = items.size();
+
     if (unique != null) {
       ItemFlow group = new ItemFlow(1, item.flow.tenant(), item.flow.group());
       Optional<Item> waiting =
-          in(State.WAITING)
-              .filter(item::sharesGroup)
-              .min(Comparator.comparingInt(one -> one.flow.priority()))
+          in(State.SCHEDULED)
+              .filter(one -> one == lastDelayed.get(group))
+              .findFirst()
               .or(() ->
-                  in(State.SCHEDULED).filter(one -> one == lastDelayed.get(group)).findFirst());
+                  in(State.WAITING)
+                      .filter(item::sharesGroup)
+                      .min(Comparator.comparingInt(one -> one.flow.priority())));
       boolean stands =
           switch (unique.during()) {
             case WAITING -> waiting.isPresent();
@@ -103,11 +105,7 @@ final class FlowModel {
         return;
       }
       if (replaces) {
-        Item old = waiting.get();
-        boolean keeps =
-            old.state == State.WAITING && item.state == State.WAITING && old.flow.equals(item.flow);
-        place = keeps ? items.indexOf(old) : place - 1;
-        items.remove(old);
+        items.remove(waiting.get());
       }
       windows.merge(
           group, now + unique.windowMicros(), (before, after) -> before > now ? before : after);
@@ -115,7 +113,7 @@ final class FlowModel {
         lastDelayed.put(group, item);
       }
     }
-    items.add(place, item);
+    items.add(item);
   }
 
   /// @param byPriority whether memory has every strand, so that priorities are exact
@@ -253,7 +251,11 @@ final class FlowModel {
 
   void passTo(long time) {
     now = time;
-    cameBack(in(State.LEASED).filter(item -> item.until < now).toList(), 0, true);
+    for (Item item : items) {
+      if (item.state == State.LEASED && item.until < now) {
+        cameBack(List.of(item), 0, true);
+      }
+    }
     for (Item item :
         in(State.SCHEDULED)
             .filter(one -> one.until <= now)

@@ -108,9 +108,24 @@ class GroupsTest {
 
     assertThat(small.loop.storedLeases()).filteredOn(Hold::is).hasSize(160);
     assertThat(small.ask(new Command.WhoIsNext()).tooManyHolds()).isTrue();
+    small.produce("other//1");
     small.loop.restart();
+    assertThat(small.workOff(10)).containsExactly("other//1");
     small.loop.advance(DELAY);
     assertThat(small.workOff(10)).hasSize(200);
+  }
+
+  @Test
+  void letsAnItemThatAlwaysFailsExpireBeforeThoseBehindIt() {
+    Duration most = FlowHarness.EXPIRY.minus(DELAY);
+    queue.produce("/a/1");
+    queue.loop.advance(most);
+    queue.produce("/a/2");
+    queue.retry(queue.loop.lease(1).getFirst(), most);
+
+    queue.loop.advance(DELAY);
+
+    assertThat(queue.workOff(10)).containsExactly("/a/2");
   }
 
   @Test

@@ -69,7 +69,7 @@ class UniqueTest {
   @Test
   void replacesAnItemInItsTurn() {
     long createdAt = queue.loop.clock.micros();
-    queue.produce("/a/1", "/b/1", "/a/2");
+    queue.produce("/a/1", "/b/1");
     queue.loop.advance(DELAY);
 
     queue.produce(REPLACE, NOW, "/a/3", "/a/4");
@@ -78,8 +78,18 @@ class UniqueTest {
     List<LeasedItem> first = queue.loop.lease(10);
     assertThat(FlowHarness.texts(first)).containsExactly("/a/4", "/b/1");
     assertThat(first.getFirst().createdAt()).isEqualTo(createdAt);
-    queue.complete(first);
-    assertThat(queue.workOff(10)).containsExactly("/a/2");
+  }
+
+  @Test
+  void hasTheNewestOfReplacedItemsDoneLast() {
+    queue.produce(REPLACE, NOW, "/a/1");
+    LeasedItem running = queue.loop.lease(1).getFirst();
+    queue.produce(REPLACE, NOW, "/a/2");
+    queue.retry(running, NOW);
+
+    queue.produce(REPLACE, NOW, "/a/3");
+
+    assertThat(queue.workOff(10)).containsExactly("/a/2", "/a/3");
   }
 
   @Test
