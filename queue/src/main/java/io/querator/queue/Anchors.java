@@ -9,8 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 /// The keys that tell what no strand tells of a [Home]: that it has scheduled rows here, or a time
-// of
-/// uniqueness that runs. Removes those that have run out. Owned by the partition loop.
+/// of uniqueness that runs. Removes those that have run out. Owned by the partition loop.
 ///
 /// As with [UniqueKeys], a home has two hashes and uses them by turns, and all are read together.
 import java.util.Objects;

@@ -2,12 +2,12 @@ package io.querator.queue;
 
 import io.querator.storage.FlowLimit;
 /// Who is next in a partition, and why the others wait, as far as memory knows. Times are
-// microseconds from now.
+/// microseconds from now.
 ///
 /// @param queue what the queue's own limit says
 /// @param tooManyHolds whether only those groups go on that have an item which came back
 /// @param tenants some with waiting items: first those that may go, in the order in which they are
-// next
+///   next
 /// @param tenantCount of how many these are a part; likewise `groupCount`
 /// @param groups some that wait for one of their items, those with the most attempts first
 import java.util.List;

@@ -9,7 +9,7 @@ import java.util.Map;
 /// @param keys those that it knows
 /// @param tokens what is in the buckets of guests that have left, unless they are full
 /// @param vacated whether nothing is left of any guest, so that it need not be asked again under
-// this [Layout]
+///   this [Layout]
 import java.util.Set;
 
 public record Presence(

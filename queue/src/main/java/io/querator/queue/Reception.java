@@ -9,14 +9,11 @@ import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.HashMap;
 /// Decides whether items that have a [Home] may come into this partition. Owned by the partition
-// loop;
-/// lives for one command.
+/// loop; lives for one command.
 ///
 /// A [guest][Layout#isGuest] that has nothing here is turned away, and so is every sender whose
-// layout is
-/// older than one that was seen. So a partition that has said that a guest is gone never gets it
-// back
-/// unasked. See ADR 0037.
+/// layout is older than one that was seen. So a partition that has said that a guest is gone never
+/// gets it back unasked. See ADR 0037.
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

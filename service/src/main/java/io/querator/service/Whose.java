@@ -6,7 +6,7 @@ import io.querator.queue.Partition;
 /// @param tenant empty: the items without one
 /// @param group empty: of any group, or of none
 /// @param dead whether they are looked for in a dead queue, where items keep their names but wait
-// as plain ones
+///   as plain ones
 import io.querator.storage.DueRange;
 import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemFlow;

@@ -6,7 +6,7 @@ import io.querator.client.message.QueueTenant;
 import io.querator.client.message.Schedule;
 import java.util.List;
 /// The queue of the demo that tenants share: sellers send changes of their articles, and those of
-// one article keep their order.
+/// one article keep their order.
 import java.util.random.RandomGenerator;
 
 final class DemoSellers {

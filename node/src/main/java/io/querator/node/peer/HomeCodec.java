@@ -4,7 +4,7 @@ import io.querator.cluster.WireNumbers;
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.Admission;
 /// How commands for homes, and their answers, are put into the messages of `peer.proto` and taken
-// out again.
+/// out again.
 import io.querator.queue.Command;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.RequestKey;
