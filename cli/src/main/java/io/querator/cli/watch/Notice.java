@@ -70,7 +70,7 @@ record Notice(Severity severity, String title, String advice) {
           new Notice(
               Severity.WARNING,
               "Limits or groups hold items back in " + name,
-              "More workers would not help. See querator explain.");
+              "More workers would not help.");
       case "paused" ->
           new Notice(
               Severity.WARNING,
