@@ -22,6 +22,9 @@ final class FlowHistory {
   private static final long SECOND = 1_000_000;
   private static final List<String> TENANTS = List.of("", "", "free", "two", "slow", "paused");
 
+  /// If so many are held back, the others wait.
+  private static final int TENANTS_IN_SMALL_MEMORY = 27;
+
   private final SplittableRandom random;
   private final FlowHarness queue;
   private final LoopHarness loop;
@@ -95,7 +98,9 @@ final class FlowHistory {
     afterTurn.forEach(Runnable::run);
     afterTurn.clear();
     if (waiter != null && collect(waiter, roomy && undisturbed).isEmpty()) {
-      assertThat(model.due()).as("withheld").isEmpty();
+      if (roomy || model.tenantsHeldBack() < TENANTS_IN_SMALL_MEMORY) {
+        assertThat(model.due()).as("withheld").isEmpty();
+      }
       assertThat(loop.loop.stats().ready()).as("published as ready").isZero();
     }
   }

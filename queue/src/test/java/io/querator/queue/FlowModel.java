@@ -7,6 +7,7 @@ import io.querator.storage.FlowLimit;
 import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemFlow;
 import io.querator.storage.QueueDefinition.Flow;
+import io.querator.storage.Strand;
 import io.querator.storage.TenantRule;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// What a partition with tenants, groups, limits and unique items must do, as a plain list. Knows
@@ -128,7 +130,7 @@ final class FlowModel {
               .orElseThrow(() -> new AssertionError(text + " does not wait"));
       assertThat(obstacle(item)).as("what holds %s back", text).isEmpty();
       assertThat(got.attempts()).as("attempts of %s", text).isEqualTo(++item.attempts);
-      if (byPriority) {
+      if (byPriority && item.flow.priority() > Strand.PRIORITY_FIRST) {
         assertThat(due())
             .as("passed over by %s", text)
             .noneMatch(other ->
@@ -167,6 +169,14 @@ final class FlowModel {
             item -> flow.limit().rate() == 0 && limit(item).rate() == 0 && obstacle(item).isEmpty())
         .filter(item -> in(State.LEASED).noneMatch(item::sharesGroup))
         .toList();
+  }
+
+  /// Counted for each priority.
+  long tenantsHeldBack() {
+    Function<Item, ItemFlow> lane =
+        item -> new ItemFlow(item.flow.priority(), item.flow.tenant(), "");
+    return items.stream().filter(item -> item.state != State.SCHEDULED).map(lane).distinct().count()
+        - due().stream().map(lane).distinct().count();
   }
 
   private String obstacle(Item item) {

@@ -291,6 +291,7 @@ final class History {
 
   /// Tells the model every outcome that is there.
   private void settle() {
+    model.releasesBeforeStep.clear();
     calls.removeIf(this::settled);
     waiters.keySet().removeIf(this::answered);
     if (cleared) {

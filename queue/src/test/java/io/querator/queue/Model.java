@@ -78,6 +78,9 @@ final class Model {
 
   private final Map<String, Integer> perhapsReleased = new HashMap<>();
 
+  /// A step may have several turns, of which one leases an item and a later one releases it.
+  final Map<String, Integer> releasesBeforeStep = new HashMap<>();
+
   /// Ids under which nothing is stored any more.
   private final Set<ItemId> deleted = new HashSet<>();
 
@@ -161,6 +164,7 @@ final class Model {
     events.add(new Told(event, uncertain));
     if (event instanceof Event.Released(var key, var names, _)) {
       names.forEach(name -> released.add(name + "@" + key));
+      names.forEach(name -> releasesBeforeStep.putIfAbsent(name, releases.getOrDefault(name, 0)));
       Map<String, Integer> counts = uncertain ? perhapsReleased : releases;
       Set.copyOf(names).forEach(name -> counts.merge(name, 1, Integer::sum));
     }
@@ -251,7 +255,9 @@ final class Model {
       int known = releases.getOrDefault(name, 0);
       assertThat(item.extra().releases())
           .as("releases of " + name)
-          .isBetween(known, known + perhapsReleased.getOrDefault(name, 0));
+          .isBetween(
+              releasesBeforeStep.getOrDefault(name, known),
+              known + perhapsReleased.getOrDefault(name, 0));
       assertThat(gone.getOrDefault(key, Set.of())).as("never comes back").doesNotContain(name);
       LeasedItem before = lastLease.put(name + "@" + key, item);
       if (before != null && before.deadline() > clock.micros()) {

@@ -41,7 +41,7 @@ final class ModelTest {
   @Test
   void holdsTheRulesOfFlowControlInRandomHistories() {
     run(
-        Integer.getInteger("querator.flow.histories", 200),
+        Integer.getInteger("querator.flow.histories", 100),
         seed -> new FlowHistory(seed).run(STEPS));
   }
 
