@@ -1001,6 +1001,11 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 invalid clear request; one of 'queue', 'scheduled' must be true
+        - 400 tenant is invalid; cannot contain a NUL character
+        - 400 tenant is invalid; cannot be greater than '500' characters
+        - 400 group is invalid; cannot contain a NUL character
+        - 400 group is invalid; cannot be greater than '500' characters
+        - 400 tenant and group are invalid; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
   /v1/queue.reload:
@@ -1571,6 +1576,11 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 tenant is invalid; cannot contain a NUL character
+        - 400 tenant is invalid; cannot be greater than '500' characters
+        - 400 group is invalid; cannot contain a NUL character
+        - 400 group is invalid; cannot be greater than '500' characters
+        - 400 tenant and group are invalid; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -1619,6 +1629,11 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 tenant is invalid; cannot contain a NUL character
+        - 400 tenant is invalid; cannot be greater than '500' characters
+        - 400 group is invalid; cannot contain a NUL character
+        - 400 group is invalid; cannot be greater than '500' characters
+        - 400 tenant and group are invalid; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 invalid storage id; ''<id>'': <ksuid text>'
@@ -1832,6 +1847,10 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled'
+        - 400 tenant is invalid; cannot contain a NUL character
+        - 400 tenant is invalid; cannot be greater than '500' characters
+        - 400 group is invalid; cannot contain a NUL character
+        - 400 group is invalid; cannot be greater than '500' characters
         - 400 items cannot be searched; a node of the cluster is too old
         - 400 texts is invalid; at most 10 texts of 256 bytes each
         - '400 older_than is invalid; <go text> - expected format: 30s, 5m or 24h'

@@ -80,8 +80,13 @@ record Contract(
   /// @param field that has the name of the queue
   /// @param blanks what that must not be
   private Rules.Builder named(Call<?, ?> call, String field, String more, String... blanks) {
+    String valid = "{'" + field + "':'" + queue + "'" + (more.isEmpty() ? "" : "," + more) + "}";
+    return existing(Rules.of(call, valid), field, blanks);
+  }
+
+  private Rules.Builder existing(Rules.Builder rules, String field, String... blanks) {
     String with = "{'" + field + "':";
-    return Rules.of(call, with + "'" + queue + "'" + (more.isEmpty() ? "" : "," + more) + "}")
+    return rules
         .refuses(
             "queue name is invalid; queue name cannot be empty",
             Stream.of(blanks).map(blank -> with + blank + "}").toArray(String[]::new))
@@ -436,11 +441,12 @@ record Contract(
   }
 
   private Rules clear() {
-    return onQueue(Call.QUEUE_CLEAR, "'scheduled':false,'queue':true,'destructive':false")
-        .refuses(
-            "invalid clear request; one of 'queue', 'scheduled' must be true",
-            "{'scheduled':false,'queue':false,'destructive':true}",
-            "{'scheduled':null,'queue':null,'destructive':null}")
+    return names(
+            onQueue(Call.QUEUE_CLEAR, "'scheduled':false,'queue':true,'destructive':false")
+                .refuses(
+                    "invalid clear request; one of 'queue', 'scheduled' must be true",
+                    "{'scheduled':false,'queue':false,'destructive':true}",
+                    "{'scheduled':null,'queue':null,'destructive':null}"))
         .build();
   }
 
@@ -651,12 +657,30 @@ record Contract(
   // Storage calls
 
   private Rules itemsList() {
-    return malformedPivots(partition(onQueue(Call.STORAGE_ITEMS_LIST, "'partition':0"))).build();
+    return listOfItems(Call.STORAGE_ITEMS_LIST);
   }
 
   private Rules scheduledList() {
-    return malformedPivots(partition(onQueue(Call.STORAGE_SCHEDULED_LIST, "'partition':0")))
+    return listOfItems(Call.STORAGE_SCHEDULED_LIST);
+  }
+
+  private Rules listOfItems(Call<?, ?> call) {
+    Rules.Builder rules = names(Rules.of(call, "{'queue_name':'" + queue + "','partition':0}"));
+    return malformedPivots(
+            partition(existing(rules, "queue_name", "null", "''", "'" + BLANKS + "'")))
         .build();
+  }
+
+  private static Rules.Builder names(Rules.Builder rules) {
+    return name(name(rules, "tenant"), "group");
+  }
+
+  private static Rules.Builder name(Rules.Builder rules, String field) {
+    return rules
+        .refuses(field + NUL, "{'" + field + "':'\\u0000'}")
+        .refuses(
+            field + " is invalid; cannot be greater than '500' characters",
+            "{'" + field + "':'" + "é".repeat(501) + "'}");
   }
 
   private static Rules.Builder malformedPivots(Rules.Builder rules) {
