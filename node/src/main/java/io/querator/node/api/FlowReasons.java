@@ -64,7 +64,7 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
                 "Ask with the id of an item to learn what it waits for."));
   }
 
-  private QueueReason queueLimit(long leased) {
+  QueueReason queueLimit(long leased) {
     FlowLimit limit = definition.flow().limit();
     if (lineup.getHeldBy().equals(LineupMessages.RATE)) {
       return Reasons.reason(

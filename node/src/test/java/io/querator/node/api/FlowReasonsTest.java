@@ -50,6 +50,14 @@ class FlowReasonsTest {
   }
 
   @Test
+  void saysThatAPartitionHasNoPart() {
+    QueueLineup lineup = QueueLineup.newBuilder().setHeldBy("paused").build();
+
+    assertThat(new FlowReasons(lineup, ENDLESS).queueLimit(0).getText())
+        .startsWith("A partition waits for a part");
+  }
+
+  @Test
   void letsPartitionsTakeTurnsWithinAPriority() {
     QueueLineup one =
         QueueLineup.newBuilder()

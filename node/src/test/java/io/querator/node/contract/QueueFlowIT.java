@@ -3,7 +3,6 @@ package io.querator.node.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.Call;
-import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseResponse;
@@ -94,21 +93,6 @@ class QueueFlowIT {
 
     queue.complete(first);
     assertThat(queue.lease(10).getItemsList()).hasSize(1);
-    queue.delete();
-  }
-
-  @Test
-  void explainsThatAPartitionHasNoPart() {
-    TestQueue queue =
-        server.queue(
-            info -> info.setRequestedPartitions(2).setFlow(QueueFlow.newBuilder().setRate(0.0001)));
-    queue.imported(0, 1);
-    queue.imported(1, 1);
-
-    var why = QueueExplainRequest.newBuilder().setQueueName(queue.name());
-
-    assertThat(server.api().ok(Call.QUEUE_EXPLAIN, why).toString())
-        .contains("A partition waits for a part");
     queue.delete();
   }
 }
