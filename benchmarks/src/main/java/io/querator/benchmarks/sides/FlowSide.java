@@ -1,25 +1,28 @@
 package io.querator.benchmarks.sides;
 
 import com.google.protobuf.ByteString;
+import io.querator.cli.bench.LeanClient;
 import io.querator.cli.process.ChildNode;
-import io.querator.client.ClientSettings;
-import io.querator.client.QueratorClient;
+import io.querator.client.Call;
+import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 
-/// [FlowWork] on Querator, through the Java client.
+/// [FlowWork] on Querator.
 final class FlowSide implements Side {
   private static final String QUEUE = "flow";
+  private static final String TIMEOUT = "1m";
 
   private final FlowWork flow;
   private final Server server;
   private final ChildNode node;
-  private final QueratorClient client;
+
   private final Side owner;
   private int clients;
 
@@ -29,8 +32,6 @@ final class FlowSide implements Side {
     this.server = server;
     this.node = node;
     this.owner = owner;
-    // without idempotency keys, which the table does not have
-    client = new QueratorClient(ClientSettings.builder(List.of(node.uri())).keys(false).build());
   }
 
   @Override
@@ -40,19 +41,21 @@ final class FlowSide implements Side {
 
   @Override
   public String settings() {
-    return "this build, one node, one partition; the Java client calls lease, produce and complete";
+    return "this build, one node, one partition; lease, produce and complete by HTTP with protobuf";
   }
 
   @Override
-  public Measured run(Work work) throws SQLException, InterruptedException {
+  public Measured run(Work work) throws IOException, SQLException, InterruptedException {
     if (clients == 0) {
-      client.createQueue(
-          QueueInfo.newBuilder()
-              .setQueueName(QUEUE)
-              .setLeaseTimeout("1m")
-              .setExpireTimeout("24h")
-              .setRequestedPartitions(1)
-              .build());
+      try (LeanClient client = new LeanClient(node.uri())) {
+        client.call(
+            Call.QUEUES_CREATE,
+            QueueInfo.newBuilder()
+                .setQueueName(QUEUE)
+                .setLeaseTimeout("1m")
+                .setExpireTimeout("24h")
+                .setRequestedPartitions(1));
+      }
       flow.fill(Calls::new, work);
     }
     return flow.run(Calls::new, work, server, () -> JavaClientSide.cpu(node));
@@ -63,49 +66,59 @@ final class FlowSide implements Side {
     private final ByteString payload;
     private QueueLeaseResponse leased = QueueLeaseResponse.getDefaultInstance();
 
-    private Calls(byte[] payload) {
+    private final LeanClient client;
+
+    private Calls(byte[] payload) throws IOException {
       this.payload = ByteString.copyFrom(payload);
+      client = new LeanClient(node.uri());
     }
 
     @Override
-    public void produce(List<Integer> tenants) {
-      QueueProduceRequest.Builder request = QueueProduceRequest.newBuilder().setQueueName(QUEUE);
+    public void produce(List<Integer> tenants) throws IOException {
+      QueueProduceRequest.Builder request =
+          QueueProduceRequest.newBuilder().setQueueName(QUEUE).setRequestTimeout(TIMEOUT);
       for (int tenant : tenants) {
+        String name = Integer.toString(tenant);
         request.addItems(
             QueueProduceItem.newBuilder()
                 .setBytes(payload)
-                .setTenant(Integer.toString(tenant))
+                .setReference(name)
+                .setTenant(name)
                 .setGroup(flow.ordered() ? "all" : ""));
       }
-      client.produce(request.build());
+      client.call(Call.QUEUE_PRODUCE, request);
     }
 
     @Override
-    public List<Integer> lease(int batch) {
-      leased =
-          client.lease(
-              QueueLeaseRequest.newBuilder()
-                  .setQueueName(QUEUE)
-                  .setClientId(id)
-                  .setBatchSize(batch)
-                  .build());
-      return leased.getItemsList().stream().map(item -> Integer.valueOf(item.getTenant())).toList();
+    public List<Integer> lease(int batch) throws IOException {
+      QueueLeaseRequest.Builder request =
+          QueueLeaseRequest.newBuilder()
+              .setQueueName(QUEUE)
+              .setClientId(id)
+              .setBatchSize(batch)
+              .setRequestTimeout(TIMEOUT);
+      leased = QueueLeaseResponse.parseFrom(client.call(Call.QUEUE_LEASE, request));
+      return leased.getItemsList().stream()
+          .map(item -> Integer.valueOf(item.getReference()))
+          .toList();
     }
 
     @Override
-    public void complete() {
-      JavaClientSide.complete(client, leased);
+    public void complete() throws IOException {
+      QueueCompleteRequest.Builder request =
+          QueueCompleteRequest.newBuilder().setQueueName(QUEUE).setRequestTimeout(TIMEOUT);
+      leased.getItemsList().forEach(item -> request.addIds(item.getId()));
+      client.call(Call.QUEUE_COMPLETE, request);
     }
 
-    /// All share the side's client.
     @Override
-    public void close() {}
+    public void close() throws IOException {
+      client.close();
+    }
   }
 
   @Override
   public void close() {
-    try (owner) {
-      client.close();
-    }
+    owner.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.benchmarks.sides;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -79,7 +80,7 @@ public final class FlowTableSide implements Side {
   }
 
   @Override
-  public Measured run(Work work) throws SQLException, InterruptedException {
+  public Measured run(Work work) throws IOException, SQLException, InterruptedException {
     if (!filled) {
       server.execute(CREATE.formatted(FlowWork.KEYS - 1));
       flow.fill(Statements::new, work);

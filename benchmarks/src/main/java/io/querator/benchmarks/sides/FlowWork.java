@@ -1,5 +1,6 @@
 package io.querator.benchmarks.sides;
 
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,21 +26,21 @@ public record FlowWork(boolean ordered, int backlog) {
 
   /// A connection to a side. Tenants are numbers from 0.
   interface Queue extends AutoCloseable {
-    void produce(List<Integer> tenants) throws SQLException;
+    void produce(List<Integer> tenants) throws IOException, SQLException;
 
     /// @return the tenant of each item
-    List<Integer> lease(int batch) throws SQLException;
+    List<Integer> lease(int batch) throws IOException, SQLException;
 
     /// What was leased last.
-    void complete() throws SQLException;
+    void complete() throws IOException, SQLException;
 
     @Override
-    void close() throws SQLException;
+    void close() throws IOException, SQLException;
   }
 
   /// Opens a [Queue] whose items have `payload`.
   interface Connector {
-    Queue connect(byte[] payload) throws SQLException;
+    Queue connect(byte[] payload) throws IOException, SQLException;
   }
 
   public String text() {
@@ -52,7 +53,7 @@ public record FlowWork(boolean ordered, int backlog) {
         SMALL_BACKLOG);
   }
 
-  void fill(Connector connector, Work work) throws SQLException {
+  void fill(Connector connector, Work work) throws IOException, SQLException {
     try (Queue queue = connector.connect(work.payload())) {
       for (int left = backlog; left > 0; left -= KEYS) {
         queue.produce(Collections.nCopies(Math.min(left, KEYS), 0));
@@ -65,7 +66,7 @@ public record FlowWork(boolean ordered, int backlog) {
 
   /// @throws LoadException if the side does not keep to the rule
   Measured run(Connector connector, Work work, Server server, Supplier<Duration> nodeCpu)
-      throws SQLException, InterruptedException {
+      throws IOException, SQLException, InterruptedException {
     Load load = new Load(work, server::cpu).finishingSteps();
     Set<Integer> held = ConcurrentHashMap.newKeySet();
     Set<Integer> served = ConcurrentHashMap.newKeySet();
@@ -89,7 +90,7 @@ public record FlowWork(boolean ordered, int backlog) {
   }
 
   private int step(Queue queue, int batch, Set<Integer> held, Set<Integer> served)
-      throws SQLException {
+      throws IOException, SQLException {
     List<Integer> tenants = queue.lease(batch);
     if (ordered && !tenants.stream().allMatch(held::add)) {
       throw new LoadException("two items of one key are leased at once");

@@ -104,7 +104,7 @@ record JavaClientSide(Server server, ChildNode node, boolean gathering) implemen
     return load.run(this::nodeCpu);
   }
 
-  static int complete(QueratorClient client, QueueLeaseResponse leased) {
+  private static int complete(QueratorClient client, QueueLeaseResponse leased) {
     if (leased.getItemsCount() > 0) {
       client.complete(
           QueueCompleteRequest.newBuilder()
