@@ -64,7 +64,9 @@ final class Dispatcher implements AutoCloseable {
         repeatable,
         (endpoint, first) -> {
           Duration remaining = deadline.remaining();
-          Q sent = first ? request : repeat.apply(request, remaining);
+          // on a busy machine the pause before may have taken longer than it should
+          Duration asked = remaining.compareTo(ATTEMPT_MIN) < 0 ? ATTEMPT_MIN : remaining;
+          Q sent = first ? request : repeat.apply(request, asked);
           return transport.send(
               endpoint.at(call.path()), call, sent, remaining.plus(time.margin()));
         });
