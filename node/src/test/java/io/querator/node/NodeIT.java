@@ -59,6 +59,8 @@ class NodeIT {
 
   @Test
   void servesTheFrontPagesRequestAndStopsCleanly() throws IOException, InterruptedException {
+    // Its own, since it counts commits: the leases that other tests have left run out meanwhile.
+    directory = TestDirectories.create("node");
     NodeProcess node = start().awaitReady();
     node.awaitOutput("The dashboard: http://localhost:" + node.port() + "/");
 
@@ -67,12 +69,15 @@ class NodeIT {
     assertThat(node.get("/health").statusCode()).isEqualTo(200);
     assertThat(node.get("/health/ready").statusCode()).isEqualTo(200);
     assertThat(node.get("/openapi.yaml").body()).contains("openapi: 3.1");
-    assertThat(metrics(node))
-        .containsEntry("queue_items_produced_total{partition=\"0\",queue=\"" + queue + "\"}", 1.0)
-        .containsEntry("queue_waiting_items{partition=\"0\",queue=\"" + queue + "\"}", 1.0)
-        .containsEntry("http_handler_duration_count{path=\"/v1/queue.produce\"}", 1.0)
-        .containsEntry("queue_commit_seconds_count", 1.0)
-        .containsEntry("hikaricp_connections_max{pool=\"default-lane-0\"}", 2.0);
+    await()
+        .untilAsserted(() ->
+            assertThat(metrics(node))
+                .containsEntry(
+                    "queue_items_produced_total{partition=\"0\",queue=\"" + queue + "\"}", 1.0)
+                .containsEntry("queue_waiting_items{partition=\"0\",queue=\"" + queue + "\"}", 1.0)
+                .containsEntry("http_handler_duration_count{path=\"/v1/queue.produce\"}", 1.0)
+                .containsEntry("queue_commit_seconds_count", 1.0)
+                .containsEntry("hikaricp_connections_max{pool=\"default-lane-0\"}", 2.0));
 
     assertThat(node.signal("TERM").awaitEnd()).isZero();
     assertThat(node.output()).contains("stopped").doesNotContain("WARN").doesNotContain("ERROR");
