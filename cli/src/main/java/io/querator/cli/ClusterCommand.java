@@ -65,7 +65,7 @@ final class ClusterCommand extends OperatorCommand {
       description =
           "print the nodes, who owns the partitions of each queue, and the last failovers")
   void status() throws IOException, InterruptedException {
-    JsonNode page = Json.mapper().readTree(connection().send("/cluster", null));
+    JsonNode page = Json.parse(connection().send("/cluster", null));
     if (output().isJson()) {
       output().json(page);
     } else {

@@ -2,7 +2,8 @@ package io.querator.client;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Locale;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 
 /// The largest request body of a call.
 ///
@@ -36,6 +37,8 @@ public record BodyLimit(int bytes, String text) {
       value /= unit;
       power++;
     }
-    return String.format(Locale.ROOT, "%.1f%c%s", value, prefixes.charAt(power), suffix);
+    // not by a Formatter, which would have every program that starts load the data of locales
+    BigDecimal rounded = BigDecimal.valueOf(value).setScale(1, RoundingMode.HALF_UP);
+    return rounded.toPlainString() + prefixes.charAt(power) + suffix;
   }
 }

@@ -2,11 +2,12 @@ package io.querator.cli.shell;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NumericNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,7 +26,7 @@ import java.util.Optional;
 /// JSON as commands print it. Fields have the names of the API, but those that are zero or empty
 /// are there, too, so that scripts need no defaults.
 public final class Json {
-  /// Is made when first used: most commands read no JSON, and start sooner without it.
+  /// Is made when first used: most commands start sooner without it.
   private static final class Mapper {
     static final ObjectMapper INSTANCE =
         new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
@@ -46,12 +47,51 @@ public final class Json {
   /// Empty unless the text is one object or array.
   public static Optional<JsonNode> document(String text) {
     try {
-      return Optional.of(
-              mapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(text))
-          .filter(JsonNode::isContainerNode);
-    } catch (JsonProcessingException e) {
+      return Optional.of(parse(text)).filter(JsonNode::isContainerNode);
+    } catch (IOException e) {
       return Optional.empty();
     }
+  }
+
+  /// As `readTree` of a mapper, without setting one up.
+  ///
+  /// @throws IOException unless the text is one value
+  public static JsonNode parse(String text) throws IOException {
+    try (JsonParser parser = STREAMS.createParser(text)) {
+      parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION).nextToken();
+      JsonNode value = read(parser);
+      if (parser.nextToken() != null) {
+        throw new JsonParseException(parser, "expected one value, but more follows");
+      }
+      return value;
+    }
+  }
+
+  /// The parser bounds how deep values are nested.
+  private static JsonNode read(JsonParser parser) throws IOException {
+    JsonNodeFactory nodes = JsonNodeFactory.instance;
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> {
+        ObjectNode object = object();
+        while (parser.nextValue() != JsonToken.END_OBJECT) {
+          object.set(parser.currentName(), read(parser));
+        }
+        yield object;
+      }
+      case START_ARRAY -> {
+        ArrayNode array = nodes.arrayNode();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          array.add(read(parser));
+        }
+        yield array;
+      }
+      case VALUE_STRING -> nodes.textNode(parser.getText());
+      case VALUE_NUMBER_INT -> nodes.numberNode(parser.getBigIntegerValue());
+      case VALUE_NUMBER_FLOAT -> nodes.numberNode(parser.getDoubleValue());
+      case VALUE_TRUE, VALUE_FALSE -> nodes.booleanNode(parser.getBooleanValue());
+      case VALUE_NULL -> nodes.nullNode();
+      case null, default -> throw new JsonParseException(parser, "expected a value");
+    };
   }
 
   public static ObjectNode of(Message message) {

@@ -62,9 +62,7 @@ public final class DoctorCommand extends NodeCommand {
     if (access == ExitStatus.OK) {
       check(
           "cluster",
-          () ->
-              Diagnosis.ofCluster(
-                  Json.mapper().readTree(connection().send("/cluster", null)), version));
+          () -> Diagnosis.ofCluster(Json.parse(connection().send("/cluster", null)), version));
       check(
           "queues",
           () ->
