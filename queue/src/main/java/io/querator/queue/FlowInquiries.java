@@ -10,6 +10,7 @@ import io.querator.storage.ItemHead;
 import io.querator.storage.Strand;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// As [Inquiries], about tenants, groups and limits. It reads names by three statements at most,
 /// and no payload.
@@ -61,8 +62,7 @@ final class FlowInquiries {
     ItemFlow names =
         moves.rows().flows(List.of(head.position())).getOrDefault(head.position(), ItemFlow.PLAIN);
     List<TenantPlace> tenant =
-        flow.strands.lanes().stream()
-            .filter(lane -> lane.number() == Lane.number(number))
+        Stream.ofNullable(flow.strands.findLane(number))
             .map(lane -> tenants.place(lane, names.tenant()))
             .toList();
     List<GroupWait> group = groups.waits(List.of(Strand.key(number)));

@@ -46,9 +46,4 @@ final class Lane {
   long number() {
     return Strand.of(priority, tenant.key);
   }
-
-  /// The number of the lane of the rows that have `dueAt`.
-  static long number(long dueAt) {
-    return Strand.of(Strand.priority(dueAt), Strand.tenant(dueAt));
-  }
 }

@@ -3,7 +3,6 @@ package io.querator.queue;
 import io.querator.storage.ItemHead;
 import io.querator.storage.Strand;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ final class Strands {
 
   final Set<Lane> dry = new LinkedHashSet<>();
 
-  private final Map<Long, Lane> lanes = new HashMap<>();
+  private final Set<Lane> lanes = new LinkedHashSet<>();
   private final List<Ranking> rankings =
       Stream.generate(Ranking::new).limit(Strand.PRIORITY_LAST).toList();
 
@@ -56,7 +55,7 @@ final class Strands {
   }
 
   Collection<Lane> lanes() {
-    return lanes.values();
+    return lanes;
   }
 
   /// Those that have rows here, the one with the oldest first.
@@ -65,13 +64,23 @@ final class Strands {
   }
 
   @Nullable StrandWindow find(long number) {
-    Lane lane = lanes.get(Lane.number(number));
+    Lane lane = findLane(number);
     return lane == null ? null : lane.strands.get(number);
+  }
+
+  /// By its tenant, which is needed anyway: among thousands, each further table misses the cache.
+  @Nullable Lane findLane(long dueAt) {
+    for (Lane lane : tenants.lanes(dueAt)) {
+      if (lane.priority == Strand.priority(dueAt)) {
+        return lane;
+      }
+    }
+    return null;
   }
 
   /// Whether a strand that is not found has no waiting rows.
   boolean knows(long number) {
-    Lane lane = lanes.get(Lane.number(number));
+    Lane lane = findLane(number);
     return lane == null ? walk.knows(number) : !Strand.hasGroup(number) || lane.walk.knows(number);
   }
 
@@ -94,7 +103,7 @@ final class Strands {
   /// @return whether it is in its window now
   boolean add(ItemHead head) {
     long number = head.dueAt();
-    if (!hasRoomForLane() && !lanes.containsKey(Lane.number(number))) {
+    if (!hasRoomForLane() && findLane(number) == null) {
       walk.missed(number);
       return false;
     }
@@ -134,11 +143,11 @@ final class Strands {
 
   /// The lane of the rows that have `dueAt`, which is made if need be. It is to be filed.
   Lane lane(long dueAt) {
-    Lane lane = lanes.get(Lane.number(dueAt));
+    Lane lane = findLane(dueAt);
     if (lane == null) {
       Tenant tenant = tenants.of(dueAt);
       lane = new Lane(Strand.priority(dueAt), tenant);
-      lanes.put(lane.number(), lane);
+      lanes.add(lane);
       tenant.lanes.add(lane);
       tenants.filed(tenant);
       if (!walk.isDone()) {
@@ -173,7 +182,7 @@ final class Strands {
 
   /// A strand that was served makes way where others wait for room, so that each has its turn.
   void makeWay(long number) {
-    Lane lane = lanes.get(Lane.number(number));
+    Lane lane = findLane(number);
     StrandWindow strand = find(number);
     if (lane != null && lane.tenant.key != 0 && !walk.isDone() && !hasRoomForLane()) {
       empty(lane);
@@ -210,8 +219,10 @@ final class Strands {
 
   /// The strands of all priorities of the group of `dueAt`.
   void fileGroup(long dueAt) {
-    for (int priority = Strand.PRIORITY_FIRST; priority <= Strand.PRIORITY_LAST; priority++) {
-      StrandWindow strand = find(Strand.of(priority, Strand.key(dueAt)));
+    List<Lane> ofTenant = tenants.lanes(dueAt);
+    for (int i = ofTenant.size() - 1; i >= 0; i--) {
+      Lane lane = ofTenant.get(i);
+      StrandWindow strand = lane.strands.get(Strand.of(lane.priority, Strand.key(dueAt)));
       if (strand != null) {
         file(strand);
       }
@@ -261,7 +272,7 @@ final class Strands {
     keepIf(walks, walking, lane);
     keepIf(walks && lane.freeRows == 0, dry, lane);
     boolean over = lane.strands.isEmpty() && lane.walk.isDone() && lane.tenant.key != 0;
-    if (over && lanes.remove(lane.number(), lane)) {
+    if (over && lanes.remove(lane)) {
       lane.tenant.lanes.remove(lane);
       tenants.filed(lane.tenant);
     }

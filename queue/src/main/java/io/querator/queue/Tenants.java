@@ -48,6 +48,12 @@ final class Tenants {
     return byKey.values();
   }
 
+  /// The lanes of the tenant of the rows that have `dueAt`.
+  List<Lane> lanes(long dueAt) {
+    Tenant tenant = byKey.get(Strand.tenant(dueAt));
+    return tenant == null ? List.of() : tenant.lanes;
+  }
+
   /// The tenant of the rows that have `dueAt`. It is to be [#filed] after each change.
   Tenant of(long dueAt) {
     long key = Strand.tenant(dueAt);
