@@ -31,7 +31,7 @@ final class DividedLimits {
   }
 
   void begin() {
-    thread.runAfter(INTERVAL, this::look);
+    thread.runOnBeat(INTERVAL, this::look);
   }
 
   private void look() {

@@ -59,7 +59,7 @@ final class Drains {
 
   /// Looks at all draining partitions, now and every so often.
   void begin() {
-    thread.runAfter(INTERVAL, this::look);
+    thread.runOnBeat(INTERVAL, this::look);
   }
 
   private void look() {

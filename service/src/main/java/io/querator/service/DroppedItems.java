@@ -63,7 +63,7 @@ final class DroppedItems {
   /// Looks now, and every so often.
   void begin(ServiceThread thread) {
     tell();
-    thread.runAfter(LOOK, () -> begin(thread));
+    thread.runOnBeat(LOOK, () -> begin(thread));
   }
 
   void tell() {

@@ -54,7 +54,7 @@ public final class OlderNodes {
   }
 
   private void look() {
-    thread.runAfter(INTERVAL, this::look);
+    thread.runOnBeat(INTERVAL, this::look);
     OwnershipView view = member.view();
     List<Member> older =
         view.members().stream()

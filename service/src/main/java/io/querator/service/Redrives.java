@@ -46,7 +46,7 @@ public final class Redrives {
 
   /// Looks at all queues twice a second from now on.
   void begin() {
-    thread.runAfter(INTERVAL, this::look);
+    thread.runOnBeat(INTERVAL, this::look);
   }
 
   private void look() {

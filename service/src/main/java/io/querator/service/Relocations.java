@@ -103,7 +103,7 @@ final class Relocations {
 
   /// Looks at all partitions twice a second from now on.
   void begin() {
-    thread.runAfter(INTERVAL, this::look);
+    thread.runOnBeat(INTERVAL, this::look);
   }
 
   private void look() {

@@ -34,10 +34,16 @@ final class ServiceThread implements AutoCloseable {
   /// Runs `task` on this thread after `delay`; not at all if this is closed before.
   void runAfter(Duration delay, Runnable task) {
     try {
-      thread.schedule(() -> guarded(task), delay.toMillis(), TimeUnit.MILLISECONDS);
+      thread.schedule(
+          () -> guarded(task), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       log.atDebug().log("the service is closed");
     }
+  }
+
+  /// As [#runAfter], at the next multiple of `interval`: tasks that recur wake the thread together.
+  void runOnBeat(Duration interval, Runnable task) {
+    runAfter(interval.minusNanos(Math.floorMod(System.nanoTime(), interval.toNanos())), task);
   }
 
   /// Runs `task` on a virtual thread of its own.
