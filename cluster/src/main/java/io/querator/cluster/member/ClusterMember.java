@@ -14,16 +14,15 @@ import io.querator.cluster.atomix.RaftGroup;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.cluster.link.PeerLink;
+import io.querator.storage.alarm.LimitedWait;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +40,7 @@ public final class ClusterMember implements AutoCloseable {
   private static final byte[] NO = {0};
   private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(3);
-  private static final long RAFT_MILLIS = 1_000;
+  private static final long RAFT_MICROS = 1_000_000;
 
   private final MemberSettings settings;
   private final PeerLink link;
@@ -139,14 +138,16 @@ public final class ClusterMember implements AutoCloseable {
     if (group == null) {
       throw new PeerException(Kind.NOT_EXECUTED, settings.node() + " is no seed", null);
     }
+    byte[] answer;
     try {
-      return group.answer(from, subject, message).get(RAFT_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
+      answer = new LimitedWait<>(group.answer(from, subject, message)).await(RAFT_MICROS);
+    } catch (CompletionException e) {
       throw new PeerException(Kind.UNKNOWN, "no answer to " + subject, e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new PeerException(Kind.UNKNOWN, "interrupted", e);
     }
+    if (answer == null) {
+      throw new PeerException(Kind.UNKNOWN, "no answer to " + subject + " in time", null);
+    }
+    return answer;
   }
 
   private Answer hear(RenewalCall call) {
