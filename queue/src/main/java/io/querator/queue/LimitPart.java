@@ -22,6 +22,14 @@ public record LimitPart(long leases, long burst) {
     return new FlowLimit((int) leases, rate, (int) burst, lacksOne);
   }
 
+  /// What may be kept of it, without asking anybody, when the limits change: the same fraction of
+  /// the rate, and its leases unless those of other partitions may already fill a lower limit.
+  LimitPart afterChange(FlowLimit from, FlowLimit to) {
+    return new LimitPart(
+        to.maxLeased() < from.maxLeased() ? 0 : leases,
+        burst == 0 ? 0 : burst * whole(to).burst / whole(from).burst);
+  }
+
   /// In either number.
   boolean exceeds(LimitPart other) {
     return leases > other.leases || burst > other.burst;

@@ -49,10 +49,10 @@ final class OwnLimit {
     Mode next = mode(settings.scope());
     FlowLimit limit = settings.flow().limit();
     if (next != mode || (mode == Mode.PART && !limit.equals(whole))) {
-      part = LimitPart.NONE;
+      part = next == mode ? part.afterChange(whole, limit) : LimitPart.NONE;
       ticket = PartAnswer.NO_TICKET;
       if (flow != null) {
-        flow.throttle.resize(NOTHING, 0, now);
+        flow.throttle.resize(part.of(limit), 0, now);
       }
     }
     mode = next;

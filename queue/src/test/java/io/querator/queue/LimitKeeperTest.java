@@ -122,4 +122,29 @@ final class LimitKeeperTest {
 
     assertThat(queue.lease(0, 10)).isZero();
   }
+
+  /// Of three equal parts, in ten rounds.
+  @ParameterizedTest
+  @CsvSource({
+    "9, 0, 30, 0, 30",
+    "0, 12, 0, 24, 20",
+    "0, 24, 0, 12, 10",
+    "9, 12, 9, 0, 30",
+    "9, 12, 0, 12, 10",
+    "9, 0, 3, 0, 0",
+    "0, 12, 3, 12, 0"
+  })
+  void keepsWhatIsSafeOfAPartWhenLimitsChangeWhileAPartitionIsAway(
+      int maxLeased, double rate, int newMaxLeased, double newRate, int delivered) {
+    DividedQueue queue = filled(new FlowLimit(maxLeased, rate, 0, false), 100, 100, 100);
+    queue.keeper(queue.settings, queue::send).round();
+    queue.loop(1).loop.close(Outcome.Reason.FAILING);
+
+    queue.define(new FlowLimit(newMaxLeased, newRate, 0, false), 3);
+    List.of(0, 2).forEach(one -> queue.loop(one).call(new Command.Configure(queue.settings)));
+    LimitKeeper keeper =
+        queue.keeper(queue.settings, (to, change) -> to == 1 ? null : queue.send(to, change));
+
+    assertThat(work(queue, keeper, 10, 0, 2)).containsOnly(delivered);
+  }
 }
