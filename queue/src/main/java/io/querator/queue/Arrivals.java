@@ -49,17 +49,18 @@ final class Arrivals {
     Command.RequestKey key = produce.key();
     KeyEntry seen = key == null ? null : known(key.key());
     if (key != null && seen != null) {
-      return Produced.seen(seen, memory.key(), produce, key);
+      return repeated(seen, produce, key);
     }
     List<NewItem> items = produce.newItems();
     List<ItemId> ids = produce.wantsIds() ? new ArrayList<>(items.size()) : List.of();
     long createdAt = Math.max(moves.now, produce.arrivedAt());
     if (produce.hasUnique()) {
+      Produced answer = new UniqueProduce(moves, this, items).add(createdAt);
       if (key != null) {
-        // the ids cannot be told again
-        moves.changes.addKey(new KeyEntry(key.key(), minute(), key.request(), 0, items.size()));
+        int scheduled = (int) items.stream().filter(this::isScheduled).count();
+        new UniqueAnswers(moves, produce, key).write(answer, scheduled);
       }
-      return new UniqueProduce(moves, this, items).add(createdAt);
+      return answer;
     }
     long placedAt = memory.placedAt(moves.now);
     long first = 0;
@@ -78,6 +79,13 @@ final class Arrivals {
       moves.changes.addKey(new KeyEntry(key.key(), minute(), key.request(), first, count));
     }
     return produce.wantsIds() ? new Produced(Produced.Result.ADDED, ids) : Produced.ADDED;
+  }
+
+  /// The answer to a produce whose key has come before, as `entry`.
+  Produced repeated(KeyEntry entry, Command.Produce produce, Command.RequestKey key) {
+    return produce.hasUnique()
+        ? new UniqueAnswers(moves, produce, key).read(entry)
+        : Produced.seen(entry, memory.key(), produce, key);
   }
 
   private int minute() {

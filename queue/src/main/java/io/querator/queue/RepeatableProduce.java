@@ -43,8 +43,8 @@ record RepeatableProduce(
       unknown.add(key.key());
     }
     ProducedParts parts = new ProducedParts(produce);
-    seen.forEach((entry, items) ->
-        parts.add(items, Produced.seen(entry, moves.memory.key(), produce.only(items), key)));
+    seen.forEach(
+        (entry, items) -> parts.add(items, arrivals.repeated(entry, produce.only(items), key)));
     if (!missing.isEmpty()) {
       parts.add(missing, add(produce.only(missing).newItems(), unknown));
     }

@@ -169,7 +169,12 @@ final class TurnRows {
 
   /// Those of `hashes` that are stored.
   Collection<KeyEntry> keys(Set<KeyHash> hashes, long now) {
-    return store.keys(memory.opened(), hashes, Lookup.minute(now)).values();
+    return keysFrom(Lookup.minute(now), hashes).values();
+  }
+
+  /// Those of `hashes` that are stored with `minute` or a later one.
+  Map<KeyHash, KeyEntry> keysFrom(int minute, Set<KeyHash> hashes) {
+    return store.keys(memory.opened(), hashes, minute);
   }
 
   /// The first `max` stored keys after `after`.

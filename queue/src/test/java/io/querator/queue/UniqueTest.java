@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.queue.Command.NewItem;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.ItemHead;
+import io.querator.storage.KeyHash;
 import io.querator.storage.Micros;
 import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.Strand;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UniqueTest {
   private static final Duration NOW = Duration.ZERO;
@@ -155,5 +158,41 @@ class UniqueTest {
 
     assertThat(outcome).isEqualTo(new Outcome.NotExecuted<>(Outcome.Reason.MOVED));
     assertThat(queue.loop.storedRows()).extracting(ItemHead::position).containsExactly(position);
+  }
+
+  /// @param groups a letter for each item
+  private static Command.Produce withKey(Unique unique, String groups) {
+    List<NewItem> items =
+        groups
+            .chars()
+            .mapToObj(group ->
+                new NewItem(FlowHarness.content("/" + (char) group + "/"), Command.AT_ONCE, unique))
+            .toList();
+    KeyHash key = KeyHash.of('i', groups);
+    return new Command.Produce(items, 0, new Command.RequestKey(key, key), true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, false, 2", "bcd, false, 1", "bacba, false, 4", "ab, true, 2", "bbc, true, 3"})
+  void answersARepeatAsTheFirstTime(String groups, boolean replace, int keys) {
+    queue.produce("/a/1");
+    queue.loop.advance(DELAY);
+    Command.Produce produce = withKey(replace ? REPLACE : Unique.WAITING, groups);
+    Produced first = queue.ask(produce);
+    queue.workOff(10);
+    queue.loop.restart();
+    queue.loop.advance(Duration.ofMinutes(15));
+
+    assertThat(queue.ask(produce))
+        .isEqualTo(new Produced(Produced.Result.REPEATED, first.ids(), first.duplicates()));
+    assertThat(queue.loop.storedKeys()).hasSize(keys);
+  }
+
+  @Test
+  void tellsDuplicatesToARepeatInTheSameTurn() {
+    Command.Produce produce = withKey(Unique.WAITING, "bb");
+    queue.loop.submit(produce);
+
+    assertThat(queue.ask(produce).duplicates()).containsExactly(1);
   }
 }

@@ -24,6 +24,7 @@ import io.querator.storage.QueueRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +60,7 @@ class HomeCallsTest {
   }
 
   private RequestKey keyIn(int partition) {
-    return IntStream.range(0, 100)
+    return IntStream.range(0, 1_000)
         .mapToObj(i -> TestService.key("k" + i))
         .filter(
             one -> KeyPlacement.home(one.key(), homes.queue().partitions()).index() == partition)
@@ -193,5 +194,21 @@ class HomeCallsTest {
             .produce(new Produce(List.of(item(MOVES + "//")), 0, null), homes.soon());
 
     assertThat(placed).isEqualTo(new Placed<>(1, new Outcome.Done<>(Produced.ADDED)));
+  }
+
+  @Test
+  void tellsARepeatTheDuplicatesOfAllHomes() {
+    homes.repartition(2);
+    RequestKey key = keyIn(0);
+    NewItem[] items =
+        Stream.of(MOVES, STAYS, STAYS, MOVES)
+            .map(tenant -> new NewItem(content(tenant + "/page/"), Command.AT_ONCE, Unique.WAITING))
+            .toArray(NewItem[]::new);
+    Produced first = done(homes.produce(key, items).outcome());
+
+    homes.repartition(5);
+
+    assertThat(done(homes.produce(key, items).outcome()))
+        .isEqualTo(new Produced(Produced.Result.REPEATED, first.ids(), List.of(2, 3)));
   }
 }
