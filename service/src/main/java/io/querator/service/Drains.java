@@ -70,24 +70,28 @@ final class Drains {
     }
   }
 
+  /// None is dropped below one that has keys. If it were made again, it would have other scores in
+  /// [KeyPlacement], and could hide the home of a key.
   private void look(ServedQueue queue) {
-    for (PartitionSlot slot : queue.partitions()) {
-      boolean stays = slot.record().relocation() == null;
-      if (!slot.isActive() && stays && isDrained(queue, slot) && underWay.add(slot.key())) {
+    for (PartitionSlot slot : queue.partitions().reversed()) {
+      if (slot.isActive() || mayBeAskedForKeys(queue, slot)) {
+        return;
+      }
+      if (slot.record().relocation() == null && isDrained(slot) && underWay.add(slot.key())) {
         thread.runInBackground(() -> retire(queue, slot));
       }
     }
   }
 
-  /// Whether a partition is empty, and no key that it may remember can still be asked for.
-  private boolean isDrained(ServedQueue queue, PartitionSlot slot) {
-    Instant since = queue.record().repartitionedAt();
-    Instant keyed = slot.keyedAt();
-    boolean forgotten =
-        keyed.plus(Limits.IDEMPOTENCY_KEY_RETENTION).isBefore(clock.instant())
-            || since.plus(Limits.IDEMPOTENCY_KEY_RETENTION).isBefore(clock.instant());
-    return forgotten
-        && slot.isServedHere()
+  /// As far as this process knows.
+  private boolean mayBeAskedForKeys(ServedQueue queue, PartitionSlot slot) {
+    Instant forgotten = clock.instant().minus(Limits.IDEMPOTENCY_KEY_RETENTION);
+    return !slot.keyedAt().isBefore(forgotten)
+        && !queue.record().repartitionedAt().isBefore(forgotten);
+  }
+
+  private static boolean isDrained(PartitionSlot slot) {
+    return slot.isServedHere()
         && slot.health() == PartitionSlot.Health.SERVING
         && slot.waiting() == 0
         && slot.mailboxDepth() == 0

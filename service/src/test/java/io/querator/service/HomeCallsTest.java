@@ -211,4 +211,19 @@ class HomeCallsTest {
     assertThat(done(homes.produce(key, items).outcome()))
         .isEqualTo(new Produced(Produced.Result.REPEATED, first.ids(), List.of(2, 3)));
   }
+
+  @Test
+  void dropsNoPartitionBelowOneThatKnowsAKey() {
+    homes.repartition(8);
+    RequestKey key = keyIn(6);
+    done(homes.produce(key, item("//")).outcome());
+
+    homes.repartition(1);
+    await().atMost(PATIENCE).until(() -> homes.queue().partition(7) == null);
+
+    assertThat(homes.queue().partitions()).hasSize(7);
+    homes.repartition(8);
+    assertThat(done(homes.produce(key, item("//")).outcome()).result())
+        .isEqualTo(Produced.Result.REPEATED);
+  }
 }
