@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -66,7 +67,7 @@ final class HomeFinder {
           .values()
           .forEach(presence ->
               presence.tokens().forEach((home, left) -> tokens.merge(home, left, Math::min)));
-      tokens.keySet().retainAll(homes);
+      tokens.keySet().retainAll(Set.copyOf(homes));
       return new Admission(layout(view.record(), slot), homes, whole, tokens);
     }
   }
