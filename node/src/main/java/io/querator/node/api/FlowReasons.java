@@ -23,6 +23,9 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
   /// So many tenants, and so many groups, get a line of their own.
   private static final int LINES_MAX = 3;
 
+  private static final String PART_ADVICE =
+      "If that lasts, see whether all partitions are served, or raise the limits in flow.";
+
   List<QueueReason> all(QueueFigures figures) {
     List<QueueReason> reasons = new ArrayList<>(ofNames());
     if (!lineup.getHeldBy().isEmpty()) {
@@ -71,25 +74,20 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
           QUEUE_LIMIT,
           0,
           "The queue " + atRate(limit.rate(), lineup.getSeconds()),
-          "Raise flow.rate if that is too slow.");
-    }
-    if (lineup.getHeldBy().equals(LineupMessages.PAUSED)
-        && (limit.maxLeased() == 0 || leased < limit.maxLeased())) {
-      return Reasons.reason(
-          QUEUE_LIMIT,
-          0,
-          "A partition waits for a part of the queue's limits.",
-          "If that lasts, see whether all partitions are served, or raise the limits in flow.");
+          lineup.getSeconds() > 0 ? "Raise flow.rate if that is too slow." : PART_ADVICE);
     }
     String text = "The queue " + atMost(leased, limit.maxLeased());
-    return Reasons.reason(
-        QUEUE_LIMIT,
-        leased,
-        text
-            + (leased < limit.maxLeased()
-                ? ", but a partition has used up its part of these."
-                : "."),
-        "Wait until some are completed, or raise flow.max_leased.");
+    return leased < limit.maxLeased()
+        ? Reasons.reason(
+            QUEUE_LIMIT,
+            leased,
+            text + ", but a partition waits for a larger part of the limits.",
+            PART_ADVICE)
+        : Reasons.reason(
+            QUEUE_LIMIT,
+            leased,
+            text + ".",
+            "Wait until some are completed, or raise flow.max_leased.");
   }
 
   private static Optional<QueueReason> tenant(LineupTenant tenant) {

@@ -108,7 +108,7 @@ final class LineupMessages {
     groups.stream().limit(Lineup.NAMED_MAX).forEach(all::addGroups);
     parts.stream()
         .filter(part -> !part.getHeldBy().isEmpty())
-        .min(Comparator.comparingDouble(QueueLineup::getSeconds))
+        .min(Comparator.comparingDouble(LineupMessages::secondsToGo))
         .ifPresent(part -> all.setHeldBy(part.getHeldBy()).setSeconds(part.getSeconds()));
     return all.setMoreTenants(
             tenants.size()
@@ -121,6 +121,13 @@ final class LineupMessages {
         .setTooManyHolds(parts.stream().anyMatch(QueueLineup::getTooManyHolds))
         .setIncomplete(parts.stream().anyMatch(QueueLineup::getIncomplete))
         .build();
+  }
+
+  /// A partition without a part of the rate has no token to wait for.
+  private static double secondsToGo(QueueLineup part) {
+    return part.getHeldBy().equals(RATE) && part.getSeconds() == 0
+        ? Double.MAX_VALUE
+        : part.getSeconds();
   }
 
   /// The first of each part, then the second of each; each name once.

@@ -6,12 +6,17 @@ import io.querator.client.message.LineupGroup;
 import io.querator.client.message.LineupTenant;
 import io.querator.client.message.QueueLineup;
 import io.querator.client.message.QueueReason;
+import io.querator.storage.FlowLimit;
 import io.querator.storage.QueueDefinition;
+import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.Pause;
 import io.querator.storage.QueueDefinition.RetryRule;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FlowReasonsTest {
   private static final QueueDefinition ENDLESS =
@@ -49,12 +54,36 @@ class FlowReasonsTest {
     assertThat(reasons.get(1).getAdvice()).endsWith("it may be tried for ever.");
   }
 
-  @Test
-  void saysThatAPartitionHasNoPart() {
-    QueueLineup lineup = QueueLineup.newBuilder().setHeldBy("paused").build();
+  /// A partition without a part names the limit, and no time for a token.
+  @ParameterizedTest
+  @CsvSource({
+    "max_leased, 0, 0, true",
+    "max_leased, 0, 10, false",
+    "rate, 0, 0, true",
+    "rate, 0.5, 0, false"
+  })
+  void pointsToPartitionsWhereOneLacksAPart(
+      String heldBy, double seconds, int leased, boolean lacks) {
+    Flow flow = new Flow(Duration.ZERO, new FlowLimit(10, 1, 0, false), 0, List.of());
+    Duration hour = Duration.ofHours(1);
+    QueueDefinition limited =
+        new QueueDefinition("", "", hour, hour, 0, 2, RetryRule.NONE, Pause.NONE, null, flow);
+    QueueLineup lineup = QueueLineup.newBuilder().setHeldBy(heldBy).setSeconds(seconds).build();
 
-    assertThat(new FlowReasons(lineup, ENDLESS).queueLimit(0).getText())
-        .startsWith("A partition waits for a part");
+    String advice = new FlowReasons(lineup, limited).queueLimit(leased).getAdvice();
+
+    assertThat(advice.contains("whether all partitions are served")).as(advice).isEqualTo(lacks);
+  }
+
+  @Test
+  void tellsTheNextTokenAlthoughOnePartitionHasNoPart() {
+    List<QueueLineup> parts =
+        DoubleStream.of(0, 3, 2)
+            .mapToObj(
+                seconds -> QueueLineup.newBuilder().setHeldBy("rate").setSeconds(seconds).build())
+            .toList();
+
+    assertThat(LineupMessages.merged(parts).getSeconds()).isEqualTo(2);
   }
 
   @Test
