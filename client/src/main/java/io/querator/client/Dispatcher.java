@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 
 /// Repeats a call until it succeeds, must not be repeated, or its time is over. Thread-safe.
 final class Dispatcher implements AutoCloseable {
@@ -28,6 +29,7 @@ final class Dispatcher implements AutoCloseable {
   private static final Duration SILENT_AFTER = Duration.ofMillis(500);
 
   private final ClientSettings settings;
+  private final LongSupplier clock;
   private final Endpoints endpoints;
   private final HttpTransport transport;
 
@@ -39,9 +41,11 @@ final class Dispatcher implements AutoCloseable {
   /// Open until the client is closed; ends the waits between attempts.
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  Dispatcher(ClientSettings settings) {
+  /// @param clock as [System#nanoTime()]
+  Dispatcher(ClientSettings settings, LongSupplier clock) {
     this.settings = settings;
-    this.endpoints = new Endpoints(settings.nodes(), System::nanoTime);
+    this.clock = clock;
+    this.endpoints = new Endpoints(settings.nodes(), clock);
     this.transport = new HttpTransport(settings);
     this.permits = new Semaphore(settings.callsMax());
   }
@@ -58,7 +62,7 @@ final class Dispatcher implements AutoCloseable {
   <Q extends Message, A extends Message> A call(
       Call<Q, A> call, Time time, Q request, BiFunction<Q, Duration, Q> repeat) {
     boolean repeatable = isRepeatable(call, request);
-    Deadline deadline = Deadline.after(time.timeout());
+    Deadline deadline = Deadline.after(clock, time.timeout());
     return repeating(
         deadline,
         repeatable,
@@ -77,7 +81,7 @@ final class Dispatcher implements AutoCloseable {
   /// @param answer the default instance of what it is read as
   /// @throws QueratorException if it fails
   <A extends Message> A page(String path, A answer) {
-    Deadline deadline = Deadline.after(settings.callTimeout());
+    Deadline deadline = Deadline.after(clock, settings.callTimeout());
     return repeating(
         deadline,
         true,
@@ -86,7 +90,7 @@ final class Dispatcher implements AutoCloseable {
 
   /// Asks one node, once.
   String health() {
-    Deadline deadline = Deadline.after(settings.callTimeout());
+    Deadline deadline = Deadline.after(clock, settings.callTimeout());
     acquirePermit(deadline);
     try {
       URI uri = endpoints.next().at("/health");
@@ -116,7 +120,7 @@ final class Dispatcher implements AutoCloseable {
       Outcome outcome = Outcome.NOT_EXECUTED;
       for (int attempts = 1; ; attempts++) {
         Endpoint endpoint = endpoints.next();
-        Deadline patience = Deadline.after(SILENT_AFTER);
+        Deadline patience = Deadline.after(clock, SILENT_AFTER);
         switch (attempt.apply(endpoint, attempts == 1)) {
           case Success(var answer) -> {
             endpoints.answered(endpoint);

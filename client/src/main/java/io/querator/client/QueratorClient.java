@@ -109,7 +109,7 @@ public final class QueratorClient implements AutoCloseable {
 
   public QueratorClient(ClientSettings settings) {
     this.settings = settings;
-    this.dispatcher = new Dispatcher(settings);
+    this.dispatcher = new Dispatcher(settings, System::nanoTime);
   }
 
   /// A client with the default settings.

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -395,5 +397,30 @@ class RepetitionTest {
 
   private static QueratorException thrownBy(ThrowingCallable call) {
     return catchThrowableOfType(QueratorException.class, call);
+  }
+
+  @Test
+  void asksForATimeoutThatNodesTakeAfterAPauseThatOverran() {
+    node.isBusy(Outcome.NOT_EXECUTED).succeeds();
+    Duration minute = Duration.ofMinutes(1);
+    // the first look after the refusal finds time for a pause; at the next, 5 ms are left
+    AtomicInteger looks = new AtomicInteger();
+    LongSupplier clock =
+        () ->
+            node.received().isEmpty() || looks.incrementAndGet() == 1
+                ? 0
+                : minute.minusMillis(5).toNanos();
+
+    try (Dispatcher dispatcher = new Dispatcher(client.settings(), clock)) {
+      dispatcher.call(
+          Call.QUEUE_COMPLETE,
+          new Dispatcher.Time(minute, minute),
+          COMPLETE,
+          (request, left) ->
+              request.toBuilder().setRequestTimeout(GoDuration.format(left)).build());
+    }
+
+    assertThat(node.received().getLast().as(QueueCompleteRequest.parser()).getRequestTimeout())
+        .isEqualTo("20ms");
   }
 }
