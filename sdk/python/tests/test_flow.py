@@ -1,6 +1,7 @@
 import asyncio
 from datetime import datetime, timedelta, timezone
 
+import httpx
 import pytest
 from support import Tap, stored, until
 
@@ -75,3 +76,33 @@ def test_a_schedule_is_put_run_listed_and_deleted(client, queue):
     assert [(each.name, each.every, each.paused) for each in client.list_schedules(queue)] == [
         ("often", 90, True)
     ]
+
+
+class LosingAComplete(Tap):
+    async def handle_async_request(self, request):
+        if request.url.path.endswith("complete"):
+            return await super().handle_async_request(request)
+        return await httpx.AsyncHTTPTransport.handle_async_request(self, request)
+
+
+def test_a_group_does_not_go_on_behind_an_item_that_somebody_else_gave_back(url, client, queue):
+    def handle(item):
+        seen.append(item.payload)
+        if len(seen) == 1:
+            client.call("queue.release", {"queue_name": queue, "ids": [item.id], "delay": "1h"})
+
+    seen = []
+    client.set_flow(queue, Flow(group_batch=2))
+    client.produce_all(queue, [NewItem(1, group="g"), NewItem(2, group="g")])
+    with (
+        Client(url, transport=LosingAComplete(lose=1)) as losing,
+        Worker(queue, handle, client=losing) as worker,
+    ):
+        until(lambda: worker.counts.completed)
+    assert seen == [1]
+
+
+@pytest.mark.parametrize("tenants", [[Tenant()], {"acme": {"weight": 3}}])
+def test_tenants_of_another_type_are_refused(client, tenants):
+    with pytest.raises(TypeError, match="tenants must be"):
+        client.create_queue("never", flow=Flow(tenants=tenants))

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer, request } from "node:http";
+import { Client } from "querator";
 import { FakeQueue } from "querator/testing";
-import { nodeTest, stored, tapped, until } from "./support.js";
+import { nodeTest, stored, tapped, until, url } from "./support.js";
 
 async function produceUnique(client, queue) {
   const group = { tenant: "a", group: "g" };
@@ -67,4 +70,33 @@ nodeTest("a schedule is put, run, listed and deleted", async ({ client, queue })
   await client.deleteSchedule(queue, "leap");
   const listed = (await client.listSchedules(queue)).map((each) => [each.name, each.everyMs, each.paused]);
   assert.deepEqual(listed, [["often", 90_000, true]]);
+});
+
+/** The address of a proxy for the node that loses the answer to the first complete. */
+async function losingAComplete(t) {
+  let completes = 0;
+  const proxy = createServer((call, reply) => {
+    const lost = call.url.endsWith("complete") && ++completes === 1;
+    const passed = request(url + call.url, { method: call.method, headers: call.headers, agent: false }, (answer) =>
+      lost ? reply.writeHead(504).end() : answer.pipe(reply.writeHead(answer.statusCode)),
+    );
+    call.pipe(passed).on("error", () => reply.destroy());
+    reply.on("close", () => passed.destroy());
+  }).listen(0, "127.0.0.1");
+  t.after(() => proxy.close().closeAllConnections());
+  await once(proxy, "listening");
+  return `http://127.0.0.1:${proxy.address().port}`;
+}
+
+nodeTest("a group does not go on behind an item that somebody else gave back", async ({ client, queue, start, t }) => {
+  const seen = [];
+  const handle = async ({ id, payload }) => {
+    if (seen.push(payload) === 1) await client.call("queue.release", { queue_name: queue, ids: [id], delay: "1h" });
+  };
+  await client.setFlow(queue, { groupBatch: 2 });
+  for (const payload of [1, 2]) await client.produce(queue, payload, { group: "g" });
+  const worker = start(handle, { client: new Client(await losingAComplete(t)) });
+  await until(() => worker.counts.completed > 0);
+  await worker.stop();
+  assert.deepEqual(seen, [1]);
 });

@@ -48,6 +48,8 @@ def write_flow(flow: Flow) -> Json:
     """Returns a QueueFlow."""
     if not isinstance(flow, Flow):
         raise TypeError(f"expected Flow(...), not {type(flow).__name__}")
+    if not isinstance(flow.tenants, Mapping) or not all(isinstance(t, Tenant) for t in flow.tenants.values()):
+        raise TypeError("tenants must be a dict of names and Tenants, such as {'acme': Tenant(weight=3)}")
     written = _given({name: getattr(flow, name) for name in _NUMBERS})
     if flow.patience is not None:
         written["patience"] = as_text("patience", flow.patience)

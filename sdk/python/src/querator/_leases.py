@@ -26,6 +26,8 @@ class Lease:
         """How long to wait for one node, so that there is time to ask another."""
         self.interrupted: asyncio.Future[CancelReason] = asyncio.Future()
         self.lost = False
+        self.confirmed = False
+        """A node has said that it took the result. Else somebody else may have given the item back."""
         self.extending = False
 
     def interrupt(self, reason: CancelReason) -> None:

@@ -64,11 +64,11 @@ class Settler:
         deadline = max(time.monotonic() + _TRY_SECONDS_MIN, *(each.lease.deadline for each in batch))
         answer = await self._connection.repeat(call, deadline, batch[0].lease.patience)
         gone = set(answer.get("details", {}).get("ids", "").split(","))
+        for each in batch:
+            each.lease.confirmed = each.lease.item.id not in gone
         # If an item is gone while its lease lasts, the attempt whose answer was lost has settled it.
         now = time.monotonic()
-        return [
-            each.lease.item.id not in gone or (call.uncertain and now < each.lease.deadline) for each in batch
-        ]
+        return [each.lease.confirmed or (call.uncertain and now < each.lease.deadline) for each in batch]
 
 
 def _retry_item(item_id: str, verdict: Verdict) -> Json:

@@ -145,7 +145,8 @@ class WorkLoop:
             lease = group.popleft()
             run = self._runner.start(lease.item)
             fate = await self._settle(lease, await self._watch(lease, run))
-            if not group or fate not in ("complete", "reject") or self._stopping or group[0].lost:
+            removed = lease.confirmed and fate in ("complete", "reject")
+            if not group or not removed or self._stopping or group[0].lost:
                 break
         if group:
             await asyncio.gather(*map(self._drop, group))

@@ -15,6 +15,8 @@ export class Lease {
   readonly cancelled = new Int32Array(new SharedArrayBuffer(4));
   deadline: number;
   lost = false;
+  /** A node has said that it took the result. Else somebody else may have given the item back. */
+  confirmed = false;
   extending = false;
 
   constructor(

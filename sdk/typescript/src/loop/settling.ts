@@ -50,10 +50,9 @@ export class Settler {
     const deadline = Math.max(performance.now() + TRY_MS_MIN, ...batch.map((each) => each.lease.deadline));
     const answer = await this.connection.repeat(call, deadline, first.patienceMs);
     const gone = new Set(answer.details?.ids?.split(","));
+    for (const { lease } of batch) lease.confirmed = !gone.has(lease.item.id);
     // If an item is gone while its lease lasts, the attempt whose answer was lost has settled it.
-    return batch.map(
-      ({ lease }) => !gone.has(lease.item.id) || (call.uncertain === true && performance.now() < lease.deadline),
-    );
+    return batch.map(({ lease }) => lease.confirmed || (call.uncertain === true && performance.now() < lease.deadline));
   }
 }
 

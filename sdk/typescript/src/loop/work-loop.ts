@@ -130,14 +130,15 @@ export class WorkLoop {
   /** Works on the items of a group in one slot. Each begins when the node has removed the one before. */
   async #work(group: Lease[]): Promise<void> {
     let handled: Promise<Result>;
-    let fate: keyof Counts;
+    let removed: boolean;
     do {
       const [key, lease] = [this.#nextKey++, group.shift()!];
       handled = this.#stopping ? Promise.resolve(RELEASE) : this.#start(key, lease);
-      fate = await this.#settle(lease, await this.#watch(key, lease, handled));
+      const fate = await this.#settle(lease, await this.#watch(key, lease, handled));
       this.#keeper.drop(lease);
       this.report({ type: "settled", key, fate });
-    } while (group[0] && !group[0].lost && !this.#stopping && (fate === "completed" || fate === "rejected"));
+      removed = lease.confirmed && (fate === "completed" || fate === "rejected");
+    } while (removed && group[0] && !group[0].lost && !this.#stopping);
     await Promise.all(group.map((lease) => this.#drop(lease)));
     // A handler that ignores its cancellation keeps its slot.
     void handled.then(() => this.#freeSlots(1));
