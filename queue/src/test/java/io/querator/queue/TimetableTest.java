@@ -217,4 +217,16 @@ final class TimetableTest {
     assertThat(FlowHarness.texts(queue.first.lease(5))).containsExactly("plain");
     assertThat(queue.list()).hasSize(1);
   }
+
+  /// By that its node keeps older nodes out.
+  @Test
+  void countsAsFlowControlBeforeItHasRun() {
+    assertThat(queue.first.loop.stats().flow()).isNull();
+
+    queue.put(Overlap.ALLOW);
+    assertThat(queue.first.loop.stats().flow()).isNotNull();
+
+    queue.first.restart();
+    assertThat(queue.first.loop.stats().flow()).isNotNull();
+  }
 }
