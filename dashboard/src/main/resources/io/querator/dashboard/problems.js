@@ -21,7 +21,7 @@ const TOGETHER = {
   failing: ['fail in most of their tries', 'Look at what their errors have in common.'],
   late: ['keep their items waiting long', 'Start more workers.'],
   growing: ['fall behind', 'Start more workers.'],
-  held_back: ['are held back by limits or groups', 'More workers would not help.'],
+  held_back: ['are held back by limits or groups', 'More workers would help only the items that may go.'],
   paused: ['are paused', 'They go on when somebody says so.'],
 };
 
@@ -74,7 +74,7 @@ const PROBLEMS = {
     state: 'warn',
     title: `Limits or groups hold items back in ${line.queue_name}`,
     text: `${count(line.waiting, 'item')} ${line.waiting === 1 ? 'waits' : 'wait'}${line.oldest_seconds > 0 ? `, the first for ${span(line.oldest_seconds)}` : ''}.`,
-    advice: 'More workers would not help.',
+    advice: 'More workers would help only the items that may go.',
     link: 'See who waits',
   }),
   growing: line => ({

@@ -70,7 +70,7 @@ record Notice(Severity severity, String title, String advice) {
           new Notice(
               Severity.WARNING,
               "Limits or groups hold items back in " + name,
-              "More workers would not help.");
+              "More workers would help only the items that may go.");
       case "paused" ->
           new Notice(
               Severity.WARNING,
