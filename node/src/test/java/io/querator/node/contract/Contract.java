@@ -182,18 +182,7 @@ record Contract(
         .refuses("delay" + NO_DURATION, "{'items':[{'delay':'soon'}]}")
         .refuses("delay is invalid; cannot be negative", "{'items':[{'delay':'-1s'}]}")
         .refuses("delay" + TOO_LONG, "{'items':[{'delay':'8761h'}]}")
-        .refuses(
-            "priority is invalid; must be between 1 and 5",
-            "{'items':[{'priority':0}]}",
-            "{'items':[{'priority':6}]}")
-        .refuses("tenant" + NUL, "{'items':[{'tenant':'\\u0000'}]}")
-        .refuses(
-            "tenant is invalid; cannot be greater than '500' characters",
-            "{'items':[{'tenant':'" + "é".repeat(501) + "'}]}")
-        .refuses("group" + NUL, "{'items':[{'group':'\\u0000'}]}")
-        .refuses(
-            "group is invalid; cannot be greater than '500' characters",
-            "{'items':[{'group':'" + "é".repeat(501) + "'}]}")
+        .and(Contract::itemFlow)
         .refuses("max_delay" + NO_DURATION, "{'items':[{'max_delay':'soon'}]}")
         .refuses("max_delay is invalid; cannot be negative", "{'items':[{'max_delay':'-1s'}]}")
         .refuses("max_delay" + TOO_LONG, "{'items':[{'max_delay':'8761h'}]}")
@@ -671,16 +660,28 @@ record Contract(
         .build();
   }
 
-  private static Rules.Builder names(Rules.Builder rules) {
-    return name(name(rules, "tenant"), "group");
+  private static Rules.Builder itemFlow(Rules.Builder rules) {
+    rules.refuses(
+        "priority is invalid; must be between 1 and 5",
+        "{'items':[{'priority':0}]}",
+        "{'items':[{'priority':6}]}");
+    return names(rules, "{'items':[{'%s':'%s'}]}");
   }
 
-  private static Rules.Builder name(Rules.Builder rules, String field) {
-    return rules
-        .refuses(field + NUL, "{'" + field + "':'\\u0000'}")
-        .refuses(
-            field + " is invalid; cannot be greater than '500' characters",
-            "{'" + field + "':'" + "é".repeat(501) + "'}");
+  private static Rules.Builder names(Rules.Builder rules) {
+    return names(rules, "{'%s':'%s'}");
+  }
+
+  /// @param breach a format with places for a field and its value
+  private static Rules.Builder names(Rules.Builder rules, String breach) {
+    for (String field : List.of("tenant", "group")) {
+      rules
+          .refuses(field + NUL, breach.formatted(field, "\\u0000"))
+          .refuses(
+              field + " is invalid; cannot be greater than '500' characters",
+              breach.formatted(field, "é".repeat(501)));
+    }
+    return rules;
   }
 
   private static Rules.Builder malformedPivots(Rules.Builder rules) {
@@ -701,18 +702,7 @@ record Contract(
         .refuses("reference" + NUL, "{'items':[{'reference':'\\u0000','encoding':'\\u0000'}]}")
         .refuses("encoding" + NUL, "{'items':[{'encoding':'\\u0000','source_id':'\\u0000'}]}")
         .refuses("source_id" + NUL, "{'items':[{'source_id':'\\u0000'}]}")
-        .refuses(
-            "priority is invalid; must be between 1 and 5",
-            "{'items':[{'priority':0}]}",
-            "{'items':[{'priority':6}]}")
-        .refuses("tenant" + NUL, "{'items':[{'tenant':'\\u0000'}]}")
-        .refuses(
-            "tenant is invalid; cannot be greater than '500' characters",
-            "{'items':[{'tenant':'" + "é".repeat(501) + "'}]}")
-        .refuses("group" + NUL, "{'items':[{'group':'\\u0000'}]}")
-        .refuses(
-            "group is invalid; cannot be greater than '500' characters",
-            "{'items':[{'group':'" + "é".repeat(501) + "'}]}")
+        .and(Contract::itemFlow)
         .refuses(
             "is_leased is invalid; an item of a group must wait for its turn, import it without a lease",
             "{'items':[{'group':'g','is_leased':true}]}")

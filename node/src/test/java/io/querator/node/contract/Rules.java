@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /// The checks of one call, in the order in which they are made.
 ///
@@ -83,6 +84,11 @@ record Rules(Call<?, ?> call, Map<String, JsonNode> valid, List<Rule> inOrder) {
     Builder refuses(int code, String message, String... breaches) {
       rules.add(new Rule(code, message, Arrays.stream(breaches).map(Rules::fields).toList()));
       return this;
+    }
+
+    /// The next checks, which other calls have, too.
+    Builder and(UnaryOperator<Builder> checks) {
+      return checks.apply(this);
     }
 
     Rules build() {
