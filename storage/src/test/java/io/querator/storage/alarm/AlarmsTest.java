@@ -23,11 +23,11 @@ final class AlarmsTest {
     long began = System.nanoTime();
 
     Alarm late = alarms.add(() -> rung.add("late"), HOUR);
-    alarms.add(() -> rung.add("second"), 60 * MILLISECOND);
+    alarms.add(() -> rung.add("second"), 500 * MILLISECOND);
     alarms.add(() -> rung.add("first"), 20 * MILLISECOND);
 
     await().until(() -> rung.size() == 2);
-    assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(60 * MILLISECOND);
+    assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(500 * MILLISECOND);
     assertThat(rung).containsExactly("first", "second");
     assertThat(late.hasRung()).isFalse();
   }
@@ -36,9 +36,9 @@ final class AlarmsTest {
   void doesNotRingWhatIsCancelled() {
     AtomicInteger rung = new AtomicInteger();
 
-    Alarm cancelled = alarms.add(rung::incrementAndGet, 10 * MILLISECOND);
+    Alarm cancelled = alarms.add(rung::incrementAndGet, 500 * MILLISECOND);
     alarms.remove(cancelled);
-    Alarm last = alarms.add(() -> {}, 30 * MILLISECOND);
+    Alarm last = alarms.add(() -> {}, 520 * MILLISECOND);
 
     await().until(last::hasRung);
     assertThat(rung).hasValue(0);
@@ -86,7 +86,7 @@ final class AlarmsTest {
             }
             expected.incrementAndGet();
             if (i % 50 == 0) {
-              await().until(alarm::hasRung);
+              await().pollInterval(2, TimeUnit.MILLISECONDS).until(alarm::hasRung);
             }
           }
         });
