@@ -36,7 +36,7 @@ final class ExamplesIT {
     for (String program : List.of("bash", "curl", "jq")) {
       assumeTrue(isInstalled(program), program + " is missing");
     }
-    node = NodeProcess.start(Files.createDirectory(directory.resolve("node"))).awaitReady();
+    node = NodeProcess.start(NodeProcess.directoryWithDatabase()).awaitReady();
   }
 
   @AfterAll
@@ -95,7 +95,7 @@ final class ExamplesIT {
             .replace("bytes: (.bytes // \"\")}", "bytes: ((.bytes // \"\")[4:])}");
     Path script = Files.writeString(directory.resolve("changed.sh"), changed);
 
-    Run run = run(script, text());
+    Run run = run(script, Files.writeString(directory.resolve("few"), "a line\n".repeat(30)));
 
     assertThat(run.output()).contains("NOT PROVEN  each line arrived as it is in the file");
     assertThat(run.status()).isEqualTo(1);

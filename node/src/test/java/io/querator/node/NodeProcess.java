@@ -3,7 +3,9 @@ package io.querator.node;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.cli.process.ChildNode;
+import io.querator.storage.TestDirectories;
 import io.querator.storage.embedded.TestPrograms;
+import io.querator.storage.embedded.TestServerData;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -65,6 +67,13 @@ public final class NodeProcess implements AutoCloseable {
                 Long.toString(process.pid()))
             .start();
     reader = Thread.ofPlatform().daemon().start(this::read);
+  }
+
+  /// A new working directory, in which a node finds its embedded database created already.
+  public static Path directoryWithDatabase() throws IOException {
+    Path directory = TestDirectories.create("node");
+    TestServerData.copyTo(directory.resolve("data/postgres"));
+    return directory;
   }
 
   /// Starts a node in `directory`, its working directory, on a port that is free.

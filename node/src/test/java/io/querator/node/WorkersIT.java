@@ -107,13 +107,14 @@ final class WorkersIT {
 
   @BeforeAll
   static void startNode() throws IOException {
-    node = NodeProcess.start(Files.createDirectory(directory.resolve("node"))).awaitReady();
+    node = NodeProcess.start(NodeProcess.directoryWithDatabase()).awaitReady();
     client = QueratorClient.to(node.uri());
   }
 
   @AfterAll
-  static void stopNode() throws IOException {
+  static void stopNode() throws IOException, InterruptedException {
     client.close();
+    node.signal("TERM").awaitEnd();
     node.close();
   }
 

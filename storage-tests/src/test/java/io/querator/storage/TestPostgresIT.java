@@ -35,7 +35,8 @@ final class TestPostgresIT {
     String java = ProcessHandle.current().info().command().orElseThrow();
     String classPath = System.getProperty("java.class.path");
     Process other =
-        new ProcessBuilder(java, "-cp", classPath, TestPostgresIT.class.getName())
+        new ProcessBuilder(
+                java, "-XX:TieredStopAtLevel=1", "-cp", classPath, TestPostgresIT.class.getName())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     List<String> started =

@@ -3,6 +3,7 @@ package io.querator.storage;
 import com.github.dockerjava.api.DockerClient;
 import io.querator.storage.embedded.EmbeddedPostgres;
 import io.querator.storage.embedded.TestPrograms;
+import io.querator.storage.embedded.TestServerData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ public final class TestPostgres {
   /// again. One is started at a time: the first unpacks the programs.
   public static synchronized TestPostgresServer ownServer() {
     try {
-      return new TestPostgresServer(TestDirectories.create("postgres"));
+      return new TestPostgresServer(TestServerData.copyTo(TestDirectories.create("postgres")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -138,7 +139,7 @@ public final class TestPostgres {
   @SuppressWarnings("resource") // ends with the JVM
   private static Database embedded() {
     try {
-      Path directory = TestDirectories.create("postgres");
+      Path directory = TestServerData.copyTo(TestDirectories.create("postgres"));
       var server = EmbeddedPostgres.start(directory, TestPrograms.folder(), System.out::println);
       return new Database(server.jdbcUrl(), server.user(), server.password());
     } catch (IOException e) {

@@ -9,7 +9,6 @@ import io.querator.client.Call;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.StorageItem;
 import io.querator.node.NodeProcess;
-import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -49,7 +48,7 @@ class HostileInputIT {
   static void start() throws IOException {
     node =
         NodeProcess.start(
-                TestDirectories.create("hostile"),
+                NodeProcess.directoryWithDatabase(),
                 // also for a body of 20 MB from a test that gets little of the processors
                 "--http-request-timeout=10s",
                 "--http-write-timeout=5s",

@@ -3,7 +3,6 @@ package io.querator.node.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.node.NodeProcess;
-import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +23,7 @@ class KillIT {
 
   @Test
   void losesNothingAndRevivesNothing() throws IOException, InterruptedException {
-    Path directory = TestDirectories.create("kill");
+    Path directory = NodeProcess.directoryWithDatabase();
     node = NodeProcess.start(directory).awaitReady();
     try (ApiClient api = new ApiClient(() -> node.uri())) {
       TestQueue queue =

@@ -10,7 +10,6 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.node.NodeProcess;
 import io.querator.node.contract.SocketCrowd.Got;
-import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +40,7 @@ class LongPollIT {
 
   @BeforeAll
   static void start() throws IOException {
-    node = NodeProcess.start(TestDirectories.create("long-poll")).awaitReady();
+    node = NodeProcess.start(NodeProcess.directoryWithDatabase()).awaitReady();
     api = new ApiClient(node::uri);
   }
 
