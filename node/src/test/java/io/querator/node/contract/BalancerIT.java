@@ -21,7 +21,8 @@ class BalancerIT {
   @BeforeAll
   static void stopANodeUnderLoad() throws IOException, InterruptedException {
     // HAProxy notices within two seconds, or a few more on a busy machine
-    cluster = new TestCluster((String _) -> List.of("--cluster-drain-delay=10s"));
+    cluster =
+        new TestCluster((String _) -> List.of("--cluster-drain-delay=10s", TestCluster.LONG_LEASE));
     String queue = cluster.queue(6).name();
     List<Integer> nodes = List.of("a", "b", "c").stream().map(BalancerIT::port).toList();
     Optional<BalancedLoad> first =

@@ -18,11 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Three nodes as processes, under load through all of them: whichever hangs, leaves or forgets,
 /// nothing acknowledged is lost and nothing completed comes back. All of them run when a test ends.
+///
+/// A node that has died owns nothing for ten seconds or more. In this order no test waits for that
+/// because of another.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
   private static final int PARTITIONS = 6;
   private static final int PAIRS = 3;
@@ -40,25 +46,21 @@ class ClusterIT {
   private static final Duration OVERRUN = Duration.ofSeconds(6);
 
   @AutoClose private static TestCluster cluster;
-  private TestQueue queue;
 
   @BeforeAll
   static void start() throws IOException {
     cluster = new TestCluster();
   }
 
-  @BeforeEach
-  void createQueue() {
-    queue = cluster.queue(PARTITIONS);
-  }
-
   @AfterEach
-  void deleteQueue() {
-    queue.delete();
+  void deleteQueues() {
+    cluster.deleteQueues();
   }
 
   @Test
+  @Order(3)
   void refusesNothingWhenNodesLeaveAndJoin() throws IOException, InterruptedException {
+    TestQueue queue = cluster.queue(PARTITIONS);
     Traffic traffic = new Traffic(cluster.api(), queue, PARTITIONS, TIMEOUT).start(PAIRS);
     try {
       traffic.awaitMore(MANY);
@@ -81,8 +83,10 @@ class ClusterIT {
   }
 
   @Test
+  @Order(4)
   void goesOnWhenANodeHangsAndLetsItWriteNothingWhenItWakes()
       throws IOException, InterruptedException {
+    TestQueue queue = cluster.queue(PARTITIONS);
     Traffic traffic = new Traffic(cluster.api(), queue, PARTITIONS, TIMEOUT).start(PAIRS);
     try {
       traffic.awaitMore(MANY);
@@ -107,7 +111,9 @@ class ClusterIT {
 
   /// Both others hang, then one dies; they had items that the third one knew of.
   @Test
+  @Order(1)
   void answersInTimeWhateverBecomesOfTheOtherNodes() throws IOException, InterruptedException {
+    TestQueue queue = cluster.queue(PARTITIONS);
     TestQueue here = new TestQueue(cluster.api("a"), queue.name());
     for (String other : List.of("b", "c")) {
       new TestQueue(cluster.api(other), queue.name()).produceKinds(1_000);
@@ -169,8 +175,10 @@ class ClusterIT {
   }
 
   @Test
+  @Order(2)
   void findsEverythingAfterAllNodesDiedOrForgotWhoOwnsWhat()
       throws IOException, InterruptedException {
+    TestQueue queue = cluster.unspreadQueue(PARTITIONS);
     List<QueueProduceRequest.Builder> added = new ArrayList<>();
     add(queue, added, "before");
     cluster.killAll();

@@ -8,6 +8,7 @@ import io.querator.client.message.QueueLeaseResponse;
 import io.querator.storage.TestMysql;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,9 +24,11 @@ class ClusterMissingStorageIT {
   private final TestMysql.Database second = TestMysql.database(TestMysql.Kind.MARIADB);
 
   private List<String> further(String node) {
-    return lacking.contains(node)
-        ? List.of()
-        : TestServer.storage(1, second.url(), second.user(), second.password());
+    List<String> flags = new ArrayList<>(List.of(TestCluster.LONG_LEASE));
+    if (!lacking.contains(node)) {
+      flags.addAll(TestServer.storage(1, second.url(), second.user(), second.password()));
+    }
+    return flags;
   }
 
   private static Set<String> owners(TestCluster cluster, TestQueue queue) {

@@ -7,6 +7,7 @@ import io.querator.storage.CutProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +33,7 @@ class ClusterStorageIT {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = new TestCluster(ClusterStorageIT::way);
+    cluster = new TestCluster(ClusterStorageIT::way, _ -> List.of(TestCluster.LONG_LEASE));
   }
 
   @AfterAll

@@ -30,6 +30,7 @@ final class ClusterTlsIT {
     TrialCertificates next = TestCertificates.SECOND.copy();
     List<String> flags =
         List.of(
+            TestCluster.LONG_LEASE,
             "--cluster-tls-certificate=" + used.nodeCertificate(),
             "--cluster-tls-key=" + used.nodeKey(),
             "--cluster-tls-authority=" + used.authority());

@@ -140,7 +140,9 @@ final class PartitionMovesIT {
     for (int i = 1; i <= STORAGES.size(); i++) {
       assertThat(schedules.run("größe 😀").getSkipped()).isFalse();
       assertThat(schedules.run("größe 😀").getSkipped()).isTrue();
-      List<Schedule> before = schedules.list();
+      int skipped = i;
+      List<Schedule> before =
+          await().until(schedules::list, all -> all.getFirst().getSkipped() == skipped);
       server
           .api()
           .ok(

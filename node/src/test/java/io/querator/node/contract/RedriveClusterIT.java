@@ -55,6 +55,7 @@ class RedriveClusterIT {
             .forEach(back::add);
       }
       assertThat(back).containsExactlyInAnyOrderElementsOf(sent);
+      cluster.awaitServing(dead, PARTITIONS);
       assertThat(dead.total()).isZero();
     }
   }

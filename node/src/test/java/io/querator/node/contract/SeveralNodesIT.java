@@ -65,6 +65,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -79,7 +80,15 @@ class SeveralNodesIT {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = new TestCluster();
+    cluster = new TestCluster(_ -> List.of(TestCluster.LONG_LEASE));
+  }
+
+  /// Else their partitions would move whenever a node comes or goes, and still do so in the next
+  /// test.
+  @AfterEach
+  void deleteQueues() {
+    cluster.deleteQueues();
+    await().atMost(PATIENCE).until(() -> cluster.page("c").path("partitions").isEmpty());
   }
 
   private static TestQueue queue(String node) {
@@ -158,17 +167,15 @@ class SeveralNodesIT {
     assertThat(repeated).isEqualTo(added.toBuilder().setRepeated(true).build());
     assertThat(unique.getDuplicatesList()).hasSize(SpreadGroups.GROUPS);
     assertThat(unique.getIdsList()).isEqualTo(added.getIdsList());
-    assertThat(
-            cluster
-                .api("a")
-                .ok(Call.QUEUE_EXPLAIN, QueueExplainRequest.newBuilder().setQueueName(queue.name()))
-                .toString())
-        .contains("The queue keeps partitions 2, 3");
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThat(ExplainIT.explain(cluster.api("a"), queue, "").toString())
+                .contains("The queue keeps partitions 2, 3"));
     a.leaseFirsts("1").forEach(queue::complete);
     a.leaseFirsts("2").forEach(queue::complete);
     a.produce(a.request("3"));
     assertThat(a.totals()).hasSize(2);
-    queue.delete();
   }
 
   @Test
@@ -187,7 +194,9 @@ class SeveralNodesIT {
               .map(id -> TestQueue.retried(id).setDead(true))
               .toArray(QueueRetryItem.Builder[]::new));
     }
-    await().atMost(PATIENCE).until(() -> dead.total() == SpreadGroups.GROUPS);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> dead.total() == SpreadGroups.GROUPS && queue.total() == SpreadGroups.GROUPS);
 
     cluster
         .api("c")
@@ -217,7 +226,6 @@ class SeveralNodesIT {
         assertThat(ItemId.parse(id).partition()).isEqualTo(ItemId.parse(ids.get(i)).partition());
       }
     }
-    queue.delete();
   }
 
   @Test
@@ -228,7 +236,6 @@ class SeveralNodesIT {
     NODES.forEach(node -> groups(node, queue).produce(queue.produceRequest().addItems(item)));
 
     assertThat(groups("a", queue).totals()).containsExactly(3);
-    queue.delete();
   }
 
   // Draining
@@ -269,7 +276,7 @@ class SeveralNodesIT {
   void servesUntilLoadBalancersHaveNoticedThatItLeaves() throws IOException, InterruptedException {
     TestQueue queue = queue("a");
     // not d, which is given nothing for minutes once other tests have killed it
-    cluster.start("f", "--cluster-drain-delay=5m").takeOut("d");
+    cluster.start("f", "--cluster-drain-delay=5m").takeOut("f");
     await().atMost(PATIENCE).until(() -> owned("f") > 0);
 
     cluster.node("f").signal("TERM");
@@ -488,10 +495,15 @@ class SeveralNodesIT {
         cluster.api("a").ok(Call.QUEUE_LEASE, queue.leaseRequest(1, "20s").setClientId("worker"));
 
     for (String node : NODES) {
-      QueueExplainResponse all = ExplainIT.explain(cluster.api(node), queue, "");
-      assertThat(ExplainIT.codes(all)).as(node).containsExactly("busy", "leased");
-      assertThat(all.getReasons(0).getCount()).as(node).isEqualTo(2 * PARTITIONS - 1);
-      assertThat(all.getReasons(1).getText()).as(node).contains("'worker'");
+      // a node that is slow to answer is left out
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> {
+            QueueExplainResponse all = ExplainIT.explain(cluster.api(node), queue, "");
+            assertThat(ExplainIT.codes(all)).as(node).containsExactly("busy", "leased");
+            assertThat(all.getReasons(0).getCount()).as(node).isEqualTo(2 * PARTITIONS - 1);
+            assertThat(all.getReasons(1).getText()).as(node).contains("'worker'");
+          });
       QueueExplainResponse item =
           ExplainIT.explain(cluster.api(node), queue, leased.getItems(0).getId());
       assertThat(item.getAnswer()).as(node).startsWith("'worker' has had it for ");
@@ -641,7 +653,7 @@ class SeveralNodesIT {
                   .status())
           .isEqualTo(200);
     } while (!leased.getItems(0).getId().equals(died.getIds(0)));
-    await().atMost(PATIENCE).until(() -> dead.total() == 1);
+    await().atMost(PATIENCE).until(() -> dead.total() == 1 && queue.total() == 1);
 
     for (String node : NODES) {
       QueueItem found = find(node, queue, waiting.getIds(0));
@@ -729,7 +741,6 @@ class SeveralNodesIT {
       queue.complete(leased);
     }
     assertThat(queue.total()).isZero();
-    queue.delete();
   }
 
   // Versions
@@ -961,8 +972,7 @@ class SeveralNodesIT {
   void letsAClientWaitOnceOverAllNodes() {
     TestQueue queue = queue("a");
     QueueLeaseRequest.Builder request = queue.leaseRequest(1, "1m");
-    CompletableFuture<Answer> waiting = cluster.api("b").later(Call.QUEUE_LEASE, request);
-    await().atMost(PATIENCE).until(() -> queue.stats().getLeaseWaiting() == 1);
+    CompletableFuture<Answer> waiting = waitKnownOn("c", queue, request);
 
     for (String node : NODES) {
       assertThat(cluster.api(node).refused(Call.QUEUE_LEASE, request).getMessage())

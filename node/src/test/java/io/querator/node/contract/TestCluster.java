@@ -5,8 +5,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.querator.client.Call;
+import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLogicalStats;
 import io.querator.client.message.QueueStatsRequest;
+import io.querator.client.message.QueuesDeleteRequest;
+import io.querator.client.message.QueuesListRequest;
 import io.querator.node.NodeProcess;
 import io.querator.storage.TestDirectories;
 import io.querator.storage.TestPorts;
@@ -42,6 +45,12 @@ import java.util.stream.Stream;
 /// the test has taken out, as a load balancer would.
 final class TestCluster implements AutoCloseable {
   static final String SECRET = "a secret of this test";
+
+  /// A flag for tests in which no seed dies. With the usual lease a busy machine causes failovers
+  /// that no test has asked for.
+  static final String LONG_LEASE = "--cluster-lease=4s";
+
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /// A node that was away is kept from owning partitions for up to five minutes.
@@ -184,7 +193,7 @@ final class TestCluster implements AutoCloseable {
   /// What a node tells of the cluster.
   JsonNode page(String name) {
     try {
-      return new ObjectMapper().readTree(api(name).get("/cluster").body());
+      return JSON.readTree(api(name).get("/cluster").body());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -256,13 +265,26 @@ final class TestCluster implements AutoCloseable {
   /// A new queue, whose leases end after three seconds, and of which each node owns as many
   /// partitions.
   TestQueue queue(int partitions) {
-    TestQueue queue =
-        TestQueue.create(
-            api,
-            TestServer.freshName(),
-            info -> info.setRequestedPartitions(partitions).setLeaseTimeout("3s"));
+    TestQueue queue = unspreadQueue(partitions);
     awaitSpread(queue, partitions);
     return queue;
+  }
+
+  /// As [#queue], whoever owns its partitions.
+  TestQueue unspreadQueue(int partitions) {
+    return TestQueue.create(
+        api,
+        TestServer.freshName(),
+        info -> info.setRequestedPartitions(partitions).setLeaseTimeout("3s"));
+  }
+
+  void deleteQueues() {
+    for (QueueInfo queue :
+        api.ok(Call.QUEUES_LIST, QueuesListRequest.newBuilder()).getItemsList()) {
+      api.ok(
+          Call.QUEUES_DELETE,
+          QueuesDeleteRequest.newBuilder().setQueueName(queue.getQueueName()).setForce(true));
+    }
   }
 
   /// Who owns a queue's partitions that are served, by their numbers, as the first node says.
@@ -283,7 +305,7 @@ final class TestCluster implements AutoCloseable {
     int each = partitions / nodes.size();
     await()
         .atMost(SPREAD)
-        .pollInterval(Duration.ofMillis(50))
+        .pollInterval(Duration.ofMillis(200))
         .until(() -> {
           Collection<String> owners = owners(queue).values();
           return names().stream().allMatch(name -> Collections.frequency(owners, name) == each);
