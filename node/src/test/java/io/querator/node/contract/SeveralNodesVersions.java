@@ -1,0 +1,130 @@
+package io.querator.node.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.client.Call;
+import io.querator.client.message.ClusterNodeRequest;
+import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.QueueClearRequest;
+import io.querator.client.message.QueueFlow;
+import io.querator.client.message.QueueLeaseRequest;
+import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueRetryItem;
+import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.StorageItemsSearchRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// A node of an older version among the others. Run by [SeveralNodesIT].
+abstract class SeveralNodesVersions extends SeveralNodes {
+  SeveralNodesVersions(TestCluster cluster) {
+    super(cluster);
+  }
+
+  /// Waits until each of the three nodes can do this much, as far as they know.
+  private void awaitLevel(int featureLevel) {
+    for (String node : NODES) {
+      await()
+          .atMost(PATIENCE)
+          .until(() -> cluster.page(node).path("feature_level").asInt() == featureLevel);
+    }
+  }
+
+  @Test
+  void doesWhatAllOfItsNodesCan() throws IOException, InterruptedException {
+    TestQueue queue = queue("a");
+    int level = cluster.page("a").path("feature_level").asInt();
+    TestQueue ranked = queue("a");
+    ranked.produce(ranked.ranked("1"));
+    cluster.startOfLevel("e", 1).takeOut("e");
+    staysDrainedUntilPeopleSaySo("e");
+
+    awaitLevel(1);
+    await().atMost(PATIENCE).until(() -> cluster.page("e").path("feature_level").asInt() == 1);
+    PartitionsMoveRequest.Builder move =
+        PartitionsMoveRequest.newBuilder().setQueueName(queue.name()).setStorage("default");
+    assertThat(cluster.api("a").refused(Call.PARTITIONS_MOVE, move).getMessage())
+        .isEqualTo("partitions cannot be moved; a node of the cluster is too old");
+    assertThat(traces("a", queue)).isEmpty();
+    QueueProduceItem delayed = TestQueue.item("a").toBuilder().setDelay("1h").build();
+    assertThat(
+            cluster
+                .api("a")
+                .refused(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(delayed))
+                .getMessage())
+        .isEqualTo("headers and delay are invalid; a node of the cluster is too old");
+    assertThat(cluster.api("a").refused(Call.QUEUE_PRODUCE, queue.ranked("1")).getMessage())
+        .isEqualTo("priority is invalid; a node of the cluster is too old");
+    assertThat(cluster.api("a").refused(Call.STORAGE_ITEMS_IMPORT, urgent(queue, 0)).getMessage())
+        .isEqualTo("priority is invalid; a node of the cluster is too old");
+    var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name());
+    assertThat(cluster.api("a").refused(Call.STORAGE_ITEMS_SEARCH, search).getMessage())
+        .isEqualTo("items cannot be searched; a node of the cluster is too old");
+    var clear =
+        QueueClearRequest.newBuilder().setQueueName(queue.name()).setQueue(true).setTenant("a");
+    assertThat(cluster.api("a").refused(Call.QUEUE_CLEAR, clear).getMessage())
+        .isEqualTo("tenant and group are invalid; a node of the cluster is too old")
+        .isEqualTo(
+            cluster
+                .api("a")
+                .refused(Call.STORAGE_ITEMS_LIST, queue.listRequest().setGroup("g"))
+                .getMessage());
+    Schedule.Builder schedule = TestSchedules.paused("a").setQueueName(queue.name());
+    assertThat(cluster.api("a").refused(Call.SCHEDULES_PUT, schedule).getMessage())
+        .isEqualTo("schedules cannot be used; a node of the cluster is too old");
+    QueueFlow flow = QueueFlow.newBuilder().setPatience("1m").build();
+    assertThat(
+            cluster
+                .api("a")
+                .refused(Call.QUEUES_UPDATE, queue.info().toBuilder().setFlow(flow))
+                .getMessage())
+        .isEqualTo("flow is invalid; a node of the cluster is too old");
+    on("e", queue).produce("through the older node");
+    QueueLeaseResponse leased = on("a", queue).lease(1);
+    assertThat(leased.getItemsCount()).isEqualTo(1);
+    QueueRetryItem plain =
+        QueueRetryItem.newBuilder().setId(leased.getItems(0).getId()).setDead(true).build();
+    for (QueueRetryItem later :
+        List.of(
+            plain.toBuilder().setDelay("1h").build(), plain.toBuilder().setError("no").build())) {
+      assertThat(cluster.api("a").refused(Call.QUEUE_RETRY, retry(leased, later)).getMessage())
+          .isEqualTo("delay and error are invalid; a node of the cluster is too old");
+    }
+    cluster.api("a").ok(Call.QUEUE_RETRY, retry(leased, plain));
+    QueueLeaseRequest.Builder request = queue.leaseRequest(1, "1m");
+    CompletableFuture<Answer> waiting = waitKnownOn("e", queue, request);
+    on("a", queue).produce("for who waits on the older node");
+    assertThat(waiting.join().status()).isEqualTo(200);
+    assertThat(cluster.stop("e", "TERM")).isZero();
+    awaitLevel(level);
+  }
+
+  /// Several nodes may drain it at one time, so that one of them comes after the first order.
+  private void staysDrainedUntilPeopleSaySo(String older) {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> node(older).path("state").asText().equals("draining") && owned(older) == 0);
+    await()
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> {
+          boolean active = node(older).path("state").asText().equals("active");
+          order("a", Call.CLUSTER_UNDRAIN, ClusterNodeRequest.newBuilder().setNode(older));
+          return active;
+        });
+  }
+
+  private QueueRetryRequest.Builder retry(QueueLeaseResponse leased, QueueRetryItem item) {
+    return QueueRetryRequest.newBuilder()
+        .setQueueName(leased.getQueueName())
+        .setPartition(leased.getPartition())
+        .addItems(item);
+  }
+}

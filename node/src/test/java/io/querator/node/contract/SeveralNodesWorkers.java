@@ -1,0 +1,153 @@
+package io.querator.node.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.client.Call;
+import io.querator.client.message.QueueExtendRequest;
+import io.querator.client.message.QueueItem;
+import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.Reply;
+import io.querator.client.message.StorageItemsDeleteRequest;
+import io.querator.client.message.StorageItemsFindRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// The calls of workers through any node. Run by [SeveralNodesIT].
+abstract class SeveralNodesWorkers extends SeveralNodes {
+  SeveralNodesWorkers(TestCluster cluster) {
+    super(cluster);
+  }
+
+  /// Whichever node is asked, and wherever the partition is.
+  @Test
+  void extendsCompletesAndLeasesNextThroughAnyNode() {
+    TestQueue queue = queue("a");
+    List<String> payloads = IntStream.range(0, 12).mapToObj(Integer::toString).toList();
+    for (int i = 0; i < payloads.size(); i++) {
+      on(NODES.get(i % 3), queue).produce(payloads.get(i));
+    }
+    List<String> got = new ArrayList<>();
+    QueueNextRequest.Builder next =
+        QueueNextRequest.newBuilder()
+            .setQueueName(queue.name())
+            .setClientId("worker")
+            .setBatchSize(1)
+            .setRequestTimeout("20s");
+
+    for (int i = 0; i < payloads.size(); i++) {
+      QueueLeaseResponse leased = cluster.api(NODES.get(i % 3)).ok(Call.QUEUE_NEXT, next);
+      got.addAll(TestQueue.payloads(leased));
+      next.setPartition(leased.getPartition()).clearIds().addAllIds(TestQueue.ids(leased));
+      QueueExtendRequest.Builder extend =
+          QueueExtendRequest.newBuilder()
+              .setQueueName(queue.name())
+              .setPartition(leased.getPartition())
+              .addAllIds(next.getIdsList());
+      assertThat(cluster.api(NODES.get((i + 1) % 3)).ok(Call.QUEUE_EXTEND, extend).getItemsList())
+          .singleElement()
+          .matches(item -> !item.getLost());
+    }
+    QueueLeaseResponse none = cluster.api("a").ok(Call.QUEUE_NEXT, next.clearRequestTimeout());
+
+    assertThat(got).containsExactlyInAnyOrderElementsOf(payloads);
+    assertThat(none.getItemsList()).isEmpty();
+    assertThat(none.getLostList()).isEmpty();
+    assertThat(queue.total()).isZero();
+  }
+
+  /// A key has one home, so at least two of the nodes ask another one.
+  @Test
+  void tellsTheIdsOfItemsThroughAnyNode() {
+    TestQueue queue = queue("a");
+    QueueProduceRequest.Builder request = queue.produceRequest("a", "b").setIdempotencyKey("key");
+
+    Reply first = produce("a", request, "application/protobuf");
+
+    assertThat(first.getIdsList()).hasSize(2);
+    Reply again = first.toBuilder().setRepeated(true).build();
+    for (String node : NODES) {
+      assertThat(produce(node, request, "application/protobuf")).as(node).isEqualTo(again);
+      assertThat(produce(node, request, "application/json;fields=all")).as(node).isEqualTo(again);
+      assertThat(produce(node, request, "application/json"))
+          .as(node)
+          .isEqualTo(Reply.newBuilder().setCode(200).build());
+    }
+    QueueLeaseResponse leased = on("b", queue).lease(2);
+    assertThat(leased.getPartition()).isEqualTo(first.getPartition());
+    assertThat(TestQueue.ids(leased)).isEqualTo(first.getIdsList());
+  }
+
+  @Test
+  void keepsTheTraceOfARequestThroughAnyNode() {
+    for (String node : NODES) {
+      assertThat(traces(node, queue(node))).as(node).containsOnly(TRACE);
+    }
+  }
+
+  @Test
+  void findsAndDeletesItemsThroughAnyNode() {
+    TestQueue dead = queue("a");
+    TestQueue queue =
+        TestQueue.create(
+            cluster.api("a"),
+            TestServer.freshName(),
+            info -> info.setRequestedPartitions(PARTITIONS).setDeadQueue(dead.name()));
+    Reply waiting = produce("a", queue.produceRequest("a"), "application/protobuf");
+    Reply died = produce("b", queue.produceRequest("b"), "application/protobuf");
+    QueueLeaseResponse leased;
+    do {
+      leased = queue.lease(1);
+      assertThat(
+              queue
+                  .retry(
+                      leased.getPartition(),
+                      TestQueue.retried(leased.getItems(0).getId())
+                          .setDead(leased.getItems(0).getId().equals(died.getIds(0))))
+                  .status())
+          .isEqualTo(200);
+    } while (!leased.getItems(0).getId().equals(died.getIds(0)));
+    await().atMost(PATIENCE).until(() -> dead.total() == 1 && queue.total() == 1);
+
+    for (String node : NODES) {
+      QueueItem found = find(node, queue, waiting.getIds(0));
+      assertThat(found.getPartition()).as(node).isEqualTo(waiting.getPartition());
+      assertThat(found.getItem().getPayload().toStringUtf8()).isEqualTo("a");
+      assertThat(find(node, dead, died.getIds(0)).getItem().getDeadFrom()).isEqualTo(queue.name());
+    }
+    for (String node : NODES) {
+      StorageItemsDeleteRequest.Builder request =
+          StorageItemsDeleteRequest.newBuilder()
+              .setQueueName(queue.name())
+              .setPartition(waiting.getPartition())
+              .addIds(waiting.getIds(0));
+      assertThat(
+              cluster
+                  .api(node)
+                  .send(
+                      Call.STORAGE_ITEMS_DELETE,
+                      request,
+                      Encoding.any(),
+                      "application/json;fields=all")
+                  .status())
+          .isEqualTo(200);
+      assertThat(queue.total()).as(node).isZero();
+    }
+  }
+
+  private QueueItem find(String node, TestQueue queue, String id) {
+    return cluster
+        .api(node)
+        .ok(
+            Call.STORAGE_ITEMS_FIND,
+            StorageItemsFindRequest.newBuilder().setQueueName(queue.name()).setId(id));
+  }
+
+  private Reply produce(String node, QueueProduceRequest.Builder request, String accept) {
+    return cluster.api(node).send(Call.QUEUE_PRODUCE, request, Encoding.any(), accept).reply();
+  }
+}
