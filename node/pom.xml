@@ -220,6 +220,14 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
+      <!-- The modules that follow wait for these tests, so they take two processors. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- Tests that bound how long something takes do not share the processors. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

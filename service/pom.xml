@@ -58,6 +58,14 @@
 
   <build>
     <plugins>
+      <!-- The modules that follow wait for these tests, so they take two processors. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- The node's tests use its test doubles. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
