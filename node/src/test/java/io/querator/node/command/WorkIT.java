@@ -44,6 +44,8 @@ final class WorkIT {
         .atMost(User.PATIENCE)
         .untilAsserted(
             () -> assertThat(user.items(queue + "-dead", "error")).containsExactly(error));
+    // it leaves its queue only after it has arrived
+    await().atMost(User.PATIENCE).until(() -> !user.items(queue, "error").contains(error));
   }
 
   @Test

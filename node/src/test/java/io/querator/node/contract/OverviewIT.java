@@ -8,7 +8,6 @@ import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -70,11 +69,12 @@ class OverviewIT {
                 .build());
     assertThat(first).isNotEmpty();
     await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> overview(queue.name(), "", "", 0).getItems(0).getProducedCount() == 60);
-    QueueOverview later = overview(queue.name(), "", "", 0).getItems(0);
-    assertThat(later.getProducedList().stream().mapToInt(count -> count).sum()).isEqualTo(3);
-    assertThat(later.getInRate()).isEqualTo(3 / 60.0);
+        .untilAsserted(() -> {
+          QueueOverview later = overview(queue.name(), "", "", 0).getItems(0);
+          assertThat(later.getProducedCount()).isEqualTo(60);
+          assertThat(later.getProducedList().stream().mapToInt(count -> count).sum()).isEqualTo(3);
+          assertThat(later.getInRate()).isEqualTo(3 / 60.0);
+        });
   }
 
   @Test

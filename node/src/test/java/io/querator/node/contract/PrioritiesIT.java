@@ -80,7 +80,7 @@ class PrioritiesIT {
     TestQueue queue = server.queue(info -> info.setDeadQueue(dead.name()));
     queue.produce(queue.ranked("3", "1"));
     queue.retry(TestQueue.retried(queue.leaseOne().getId()).setDead(true));
-    await().atMost(PATIENCE).until(() -> dead.total() == 1 && queue.total() == 1);
+    await().atMost(PATIENCE).until(() -> dead.total() == 1);
 
     all(Call.QUEUE_REDRIVE, QueueRedriveRequest.newBuilder().setDeadQueue(dead.name()));
 

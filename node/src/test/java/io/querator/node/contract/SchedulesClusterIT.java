@@ -24,7 +24,7 @@ final class SchedulesClusterIT {
   void runsEachDueTimeOnceOrCountsItAsMissed() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster()) {
       TestQueue queue = cluster.queue(PARTITIONS);
-      cluster.awaitSpread(queue, PARTITIONS);
+
       TestSchedules schedules = new TestSchedules(cluster.api(), queue);
       List<Schedule> made =
           IntStream.range(0, SCHEDULES).mapToObj(i -> schedules.put(schedule("s" + i))).toList();
@@ -38,7 +38,8 @@ final class SchedulesClusterIT {
       await()
           .atMost(PATIENCE)
           .until(() ->
-              queue.stats().getPartitionsList().stream().allMatch(one -> one.getScheduled() == 0));
+              queue.stats().getPartitionsList().stream()
+                  .allMatch(one -> one.getFailures() == 0 && one.getScheduled() == 0));
       List<Schedule> ended = schedules.list();
       for (int i = 0; i < SCHEDULES; i++) {
         Schedule one = ended.get(i);

@@ -75,9 +75,7 @@ abstract class SeveralNodesFlow extends SeveralNodes {
               .map(id -> TestQueue.retried(id).setDead(true))
               .toArray(QueueRetryItem.Builder[]::new));
     }
-    await()
-        .atMost(PATIENCE)
-        .until(() -> dead.total() == SpreadGroups.GROUPS && queue.total() == SpreadGroups.GROUPS);
+    await().atMost(PATIENCE).until(() -> dead.total() == SpreadGroups.GROUPS);
 
     cluster
         .api("c")

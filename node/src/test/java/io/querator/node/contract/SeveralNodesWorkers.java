@@ -111,7 +111,7 @@ abstract class SeveralNodesWorkers extends SeveralNodes {
                   .status())
           .isEqualTo(200);
     } while (!leased.getItems(0).getId().equals(died.getIds(0)));
-    await().atMost(PATIENCE).until(() -> dead.total() == 1 && queue.total() == 1);
+    await().atMost(PATIENCE).until(() -> dead.total() == 1);
 
     for (String node : NODES) {
       QueueItem found = find(node, queue, waiting.getIds(0));

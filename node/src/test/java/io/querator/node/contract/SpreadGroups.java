@@ -50,7 +50,7 @@ record SpreadGroups(ApiClient api, TestQueue queue) {
 
   /// How many items each partition has that has any.
   List<Integer> totals() {
-    return queue.stats().getPartitionsList().stream()
+    return queue.counted().stream()
         .map(QueuePartitionStats::getTotal)
         .filter(total -> total > 0)
         .toList();

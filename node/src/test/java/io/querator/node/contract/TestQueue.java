@@ -33,11 +33,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /// A queue on a server, with the calls that most tests make. A call that is refused fails the test
 /// unless the method says otherwise.
 public final class TestQueue {
+  private static final Duration COUNTING = Duration.ofSeconds(10);
+
   private final ApiClient api;
   private final String name;
 
@@ -96,7 +99,20 @@ public final class TestQueue {
 
   /// Items of all partitions, queued and leased.
   int total() {
-    return stats().getPartitionsList().stream().mapToInt(QueuePartitionStats::getTotal).sum();
+    return counted().stream().mapToInt(QueuePartitionStats::getTotal).sum();
+  }
+
+  /// The stats of all partitions. One that moves, still counts, or whose node is slow to answer has
+  /// no exact figures, so it is waited for, up to [#COUNTING].
+  List<QueuePartitionStats> counted() {
+    long begun = System.nanoTime();
+    List<QueuePartitionStats> partitions = stats().getPartitionsList();
+    while (partitions.stream().anyMatch(one -> one.getFailures() < 0)
+        && System.nanoTime() - begun < COUNTING.toNanos()) {
+      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+      partitions = stats().getPartitionsList();
+    }
+    return partitions;
   }
 
   // Items
