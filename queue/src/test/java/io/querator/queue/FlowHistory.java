@@ -22,7 +22,7 @@ final class FlowHistory {
   private static final long SECOND = 1_000_000;
   private static final List<String> TENANTS = List.of("", "", "free", "two", "slow", "paused");
 
-  /// If so many are held back, the others wait.
+  /// It has 32 lanes, of which the items without a tenant take one for each priority.
   private static final int TENANTS_IN_SMALL_MEMORY = 27;
 
   private final SplittableRandom random;
@@ -98,11 +98,19 @@ final class FlowHistory {
     afterTurn.forEach(Runnable::run);
     afterTurn.clear();
     if (waiter != null && collect(waiter, roomy && undisturbed).isEmpty()) {
-      if (roomy || model.tenantsHeldBack() < TENANTS_IN_SMALL_MEMORY) {
-        assertThat(model.due()).as("withheld").isEmpty();
-      }
+      checkNothingIsWithheld();
       assertThat(loop.loop.stats().ready()).as("published as ready").isZero();
     }
+  }
+
+  /// Only a tenant may have to wait, and only while memory is full of others that are held back.
+  private void checkNothingIsWithheld() {
+    assertThat(model.due(_ -> true))
+        .as("withheld")
+        .allMatch(item ->
+            !roomy
+                && !item.flow.tenant().isEmpty()
+                && model.tenantsHeldBack() >= TENANTS_IN_SMALL_MEMORY);
   }
 
   private List<LeasedItem> collect(Waiter waiter, boolean byPriority) {

@@ -12,10 +12,13 @@ import io.querator.storage.TenantRule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What a partition with tenants, groups, limits and unique items must do, as a plain list. Knows
@@ -48,6 +51,10 @@ final class FlowModel {
       flow = ItemExtra.decode(FlowHarness.content(text).extra()).flow();
       state = dueAt > now ? State.SCHEDULED : State.WAITING;
       until = dueAt;
+    }
+
+    private ItemFlow lane() {
+      return new ItemFlow(flow.priority(), flow.tenant(), "");
     }
 
     private boolean sharesGroup(Item other) {
@@ -131,10 +138,11 @@ final class FlowModel {
       assertThat(obstacle(item)).as("what holds %s back", text).isEmpty();
       assertThat(got.attempts()).as("attempts of %s", text).isEqualTo(++item.attempts);
       if (byPriority && item.flow.priority() > Strand.PRIORITY_FIRST) {
-        assertThat(due())
+        assertThat(
+                due(other ->
+                    other.flow.priority() < item.flow.priority() && !other.flow.tenant().isEmpty()))
             .as("passed over by %s", text)
-            .noneMatch(other ->
-                other.flow.priority() < item.flow.priority() && !other.flow.tenant().isEmpty());
+            .isEmpty();
       }
       if (item.seen && !item.flow.group().isEmpty()) {
         assertThat(got.id()).isNotEqualTo(item.id);
@@ -162,21 +170,27 @@ final class FlowModel {
     }
   }
 
-  /// What a new call could certainly get.
-  List<Item> due() {
+  /// What a new call could certainly get of the items that are `wanted`.
+  List<Item> due(Predicate<Item> wanted) {
     return in(State.WAITING)
+        .filter(wanted)
         .filter(
             item -> flow.limit().rate() == 0 && limit(item).rate() == 0 && obstacle(item).isEmpty())
         .filter(item -> in(State.LEASED).noneMatch(item::sharesGroup))
         .toList();
   }
 
-  /// Counted for each priority.
-  long tenantsHeldBack() {
-    Function<Item, ItemFlow> lane =
-        item -> new ItemFlow(item.flow.priority(), item.flow.tenant(), "");
-    return items.stream().filter(item -> item.state != State.SCHEDULED).map(lane).distinct().count()
-        - due().stream().map(lane).distinct().count();
+  /// The tenants that a group or a limit holds back, counted for each priority. Memory keeps them
+  /// even if all their items are leased, since it reads on only when they may go.
+  int tenantsHeldBack() {
+    Set<ItemFlow> lanes =
+        items.stream()
+            .filter(item -> item.state != State.SCHEDULED && !item.flow.tenant().isEmpty())
+            .filter(item -> !item.flow.group().isEmpty() || !limit(item).equals(FlowLimit.NONE))
+            .map(Item::lane)
+            .collect(Collectors.toCollection(HashSet::new));
+    due(_ -> true).forEach(item -> lanes.remove(item.lane()));
+    return lanes.size();
   }
 
   private String obstacle(Item item) {

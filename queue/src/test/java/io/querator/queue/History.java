@@ -23,6 +23,7 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.QueueDefinition.RetryRule;
+import io.querator.storage.StoredItem;
 import io.querator.storage.Strand;
 import io.querator.storage.memory.MemoryPartitionStore;
 import io.querator.storage.setting.ByteSize;
@@ -149,9 +150,7 @@ final class History {
     reference = random.nextInt(4) == 0 ? "x".repeat(1_000) : "";
     double rate = random.nextInt(3) == 0 ? 0 : random.nextDouble(0.15);
     faults = new SwitchedFaults(Faults.seeded(random.split(), rate));
-    store =
-        new FaultyPartitionStore(
-            backing, faults, item -> item.content().reference().equals(POISON));
+    store = new FaultyPartitionStore(backing, faults, this::refuses);
     int window = random.nextInt(2, 40);
     PartitionLimits limits =
         new PartitionLimits(
@@ -188,6 +187,14 @@ final class History {
     listen(source);
     listen(dead);
     faults.duringCommit = this::whileATurnIsWritten;
+  }
+
+  private boolean refuses(StoredItem item) {
+    boolean poison = item.content().reference().equals(POISON);
+    if (poison) {
+      model.turnRefused();
+    }
+    return poison;
   }
 
   private QueueSettings settings() {
@@ -291,9 +298,9 @@ final class History {
 
   /// Tells the model every outcome that is there.
   private void settle() {
-    model.releasesBeforeStep.clear();
     calls.removeIf(this::settled);
     waiters.keySet().removeIf(this::answered);
+    model.stepTold();
     if (cleared) {
       // those too that have become known since, perhaps by a lease of the same step
       model.touchAll();

@@ -78,8 +78,11 @@ final class Model {
 
   private final Map<String, Integer> perhapsReleased = new HashMap<>();
 
-  /// A step may have several turns, of which one leases an item and a later one releases it.
-  final Map<String, Integer> releasesBeforeStep = new HashMap<>();
+  /// Empty but in a step whose turn was refused. Its commands are then repeated in turns of their
+  /// own, of which one may lease an item and a later one release it.
+  private final Map<String, Integer> releasesBeforeSplit = new HashMap<>();
+
+  private boolean split;
 
   /// Ids under which nothing is stored any more.
   private final Set<ItemId> deleted = new HashSet<>();
@@ -164,13 +167,26 @@ final class Model {
     events.add(new Told(event, uncertain));
     if (event instanceof Event.Released(var key, var names, _)) {
       names.forEach(name -> released.add(name + "@" + key));
-      names.forEach(name -> releasesBeforeStep.putIfAbsent(name, releases.getOrDefault(name, 0)));
+      if (split) {
+        names.forEach(
+            name -> releasesBeforeSplit.putIfAbsent(name, releases.getOrDefault(name, 0)));
+      }
       Map<String, Integer> counts = uncertain ? perhapsReleased : releases;
       Set.copyOf(names).forEach(name -> counts.merge(name, 1, Integer::sum));
     }
     if (event instanceof Event.Released || event instanceof Event.Retried) {
       names(event).forEach(name -> ended.add(name + "@" + event.partition()));
     }
+  }
+
+  void turnRefused() {
+    split = true;
+  }
+
+  /// All outcomes of a step have been told.
+  void stepTold() {
+    split = false;
+    releasesBeforeSplit.clear();
   }
 
   void deleted(List<ItemId> items) {
@@ -256,7 +272,7 @@ final class Model {
       assertThat(item.extra().releases())
           .as("releases of " + name)
           .isBetween(
-              releasesBeforeStep.getOrDefault(name, known),
+              releasesBeforeSplit.getOrDefault(name, known),
               known + perhapsReleased.getOrDefault(name, 0));
       assertThat(gone.getOrDefault(key, Set.of())).as("never comes back").doesNotContain(name);
       LeasedItem before = lastLease.put(name + "@" + key, item);
@@ -430,6 +446,7 @@ final class Model {
         attempts.put(lease.positions()[i], lease.attempts()[i]);
       }
     }
+    Map<String, Row> before = rows.getOrDefault(key, Map.of());
     Map<String, Row> found = new HashMap<>();
     for (StoredItem item : read(key)) {
       long position = item.position();
@@ -450,10 +467,12 @@ final class Model {
               : item.head().isQueued() ? Kind.READY : waiting(item.head().dueAt());
       String name = name(item.content());
       ItemId id = ItemId.of(key, item.head());
-      if (ids.put(id, name) == null || row(key, name).head().position() != position) {
+      if (ids.put(id, name) == null || row(before, name).head().position() != position) {
         placed(id, item);
       }
-      assertThat(deleted).as("what was deleted").doesNotContain(id);
+      if (deleted.contains(id)) {
+        throw new AssertionError("deleted, but stored: " + id);
+      }
       Row row =
           lease == null
               ? new Row(kind, item.head(), 0, item.head().attempts(), 0, "")

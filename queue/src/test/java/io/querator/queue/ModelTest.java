@@ -35,7 +35,7 @@ final class ModelTest {
 
   @Test
   void holdsTheInvariantsInRandomHistories() {
-    run(HISTORIES, seed -> new History(seed).run(STEPS));
+    run(Integer.getInteger("querator.histories", HISTORIES), seed -> new History(seed).run(STEPS));
   }
 
   @Test
@@ -43,6 +43,16 @@ final class ModelTest {
     run(
         Integer.getInteger("querator.flow.histories", 100),
         seed -> new FlowHistory(seed).run(STEPS));
+  }
+
+  @Test
+  void allowsALeaseBeforeAReleaseOfTheSameRefusedTurn() {
+    new History(37707584792536L).run(STEPS);
+  }
+
+  @Test
+  void allowsATenantToWaitWhileMemoryIsFullOfOthersThatAreHeldBack() {
+    new FlowHistory(37739337093837L).run(STEPS);
   }
 
   @Test
