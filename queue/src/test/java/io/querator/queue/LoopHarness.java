@@ -36,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// One partition on the in-memory store, its loop stepped by hand.
 final class LoopHarness {
@@ -78,6 +79,9 @@ final class LoopHarness {
 
   /// Is sent these items, and says whether it has them for certain.
   Predicate<List<DeadItem>> recipient = _ -> true;
+
+  /// Makes the store of the loops that are opened from now on.
+  UnaryOperator<PartitionStore> aroundStore = UnaryOperator.identity();
 
   Mailbox mailbox;
   PartitionLoop loop;
@@ -184,7 +188,8 @@ final class LoopHarness {
   private PartitionLoop opened() {
     Opened opened = take();
     PartitionLoop loop =
-        new PartitionLoop(3, KEY, refusing(), opened, settings, room, mailbox, context);
+        new PartitionLoop(
+            3, KEY, aroundStore.apply(refusing()), opened, settings, room, mailbox, context);
     loop.open();
     return loop;
   }

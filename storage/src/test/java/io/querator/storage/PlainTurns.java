@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The turns in which a plain item is produced, leased and completed. Their statements are
-/// recorded, so that no feature makes plain queues pay unnoticed.
+/// The turns in which a plain item is produced, leased, completed, retried, scheduled with a key,
+/// and cleared. Their statements are recorded, so that no feature makes plain queues pay unnoticed.
 public final class PlainTurns {
   private PlainTurns() {}
 
@@ -25,7 +25,15 @@ public final class PlainTurns {
         Stream.of(
                 new BatchBuilder(opened, token).items(Samples.item(opened, 1)),
                 new BatchBuilder(opened, token).leases(Samples.lease(opened, 1, 1)),
-                new BatchBuilder(opened, token).removed(Samples.positions(opened, 1, 1)))
+                new BatchBuilder(opened, token).removed(Samples.positions(opened, 1, 1)),
+                new BatchBuilder(opened, token)
+                    .moves(new Move(1, 2, Samples.NOW, ItemHead.READY, 1, null))
+                    .endedLeases(1),
+                new BatchBuilder(opened, token)
+                    .items(Samples.scheduled(opened, 1, Samples.NOW))
+                    .keys(
+                        new KeyEntry(KeyHash.of('i', "key"), 1, KeyHash.of('r', "request"), 1, 1)),
+                new BatchBuilder(opened, token).lowWater(new LowWater(2, -1)))
             .map(batch -> statement.apply(batch.build()).strip())
             .collect(Collectors.joining("\n\n"));
 
