@@ -13,7 +13,6 @@ import io.querator.queue.Outcome;
 import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
 import io.querator.service.ServedQueue.View;
-import io.querator.storage.Catalogue;
 import io.querator.storage.FlowLimit;
 import io.querator.storage.ItemContent;
 import io.querator.storage.ItemExtra;
@@ -25,16 +24,21 @@ import io.querator.storage.QueueDefinition.Pause;
 import io.querator.storage.QueueDefinition.RetryRule;
 import io.querator.storage.Strand;
 import io.querator.storage.TenantRule;
+import io.querator.storage.database.Database;
+import io.querator.storage.memory.MemoryAccessLog;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One queue on a service that can be started again, and whose clock can be put forward. Items are
@@ -45,20 +49,38 @@ final class HomesHarness implements AutoCloseable {
   private final InstantSource steady = new SteadyClock(InstantSource.system());
   private final AtomicLong skippedSeconds = new AtomicLong();
   final InstantSource clock = () -> steady.instant().plusSeconds(skippedSeconds.get());
-  private final List<Storage> storages =
-      List.of(new Storage("default", new MemoryPartitionStore(clock), 1));
-  private final Catalogue catalogue = new MemoryCatalogue();
+  private final Function<InstantSource, Database> open;
   private final Flow flow;
-  private TestService service = start();
+  private TestService service;
 
   /// @param limit of each tenant
   HomesHarness(int partitions, FlowLimit limit) {
+    this(inMemory(), partitions, limit);
+  }
+
+  /// @param open gives the same data at each start
+  HomesHarness(Function<InstantSource, Database> open, int partitions, FlowLimit limit) {
+    this.open = open;
+    service = start();
     flow = new Flow(Duration.ZERO, FlowLimit.NONE, 0, List.of(new TenantRule("", 0, limit)));
     service.create("queue", definition(partitions));
   }
 
+  static Function<InstantSource, Database> inMemory() {
+    Map<InstantSource, Database> made = new HashMap<>();
+    return clock ->
+        made.computeIfAbsent(
+            clock,
+            _ ->
+                new Database(
+                    new MemoryPartitionStore(clock), new MemoryCatalogue(), new MemoryAccessLog()));
+  }
+
   private TestService start() {
-    return new TestService(ServiceSettings.DEFAULT, storages, catalogue, clock).started();
+    Database database = open.apply(clock);
+    List<Storage> storages = List.of(new Storage("default", database.store(), 1));
+    return new TestService(ServiceSettings.DEFAULT, storages, database.catalogue(), clock)
+        .started();
   }
 
   private QueueDefinition definition(int partitions) {
