@@ -24,7 +24,7 @@ final class FlowControl {
   final Anchors anchors = new Anchors();
   final Vacancy vacancy = new Vacancy();
 
-  /// Items that were dealt by priority since the last overdue one.
+  /// Items that were dealt ahead of lower ones since the last overdue one.
   long sinceOverdue;
 
   private final PartitionMemory memory;

@@ -59,7 +59,7 @@ final class NextItems {
   /// Deals what [#peek] gave.
   void take(StoredItem item) {
     ItemHead head = item.head();
-    flow.sinceOverdue = Strand.priority(head.dueAt()) > firstPriority() ? 0 : flow.sinceOverdue + 1;
+    countTowardsOverdue(Strand.priority(head.dueAt()));
     flow.delivered(head);
     if (Strand.isKeyed(head.dueAt())) {
       rows.dealt(head);
@@ -120,10 +120,24 @@ final class NextItems {
     return next;
   }
 
-  /// The first that has an item which may go, or a line that is yet to be read.
+  /// An item that passes nobody does not count, or each rare urgent one would yield to the backlog.
+  private void countTowardsOverdue(int priority) {
+    if (priority > firstPriority()) {
+      flow.sinceOverdue = 0;
+    } else if (firstPriorityFrom(priority + 1) <= Strand.PRIORITY_LAST) {
+      flow.sinceOverdue++;
+    }
+  }
+
   private int firstPriority() {
-    int priority = Strand.PRIORITY_FIRST;
-    while (priority < Strand.PRIORITY_LAST
+    return Math.min(Strand.PRIORITY_LAST, firstPriorityFrom(Strand.PRIORITY_FIRST));
+  }
+
+  /// The first that has an item which may go, or a line that is yet to be read; else one beyond the
+  /// last.
+  private int firstPriorityFrom(int from) {
+    int priority = from;
+    while (priority <= Strand.PRIORITY_LAST
         && flow.strands.ranking(priority).size() == 0
         && !memory.lines.isBehind(priority)) {
       priority++;

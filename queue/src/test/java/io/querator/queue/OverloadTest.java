@@ -38,8 +38,7 @@ final class OverloadTest {
 
     urgent.sort(null);
     assertThat(normal.getLast()).isGreaterThan(PATIENCE.multipliedBy(5));
-    // one tick for its own turn, and one for an overdue item
-    assertThat(urgent.get(urgent.size() / 2)).isLessThanOrEqualTo(TICK.multipliedBy(2));
-    assertThat(urgent.get(urgent.size() * 99 / 100)).isLessThanOrEqualTo(TICK.multipliedBy(3));
+    assertThat(urgent.get(urgent.size() / 2)).isLessThanOrEqualTo(TICK);
+    assertThat(urgent.get(urgent.size() * 99 / 100)).isLessThanOrEqualTo(TICK.multipliedBy(2));
   }
 }
