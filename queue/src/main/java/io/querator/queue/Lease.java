@@ -85,11 +85,19 @@ final class Lease {
 
   /// The item at `position`, which this lease was given.
   ItemHead head(long position) {
-    int i = Arrays.binarySearch(positions, position);
+    int i = indexOf(position);
     String sourceId = sourceIds == null ? "" : sourceIds[i];
     long due = dueAt == null ? ItemHead.READY : dueAt[i];
     return new ItemHead(
         position, placedAt[i], createdAt[i], expireAt[i], due, attempts[i], 0, sourceId);
+  }
+
+  /// Most leases have a run of positions without gaps.
+  private int indexOf(long position) {
+    int guess = (int) (position - positions[0]);
+    return guess >= 0 && guess < positions.length && positions[guess] == position
+        ? guess
+        : Arrays.binarySearch(positions, position);
   }
 
   /// What is to be kept of it.
