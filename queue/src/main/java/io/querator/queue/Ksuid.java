@@ -65,6 +65,16 @@ final class Ksuid {
     }
   }
 
+  /// Makes the ASCII `text` that of the KSUID which is `more` higher; there must be one.
+  static void add(byte[] text, int more) {
+    long carry = more;
+    for (int i = TEXT_LENGTH - 1; carry > 0; i--) {
+      carry += VALUES[text[i]];
+      text[i] = (byte) DIGITS[(int) (carry % BASE)];
+      carry /= BASE;
+    }
+  }
+
   /// The 20 bytes of `text` as five big-endian words. Its length is that of its UTF-8, as all
   /// lengths of the API are.
   ///

@@ -6,6 +6,7 @@ import io.querator.client.GoDuration;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.node.http.CallContext;
+import io.querator.queue.IdTexts;
 import io.querator.queue.LeaseAnswer;
 import io.querator.queue.LeasedItem;
 import io.querator.storage.ItemExtra;
@@ -18,6 +19,7 @@ record LeaseMessages(InstantSource clock) {
   QueueLeaseResponse of(String queue, LeaseAnswer.Leased leased, CallContext context) {
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue).setPartition(leased.partition());
+    IdTexts ids = new IdTexts();
     Times times = null;
     for (LeasedItem item : leased.items()) {
       times = times != null && times.fit(item) ? times : times(item, context);
@@ -26,7 +28,7 @@ record LeaseMessages(InstantSource clock) {
               .setEncoding(item.content().encoding())
               .setKind(item.content().kind())
               .setReference(item.content().reference())
-              .setId(item.id().toString())
+              .setId(ids.of(item.id()))
               .setAttempts(item.attempts())
               .setLeaseDeadline(times.deadline())
               .setBytes(UnsafeByteOperations.unsafeWrap(item.content().payload()));

@@ -1,6 +1,7 @@
 package io.querator.node.api;
 
 import io.querator.client.message.Reply;
+import io.querator.queue.IdTexts;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
 import io.querator.queue.Produced.Result;
@@ -11,12 +12,13 @@ final class ProducedItems {
 
   /// @param partition the number of the one that has them
   static Reply message(int partition, Produced produced) {
+    IdTexts texts = new IdTexts();
     Reply.Builder reply =
         Refusals.DONE.toBuilder()
             .setPartition(partition)
             .addAllDuplicates(produced.duplicates())
             .setRepeated(produced.result() == Result.REPEATED);
-    produced.ids().forEach(id -> reply.addIds(id.toString()));
+    produced.ids().forEach(id -> reply.addIds(texts.of(id)));
     return reply.build();
   }
 
