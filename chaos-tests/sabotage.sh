@@ -18,6 +18,10 @@ faults() {
     no-lease-log) echo kill-node,stop-node ;;
     grant-before-release) echo drain-node ;;
     back-to-tail) echo cut-clients ;;
+    group-unlocked) echo drain-node ;;
+    place-forgotten) echo drain-node,kill-database,refuse-database ;;
+    limit-undivided) echo drain-node ;;
+    time-repeated) echo refuse-database,lose-commits ;;
     *) echo "no faults are known for '$1'" >&2; return 1 ;;
   esac
 }

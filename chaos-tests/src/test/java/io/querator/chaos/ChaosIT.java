@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.chaos.history.Entry;
+import io.querator.chaos.history.History;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.storage.embedded.TestPrograms;
@@ -45,6 +47,12 @@ class ChaosIT {
     assertThat(report.required("violations").asInt()).isZero();
     assertThat(report.path("items").asLong()).isPositive();
     assertThat(report.path("bursts").asLong()).isPositive();
+    assertThat(
+            History.read(Path.of(report.path("report").asText()).resolveSibling("history.jsonl"))
+                .stream()
+                .anyMatch(Entry.Scheduled.class::isInstance))
+        .as("schedules have run")
+        .isEqualTo(!arguments.contains("--upgrade-from"));
     assertThat(Path.of(report.path("report").asText()).resolveSibling("nodes").resolve("n1.log"))
         .content()
         .contains("\"ready\"");

@@ -31,6 +31,7 @@ final class Evidence {
   private final List<Entry.Produce> produces = new ArrayList<>();
   private final List<Entry.Lease> leases = new ArrayList<>();
   private final List<Entry.Rest> rests = new ArrayList<>();
+  private final List<Entry.Scheduled> scheduled = new ArrayList<>();
   private final List<Entry.Owner> owners = new ArrayList<>();
   private final List<Entry.Fenced> fenced = new ArrayList<>();
 
@@ -91,6 +92,7 @@ final class Evidence {
       case Entry.Next next -> next.parts().forEach(this::take);
       case Entry.Owner owner -> owners.add(owner);
       case Entry.Fenced one -> fenced.add(one);
+      case Entry.Scheduled item -> scheduled.add(item);
       case Entry.Rest rest -> rests.add(rest);
       case Entry.Overrun overrun -> overruns.add(overrun);
       case Entry.Standstill standstill -> standstills.add(standstill);
@@ -162,6 +164,10 @@ final class Evidence {
 
   List<Entry.Rest> rests() {
     return rests;
+  }
+
+  List<Entry.Scheduled> scheduled() {
+    return scheduled;
   }
 
   List<Entry.Owner> owners() {

@@ -132,7 +132,8 @@ final class FlowRules {
             "%s: %d are leased at once, %d may be"
                 .formatted(delivery.item().payload(), held.size(), max);
         violations.add(
-            new Violation(rule, text, held.stream().<Entry>map(Delivery::lease).toList()));
+            new Violation(
+                rule, text, held.stream().<Entry>map(Delivery::lease).distinct().toList()));
       }
     }
   }

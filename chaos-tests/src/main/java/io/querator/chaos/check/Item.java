@@ -150,7 +150,7 @@ final class Item {
       case Entry.Failover failover -> failover.span().start();
       case Entry.Owner owner -> owner.at();
       case Entry.Fenced fenced -> fenced.at();
-      case Entry.Rest _ -> Long.MAX_VALUE;
+      case Entry.Rest _, Entry.Scheduled _ -> Long.MAX_VALUE;
       case Entry.Setup _, Entry.Queue _ -> 0;
     };
   }

@@ -36,6 +36,8 @@ public enum Rule {
   A_GROUP_KEEPS_ITS_ORDER,
   /// No more is leased than `max_leased` allows, and no more delivered than `rate` and `burst` do.
   LIMITS_HOLD,
+  /// A schedule adds at most one item for each of its due times.
+  A_DUE_TIME_RUNS_AT_MOST_ONCE,
   /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
   /// the way, or the machine stands still.
   A_CALL_ENDS_IN_TIME,

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Fenced.class, name = "fenced"),
   @JsonSubTypes.Type(value = Entry.Failover.class, name = "failover"),
   @JsonSubTypes.Type(value = Entry.Rest.class, name = "rest"),
+  @JsonSubTypes.Type(value = Entry.Scheduled.class, name = "scheduled"),
 })
 public sealed interface Entry {
   /// What the names of queues begin with that are only written to, to see when they do not serve.
@@ -209,6 +210,11 @@ public sealed interface Entry {
 
   /// A node told that a partition is served by an owner.
   record Owner(long at, String seenBy, String key, String owner, long epoch) implements Entry {}
+
+  /// An item that a schedule had added by the end.
+  ///
+  /// @param dueTime as its header tells
+  record Scheduled(String schedule, String dueTime, int partition, String id) implements Entry {}
 
   /// What was in a partition after the last call.
   ///

@@ -5,10 +5,10 @@ package io.querator.chaos.history;
 /// @param number from 0 within its tenant and group; each is produced when the one before is
 ///   acknowledged
 public record FlowItem(String tenant, String group, int number) {
-  public static final Entry.Queue QUEUE = new Entry.Queue("flow", 4, 3_000, "", 0);
+  public static final Entry.Queue QUEUE = new Entry.Queue("flow", 4, 6_000, "", 0);
 
   /// How many items of the whole queue may be leased.
-  public static final int QUEUE_MAX_LEASED = 10;
+  public static final int QUEUE_MAX_LEASED = 32;
 
   /// The tenant that may have [#MAX_LEASED] items leased.
   public static final String NARROW = "narrow";

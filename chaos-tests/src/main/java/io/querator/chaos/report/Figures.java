@@ -108,6 +108,7 @@ public record Figures(
             Entry.Owner _,
             Entry.Fenced _,
             Entry.Failover _,
+            Entry.Scheduled _,
             Entry.Rest _ -> {}
       }
     }

@@ -84,6 +84,7 @@ final class Page {
           Entry.Failover _,
           Entry.Setup _,
           Entry.Queue _,
+          Entry.Scheduled _,
           Entry.Rest _ -> {}
     }
   }
@@ -231,7 +232,7 @@ final class Page {
           case Entry.Owner owner -> new Span(owner.at(), owner.at());
           case Entry.Failover failover -> failover.span();
           case Entry.Fenced fenced -> new Span(fenced.at(), fenced.at());
-          case Entry.Setup _, Entry.Queue _, Entry.Rest _ -> new Span(0, 0);
+          case Entry.Setup _, Entry.Queue _, Entry.Scheduled _, Entry.Rest _ -> new Span(0, 0);
         };
     return String.format(
         Locale.ROOT,

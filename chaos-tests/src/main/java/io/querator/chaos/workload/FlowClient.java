@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -29,64 +30,95 @@ final class FlowClient {
           .build();
 
   private static final Entry.Queue QUEUE = FlowItem.QUEUE;
-  private static final int GROUPS = 12;
+  private static final int GROUPS = 60;
+  private static final int GROUP_ITEMS_MAX = 60;
+  private static final int TENANT_ITEMS_MAX = 4;
+  private static final int LEASE_ITEMS_MAX = 20;
+  private static final int DAWDLE_ITEMS_MAX = 4;
   private static final int PRODUCE_PAUSE_MILLIS = 600;
   private static final int WORK_MILLIS = 200;
   private static final int CHANGE_PAUSE_MILLIS = 12_000;
   private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Run run;
+  private final int number;
   private final Calls calls;
   private final RandomGenerator random;
 
   FlowClient(Run run, int client, RandomGenerator random) {
     this.run = run;
     this.random = random;
+    number = client;
     calls = new Calls(run, client);
   }
 
-  /// Adds items of several homes a call, and repeats each call until it is acknowledged. For one
-  /// client only.
-  void produce() throws InterruptedException {
+  /// Adds about as many items as the limits of the tenants let through. For one client only.
+  void produceForTenants() throws InterruptedException {
+    produce(this::ofATenant, TENANT_ITEMS_MAX);
+  }
+
+  /// Adds items to groups that no other client has.
+  void produceForGroups() throws InterruptedException {
+    produce(
+        () -> new FlowItem("", "g" + number + "-" + random.nextInt(GROUPS), 0), GROUP_ITEMS_MAX);
+  }
+
+  /// Adds items of several homes a call, and repeats each call until it is acknowledged.
+  private void produce(Supplier<FlowItem> kinds, int itemsMax) throws InterruptedException {
     Map<FlowItem, Integer> counts = new HashMap<>();
     for (int call = 0; run.goesOn(); call++) {
       List<String> payloads =
-          Stream.generate(this::kind)
-              .limit(random.nextInt(1, 12))
+          Stream.generate(kinds)
+              .limit(random.nextInt(1, itemsMax + 1))
               .map(kind -> kind.numbered(counts.merge(kind, 1, Integer::sum) - 1).payload())
               .toList();
       Result result;
       do {
-        result = calls.produce(QUEUE, "flow-" + call, payloads, Due.NOW);
+        result = calls.produce(QUEUE, "flow-" + number + "-" + call, payloads, Due.NOW);
         run.pause(random.nextInt(PRODUCE_PAUSE_MILLIS));
       } while (result != Result.OK && run.goesOn());
     }
   }
 
-  private FlowItem kind() {
-    return switch (random.nextInt(8)) {
-      case 0 -> new FlowItem(FlowItem.SLOW, "", 0);
-      case 1 -> new FlowItem(FlowItem.NARROW, random.nextBoolean() ? "" : "g", 0);
-      default -> new FlowItem("", "g" + random.nextInt(GROUPS), 0);
-    };
+  private FlowItem ofATenant() {
+    return random.nextInt(3) == 0
+        ? new FlowItem(FlowItem.SLOW, "", 0)
+        : new FlowItem(FlowItem.NARROW, random.nextBoolean() ? "" : "g", 0);
   }
 
-  /// Completes most items, retries some, and now and then finishes after the lease has run out.
+  /// Completes most items soon, and retries some.
   void consume() throws InterruptedException {
     while (run.goesOn()) {
-      QueueLeaseResponse leased = calls.lease(QUEUE, random.nextInt(1, 5), LEASE_TIMEOUT);
-      boolean late = leased != null && random.nextInt(25) == 0;
-      run.pause(late ? QUEUE.leaseMillis() + WORK_MILLIS : random.nextInt(WORK_MILLIS));
-      if (leased != null && random.nextInt(6) == 0) {
-        calls.retry(
-            QUEUE,
-            leased.getPartition(),
-            leased.getItemsList(),
-            run.in(random.nextInt(2 * WORK_MILLIS)),
-            false);
-      } else if (leased != null) {
-        calls.complete(QUEUE, leased.getPartition(), leased.getItemsList());
-      }
+      work(LEASE_ITEMS_MAX, random.nextInt(WORK_MILLIS), 6);
+    }
+  }
+
+  /// Keeps a few items until about the end of their lease, and often beyond. Only such leases, and
+  /// the delays of such retries, outlast a change of the owner.
+  void dawdle() throws InterruptedException {
+    while (run.goesOn()) {
+      work(
+          DAWDLE_ITEMS_MAX,
+          QUEUE.leaseMillis() + (random.nextBoolean() ? WORK_MILLIS : -5 * WORK_MILLIS),
+          2);
+    }
+  }
+
+  /// @param millis how long the work takes; a retry comes after as long on average
+  private void work(int itemsMax, long millis, int retriedOneIn) throws InterruptedException {
+    QueueLeaseResponse leased = calls.lease(QUEUE, random.nextInt(1, itemsMax + 1), LEASE_TIMEOUT);
+    if (leased == null) {
+      run.pause(random.nextInt(WORK_MILLIS));
+      return;
+    }
+    run.pause(millis);
+    if (random.nextInt(retriedOneIn) == 0) {
+      // a longer delay of an item without a group would keep the counters from coming to rest
+      boolean grouped = leased.getItemsList().stream().noneMatch(item -> item.getGroup().isEmpty());
+      Due due = run.in(random.nextLong(2 * (grouped ? millis : WORK_MILLIS) + 1));
+      calls.retry(QUEUE, leased.getPartition(), leased.getItemsList(), due, false);
+    } else {
+      calls.complete(QUEUE, leased.getPartition(), leased.getItemsList());
     }
   }
 

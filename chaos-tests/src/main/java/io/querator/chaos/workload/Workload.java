@@ -35,7 +35,9 @@ import java.util.random.RandomGeneratorFactory;
 /// same.
 public final class Workload implements AutoCloseable {
   private static final int PRODUCERS = 4;
+  private static final int GROUP_PRODUCERS = 2;
   private static final int CONSUMERS = 10;
+  private static final int DAWDLERS = 6;
   private static final int QUITTERS = 3;
   private static final int PROBES_PER_NODE = 2;
   private static final int PRODUCE_PAUSE_MILLIS = 150;
@@ -100,6 +102,8 @@ public final class Workload implements AutoCloseable {
               .setQueueName(FlowItem.QUEUE.name())
               .setFlow(FlowClient.FLOW)
               .build());
+      create(Schedules.QUEUE);
+      Schedules.ALL.forEach(client::putSchedule);
     }
   }
 
@@ -139,8 +143,14 @@ public final class Workload implements AutoCloseable {
       begin(new Quitter(run, Queues.LEFT, ++clients, random(clients))::work);
     }
     if (!run.mixed()) {
-      begin(flowClient()::produce);
+      begin(flowClient()::produceForTenants);
+      for (int i = 0; i < GROUP_PRODUCERS; i++) {
+        begin(flowClient()::produceForGroups);
+      }
       begin(flowClient()::repartition);
+      for (int i = 0; i < DAWDLERS; i++) {
+        begin(flowClient()::dawdle);
+      }
       for (int i = 0; i < CONSUMERS; i++) {
         begin(flowClient()::consume);
       }
@@ -218,8 +228,19 @@ public final class Workload implements AutoCloseable {
       }
     }
     recordRest(all);
+    if (!run.mixed()) {
+      recordScheduled();
+    }
     // all others may have met a fault, and then no order is looked for
     burst(0, random(++clients));
+  }
+
+  private void recordScheduled() {
+    for (int partition = 0; partition < Schedules.QUEUE.partitions(); partition++) {
+      for (StorageItem item : items(Schedules.QUEUE, partition, QueratorClient::listItems)) {
+        run.history().add(Schedules.entry(partition, item));
+      }
+    }
   }
 
   private void recordRest(List<Entry.Queue> queues) throws InterruptedException {
@@ -280,15 +301,19 @@ public final class Workload implements AutoCloseable {
                 isCounted(partition),
                 partition.getTotal(),
                 partition.getScheduled(),
-                payloads(queue, partition.getPartition(), QueratorClient::listItems),
-                payloads(queue, partition.getPartition(), QueratorClient::listScheduled)));
+                payloads(items(queue, partition.getPartition(), QueratorClient::listItems)),
+                payloads(items(queue, partition.getPartition(), QueratorClient::listScheduled))));
   }
 
-  private List<String> payloads(
+  private static List<String> payloads(List<StorageItem> items) {
+    return items.stream().map(item -> item.getPayload().toStringUtf8()).toList();
+  }
+
+  private List<StorageItem> items(
       Entry.Queue queue,
       int partition,
       BiFunction<QueratorClient, StorageItemsListRequest, StorageItemsListResponse> list) {
-    List<String> payloads = new ArrayList<>();
+    List<StorageItem> items = new ArrayList<>();
     String pivot = "";
     while (true) {
       StorageItemsListRequest request =
@@ -301,11 +326,9 @@ public final class Workload implements AutoCloseable {
       List<StorageItem> page = list.apply(client, request).getItemsList();
       // the pivot is part of the page that follows
       int from = pivot.isEmpty() ? 0 : 1;
-      for (StorageItem item : page.subList(Math.min(from, page.size()), page.size())) {
-        payloads.add(item.getPayload().toStringUtf8());
-      }
+      items.addAll(page.subList(Math.min(from, page.size()), page.size()));
       if (page.size() < PAGE) {
-        return payloads;
+        return items;
       }
       pivot = page.getLast().getId();
     }

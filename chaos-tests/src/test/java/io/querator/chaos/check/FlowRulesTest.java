@@ -36,8 +36,8 @@ class FlowRulesTest {
   @Test
   void acceptsAGroupWhoseLeaseRanOut() {
     lease(0, "/g/0");
-    complete(3_100, lease(3_010, "/g/0"));
-    lease(3_200, "/g/1");
+    complete(6_100, lease(6_010, "/g/0"));
+    lease(6_200, "/g/1");
 
     assertThat(broken()).isEmpty();
   }
@@ -54,8 +54,8 @@ class FlowRulesTest {
   @Test
   void findsALateWorkerThatEndsTheLeaseOfAnother() {
     Entry.Held late = lease(0, "/g/0");
-    lease(3_010, "/g/0");
-    complete(3_100, late);
+    lease(6_010, "/g/0");
+    complete(6_100, late);
 
     assertThat(broken()).containsExactly(Rule.ONLY_THE_HOLDER_COMPLETES);
   }
