@@ -26,8 +26,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// Three nodes as processes, under load through all of them: whichever hangs, leaves or forgets,
 /// nothing acknowledged is lost and nothing completed comes back. All of them run when a test ends.
 ///
-/// A node that has died owns nothing for ten seconds or more. In this order no test waits for that
-/// because of another.
+/// A node that has died owns nothing for ten seconds or more. In this order the tests wait little
+/// for that.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
   private static final int PARTITIONS = 6;
@@ -178,7 +178,7 @@ class ClusterIT {
   @Order(2)
   void findsEverythingAfterAllNodesDiedOrForgotWhoOwnsWhat()
       throws IOException, InterruptedException {
-    TestQueue queue = cluster.unspreadQueue(PARTITIONS);
+    TestQueue queue = cluster.queue(PARTITIONS);
     List<QueueProduceRequest.Builder> added = new ArrayList<>();
     add(queue, added, "before");
     cluster.killAll();

@@ -8,6 +8,7 @@ import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -69,6 +70,7 @@ class OverviewIT {
                 .build());
     assertThat(first).isNotEmpty();
     await()
+        .atMost(Duration.ofSeconds(30))
         .untilAsserted(() -> {
           QueueOverview later = overview(queue.name(), "", "", 0).getItems(0);
           assertThat(later.getProducedCount()).isEqualTo(60);

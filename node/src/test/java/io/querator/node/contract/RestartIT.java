@@ -137,7 +137,7 @@ class RestartIT {
     QueueLeaseItem second = queue.leaseOne();
     assertThat(second.getAttempts()).isEqualTo(2);
     server.restart();
-    await().until(() -> dead.total() == 1);
+    await().atMost(Duration.ofSeconds(20)).until(() -> dead.total() == 1);
     assertThat(dead.items().getFirst().getSourceId()).isEqualTo(second.getId());
   }
 

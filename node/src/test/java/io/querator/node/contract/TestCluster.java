@@ -265,17 +265,13 @@ final class TestCluster implements AutoCloseable {
   /// A new queue, whose leases end after three seconds, and of which each node owns as many
   /// partitions.
   TestQueue queue(int partitions) {
-    TestQueue queue = unspreadQueue(partitions);
+    TestQueue queue =
+        TestQueue.create(
+            api,
+            TestServer.freshName(),
+            info -> info.setRequestedPartitions(partitions).setLeaseTimeout("3s"));
     awaitSpread(queue, partitions);
     return queue;
-  }
-
-  /// As [#queue], whoever owns its partitions.
-  TestQueue unspreadQueue(int partitions) {
-    return TestQueue.create(
-        api,
-        TestServer.freshName(),
-        info -> info.setRequestedPartitions(partitions).setLeaseTimeout("3s"));
   }
 
   void deleteQueues() {

@@ -52,7 +52,7 @@ final class Traffic {
   private static final Duration BRISK_AFTER = Duration.ofSeconds(2);
 
   /// And at other times, so that nodes that start find a processor.
-  private static final Duration CALM = Duration.ofMillis(400);
+  private static final Duration CALM = Duration.ofMillis(150);
 
   /// After a call that found nobody listening.
   private static final Duration ABSENCE = Duration.ofMillis(100);
