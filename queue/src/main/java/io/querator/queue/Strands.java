@@ -103,7 +103,10 @@ final class Strands {
   /// @return whether it is in its window now
   boolean add(ItemHead head) {
     long number = head.dueAt();
-    if (!hasRoomForLane() && findLane(number) == null) {
+    boolean held = groups.holdOf(head.position()) != null;
+    // while there are too many holds no strand is looked for, and only these rows can end that
+    boolean needed = held && groups.isFull();
+    if (!needed && !hasRoomForLane() && findLane(number) == null) {
       walk.missed(number);
       return false;
     }
@@ -111,15 +114,17 @@ final class Strands {
     StrandWindow strand = lane.strands.get(number);
     if (strand == null) {
       boolean fits = lane.strands.size() < LANE_STRANDS_MIN || room.hasRoomForStrand();
-      if (Strand.hasGroup(number) && !(fits && lane.walk.knows(number))) {
+      boolean unknown = Strand.hasGroup(number) && !(fits && lane.walk.knows(number));
+      if (unknown && !needed) {
         lane.walk.missed(number);
         file(lane);
         return false;
       }
       strand = open(lane, number);
+      strand.more = unknown;
     }
     boolean added = true;
-    if (head.position() <= strand.end || groups.holdOf(head.position()) != null) {
+    if (head.position() <= strand.end || held) {
       put(strand, head);
     } else if (!strand.more && room.hasRoomForRow(strand)) {
       put(strand, head);

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupsTest {
   private static final Duration DELAY = Duration.ofSeconds(30);
@@ -113,6 +115,23 @@ class GroupsTest {
     assertThat(small.workOff(10)).containsExactly("other//1");
     small.loop.advance(DELAY);
     assertThat(small.workOff(10)).hasSize(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void goesOnWithHeldGroupsThatFailAgainWhileTooManyAreHeld(int groupBatch) {
+    Flow flow = new Flow(Duration.ZERO, FlowLimit.NONE, groupBatch, List.of());
+    FlowHarness small = new FlowHarness(flow, LoopHarness.small(4, 4));
+    small.produce(400, "/g#/1");
+
+    for (int round = 0; round < 3; round++) {
+      Stream.generate(() -> small.loop.lease(10))
+          .takeWhile(items -> !items.isEmpty())
+          .forEach(items -> items.forEach(item -> small.retry(item, DELAY)));
+      small.loop.advance(DELAY);
+    }
+
+    assertThat(small.workOff(10)).hasSize(400).doesNotHaveDuplicates();
   }
 
   @Test
