@@ -153,18 +153,17 @@ final class FlowControl {
 
   /// As [#leased], for a client.
   void delivered(ItemHead head) {
-    spend(head, 1);
+    throttle.spend(now);
+    tenants.of(head.dueAt()).throttle.spend(now);
     leased(head);
   }
 
   /// Its client has not been told. Before the lease has [#ended].
-  void notDelivered(ItemHead head) {
-    spend(head, -1);
-  }
-
-  private void spend(ItemHead head, int deliveries) {
-    throttle.spend(deliveries, now);
-    tenants.of(head.dueAt()).throttle.spend(deliveries, now);
+  ///
+  /// @param since as [Lease#since]
+  void notDelivered(ItemHead head, long since) {
+    throttle.refund(since, now);
+    tenants.of(head.dueAt()).throttle.refund(since, now);
   }
 
   /// @param since as [Lease#since]

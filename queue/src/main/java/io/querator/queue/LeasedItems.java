@@ -269,7 +269,7 @@ final class LeasedItems {
   private void takeBack(Lease lease) {
     for (ItemHead head : memory.leases.held(lease)) {
       if (memory.hasFlow()) {
-        memory.flow().notDelivered(head);
+        memory.flow().notDelivered(head, lease.since);
       }
       putBack(head);
     }

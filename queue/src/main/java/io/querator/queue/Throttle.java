@@ -14,10 +14,12 @@ final class Throttle {
   private int leased;
   private double tokens;
   private long filledAt;
+  private long spentAt;
 
   /// @param emptyAt since when nothing has been delivered that it does not know of
   Throttle(long emptyAt) {
     filledAt = emptyAt;
+    spentAt = emptyAt;
   }
 
   FlowLimit limit() {
@@ -92,11 +94,24 @@ final class Throttle {
     leased += change;
   }
 
-  /// @param deliveries negative for those that nobody received
-  void spend(int deliveries, long now) {
+  /// Takes the token of a delivery.
+  void spend(long now) {
+    spentAt = now;
+    add(-1, now);
+  }
+
+  /// Returns the token of a delivery that nobody received, unless a later one was made: that one
+  /// and the next could be too close to each other.
+  void refund(long deliveredAt, long now) {
+    if (deliveredAt >= spentAt) {
+      add(1, now);
+    }
+  }
+
+  private void add(int change, long now) {
     if (limit.rate() > 0) {
       fill(now);
-      tokens = Math.min(limit.tokensMax(), tokens - deliveries);
+      tokens = Math.min(limit.tokensMax(), tokens + change);
     }
   }
 }

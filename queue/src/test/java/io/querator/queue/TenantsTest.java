@@ -130,6 +130,23 @@ class TenantsTest {
   }
 
   @Test
+  void returnsTheTokenOfWhatNobodyReceivedOnlyBeforeTheNextDelivery() {
+    FlowHarness queue = new FlowHarness(limited("mail", new FlowLimit(0, 10, 1, false)));
+    queue.produce(20, "mail//#");
+    queue.loop.advance(Duration.ofMinutes(1));
+
+    queue.ask(new Command.GiveBack(FlowHarness.ids(queue.loop.lease(1)), 0));
+    List<LeasedItem> again = queue.loop.lease(1);
+    queue.loop.advance(Duration.ofMillis(100));
+    List<String> later = queue.workOff(10);
+    queue.ask(new Command.GiveBack(FlowHarness.ids(again), 0));
+
+    assertThat(texts(again)).containsExactly("mail//0");
+    assertThat(later).containsExactly("mail//1");
+    assertThat(queue.workOff(10)).isEmpty();
+  }
+
+  @Test
   void remembersTheBucketOfATenantWithoutItems() {
     FlowHarness queue = new FlowHarness(limited("", new FlowLimit(0, 1, 0, false)));
     queue.loop.advance(Duration.ofMinutes(1));
