@@ -121,6 +121,14 @@ final class FlowControl {
     return keyed == null ? null : keyed.getValue().first();
   }
 
+  /// Since when the place of `head` has been waited at, by the database's clock. A row with a
+  /// [Hold] is younger than its place.
+  long waitsSince(ItemHead head) {
+    return groups.holdOf(head.position()) == null
+        ? head.placedAt()
+        : head.createdAt() + memory.clockOffset;
+  }
+
   // What happens to rows
 
   /// A row with a tenant or a group has come to wait.

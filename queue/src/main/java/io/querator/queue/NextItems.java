@@ -112,9 +112,9 @@ final class NextItems {
     long oldest = overdueBefore;
     for (int priority = first + 1; priority <= Strand.PRIORITY_LAST; priority++) {
       ItemHead lower = flow.first(priority);
-      if (lower != null && lower.placedAt() < oldest) {
+      if (lower != null && flow.waitsSince(lower) < oldest) {
         next = lower;
-        oldest = lower.placedAt();
+        oldest = flow.waitsSince(lower);
       }
     }
     return next;

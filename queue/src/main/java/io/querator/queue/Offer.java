@@ -19,7 +19,7 @@ record Offer(boolean more, long oldestPlacedAt, int priority, long nextPlacedAt)
     long next = Long.MAX_VALUE;
     for (int priority = Strand.PRIORITY_LAST; priority >= Strand.PRIORITY_FIRST; priority--) {
       ItemHead head = flow.first(priority);
-      next = head == null ? next : head.placedAt();
+      next = head == null ? next : flow.waitsSince(head);
       if (head != null || (lines.has(priority) && lines.of(Strand.of(priority)).hasBeyond())) {
         first = priority;
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.Command.NewItem;
 import io.querator.storage.BatchBuilder;
+import io.querator.storage.FlowLimit;
 import io.querator.storage.ItemHead;
 import io.querator.storage.KeyHash;
 import io.querator.storage.Micros;
