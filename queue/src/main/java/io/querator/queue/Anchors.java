@@ -8,15 +8,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-/// The keys that tell what no strand tells of a [Home]: that it has scheduled rows here, or a time
-/// of uniqueness that runs. Removes those that have run out. Owned by the partition loop.
-///
-/// As with [UniqueKeys], a home has two hashes and uses them by turns, and all are read together.
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
+/// The keys that tell what no strand tells of a [Home]: that it has scheduled rows here, or a time
+/// of uniqueness that runs. Removes those that have run out. Owned by the partition loop.
+///
+/// As with [UniqueKeys], a home has two hashes and uses them by turns, and all are read together.
 final class Anchors {
   /// The upper half of all hashes.
   private static final long HIGH = 0xFFFF_FFFDL << 32;
@@ -102,7 +102,8 @@ final class Anchors {
     }
     Page page = prune(sweep.begin() ? FIRST : last, moves);
     last = Objects.requireNonNullElse(page.last(), FIRST);
-    sweep.end(page.last() == null, page.lasting().size() < PAGE_KEYS, moves.now);
+    int removed = PAGE_KEYS - page.lasting().size();
+    sweep.end(page.last() == null, Sweep.isWorthwhile(removed, PAGE_KEYS), moves.now);
   }
 
   /// Reads the anchors that follow `after`, and removes those that have run out.

@@ -3,7 +3,7 @@ package io.querator.queue;
 /// When to read the next page of something whose entries run out. A round begins when the first of
 /// them may have, and learns when the next one will. Owned by the partition loop.
 final class Sweep {
-  /// After a page in which nothing had run out.
+  /// After a page that was not worth reading.
   private static final long PAGE_PAUSE_MICROS = 250_000;
 
   /// Between rounds, for each such page and one more.
@@ -39,12 +39,19 @@ final class Sweep {
     return true;
   }
 
-  /// @param found whether anything in the page had run out
-  void end(boolean lastPage, boolean found, long now) {
+  /// Whether a page of keys was worth reading. They are in the order of their hashes, so that under
+  /// load every page has a few that have run out: to hurry for those would read all keys all the
+  /// time.
+  static boolean isWorthwhile(int ranOut, int pageKeys) {
+    return ranOut >= pageKeys / 10;
+  }
+
+  /// @param worthwhile whether enough in the page had run out to read the next one at once
+  void end(boolean lastPage, boolean worthwhile, long now) {
     underWay = !lastPage;
     if (lastPage) {
       notBefore = now + (idlePages + 1) * ROUND_PAUSE_MICROS;
-    } else if (found) {
+    } else if (worthwhile) {
       notBefore = Long.MIN_VALUE;
     } else {
       idlePages++;

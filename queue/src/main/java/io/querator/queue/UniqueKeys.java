@@ -66,7 +66,7 @@ final class UniqueKeys {
             .toList();
     List<KeyEntry> own = page.stream().filter(key -> key.count() == MARK).toList();
     Map<Long, ItemHead> heads = moves.rows().heads(own.stream().map(KeyEntry::first).toList());
-    boolean found = false;
+    int removed = 0;
     for (KeyEntry key : own) {
       long until = Entry.of(key).until() - moves.memory.clockOffset;
       ItemHead head = heads.get(key.first());
@@ -76,10 +76,10 @@ final class UniqueKeys {
         sweep.watch(until);
       } else {
         moves.changes.removeKey(key.hash());
-        found = true;
+        removed++;
       }
     }
     last = page.isEmpty() ? last : page.getLast();
-    sweep.end(page.size() < PAGE_KEYS, found, moves.now);
+    sweep.end(page.size() < PAGE_KEYS, Sweep.isWorthwhile(removed, PAGE_KEYS), moves.now);
   }
 }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It reads a page when it is asked: anchors, then strands. A row that wakes meanwhile is met in
 /// its strand; whatever else a guest gets makes the search begin again.
-
 final class Vacancy {
   private static final int PAGE_ROWS = 1_000;
   private static final long PAGE_PAUSE_MICROS = 100_000;

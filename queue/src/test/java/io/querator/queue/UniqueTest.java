@@ -85,6 +85,37 @@ class UniqueTest {
   }
 
   @Test
+  void letsAnItemBecomeOverdueThatIsReplacedAgainAndAgain() {
+    FlowHarness patient = new FlowHarness(new Flow(DELAY, FlowLimit.NONE, 0, List.of()));
+    patient.produce("/a/1", "/b/1");
+    patient.produce(100, "//#!");
+    patient.loop.advance(DELAY.multipliedBy(2));
+
+    patient.produce(REPLACE, NOW, "/a/2");
+
+    assertThat(patient.work(16)).contains("/a/2", "/b/1");
+  }
+
+  @Test
+  void readsNoKeysWithoutPauseForTheFewThatHaveRunOut() {
+    Unique within = new Unique(Unique.While.WITHIN, Micros.of(DELAY), false, 0);
+    queue.produce(within, NOW, groups(0, 150));
+    queue.loop.advance(DELAY.dividedBy(2));
+    IntStream.range(1, 4).forEach(i -> queue.produce(within, NOW, groups(i * 1_000, 1_000)));
+    int before = queue.loop.storedKeys().size();
+
+    queue.loop.advance(DELAY.dividedBy(2));
+
+    assertThat(before - queue.loop.storedKeys().size())
+        .as("keys and anchors removed at once, of 300")
+        .isBetween(1, 150);
+  }
+
+  private static String[] groups(int from, int count) {
+    return IntStream.range(from, from + count).mapToObj(i -> "/g" + i + "/").toArray(String[]::new);
+  }
+
+  @Test
   void hasTheNewestOfReplacedItemsDoneLast() {
     queue.produce(REPLACE, NOW, "/a/1");
     LeasedItem running = queue.loop.lease(1).getFirst();
@@ -123,7 +154,7 @@ class UniqueTest {
   @Test
   void findsDuplicatesThatMemoryDoesNotHold() {
     FlowHarness small = new FlowHarness(Flow.NONE, LoopHarness.small(4, 4));
-    String[] texts = IntStream.range(0, 100).mapToObj(i -> "/g" + i + "/1").toArray(String[]::new);
+    String[] texts = groups(0, 100);
     List<ItemId> ids = small.produce(texts).ids();
 
     assertThat(small.produce(Unique.WAITING, NOW, texts).ids()).isEqualTo(ids);
