@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 /// @param clock never goes back and is not set while the process lives: deadlines are measured by
 ///   it
 /// @param background runs reads outside of turns; the caller bounds it
-/// @param random for turn tokens; safe for many threads
+/// @param random for turn tokens and the delays of retries; safe for many threads
 /// @param full whether the storage has no room for new items, though for all else; asked by many
 ///   threads
 public record PartitionContext(

@@ -1,6 +1,7 @@
 package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.querator.queue.Command.Clear;
 import io.querator.queue.Command.Complete;
@@ -265,6 +266,21 @@ final class GivenBackTest {
       assertThat(partition.loop.stats().scheduled()).isEqualTo(1);
       partition.advance(Duration.ofSeconds(longest));
       assertThat(partition.loop.stats().scheduled()).isZero();
+    }
+  }
+
+  @Test
+  void itemsThatFailTogetherComeBackOverTheWholeDelay() {
+    LoopHarness partition = partition(0, SLOWER);
+    partition.produce(IntStream.range(0, 100).mapToObj(Integer::toString).toArray(String[]::new));
+
+    for (int longest : List.of(4, 8, 10, 10)) {
+      partition.call(new Retry(partition.lease(100).stream().map(GivenBackTest::byQueue).toList()));
+      for (int left = 75; left >= 0; left -= 25) {
+        partition.advance(Duration.ofSeconds(longest).dividedBy(4));
+        assertThat(partition.loop.stats().scheduled())
+            .isCloseTo(left, within(left == 0 ? 0L : 15L));
+      }
     }
   }
 
