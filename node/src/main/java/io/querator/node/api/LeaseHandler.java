@@ -12,6 +12,7 @@ import io.querator.node.http.Disconnect;
 import io.querator.node.http.ReplyException;
 import io.querator.queue.Command.GiveBack;
 import io.querator.queue.LeaseAnswer;
+import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Waiter;
 import io.querator.service.LeaseResult;
 import io.querator.service.ServedQueue;
@@ -53,12 +54,13 @@ record LeaseHandler(
                 client.onDisconnect(leave);
                 waiting.endBy(leave);
               });
-      boolean leased = result instanceof LeaseResult.Answered(LeaseAnswer.Leased _);
-      if (waiting.isEnded() && result instanceof LeaseResult.Answered(LeaseAnswer.Leased items)) {
-        queue.giveBack(GiveBack.of(items));
-      }
-      if (waiting.isEnded() || !leased) {
+      if (!(result instanceof LeaseResult.Answered(LeaseAnswer.Leased items))) {
         waiting.recheck();
+      } else if (waiting.isEnded()) {
+        queue.giveBack(GiveBack.of(items));
+        waiting.recheck();
+        // the caller has its rights again, but the items are no longer its own
+        throw Refusals.noLease(Reason.TIMEOUT);
       }
       return answer(queue, result, context);
     }

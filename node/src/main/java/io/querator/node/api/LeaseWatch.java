@@ -83,7 +83,7 @@ final class LeaseWatch {
 
     private boolean mayLease() {
       Instant now = clock.instant();
-      return context.access().stillMay(queue.record().namespace(), queue.name(), now);
+      return context.access().mayStillLease(queue.record().namespace(), queue.name(), now);
     }
 
     /// Whether it was ended, and gets nothing.
@@ -95,7 +95,7 @@ final class LeaseWatch {
     ///   any more; or if it was one too many that waited
     void recheck() {
       String namespace = queue.record().namespace();
-      context.access().recheck(namespace, queue.name(), clock.instant());
+      context.access().recheckLease(namespace, queue.name(), clock.instant());
       NamespaceQuota limit = tooMany ? quotas.of(namespace) : null;
       if (limit != null) {
         throw Quotas.exceeded(namespace, limit, QuotaKind.WAITING);

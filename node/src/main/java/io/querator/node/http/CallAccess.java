@@ -103,22 +103,24 @@ public final class CallAccess {
     return !caller.enforced() || caller.rights().isFor(queue);
   }
 
-  /// Whether a call that waits may go on.
-  public boolean stillMay(String namespace, String queue, Instant now) {
+  /// Whether a call that waits for items may go on.
+  public boolean mayStillLease(String namespace, String queue, Instant now) {
     return !caller.enforced()
         || caller.rights().invalidity(now) == null
-            && caller.rights().may(permission(), namespace, queue);
+            && caller.rights().may(permission(), namespace, queue)
+            && caller.rights().may(Permission.QUEUE_LEASE, namespace, queue);
   }
 
-  /// Checks once more what may have changed while a call waited.
+  /// Checks once more what may have changed while a call waited for items.
   ///
   /// @throws ReplyException with 401 or 403
-  public void recheck(String namespace, String queue, Instant now) {
+  public void recheckLease(String namespace, String queue, Instant now) {
     AccessRefusal invalidity = caller.enforced() ? caller.rights().invalidity(now) : null;
     if (invalidity != null) {
       throw new ReplyException(invalidity);
     }
     check(namespace, queue);
+    check(Permission.QUEUE_LEASE, namespace, queue);
   }
 
   /// What the call is about, for whoever reads the log.

@@ -101,10 +101,14 @@ class KeysTest {
   }
 
   private CompletableFuture<Answer> leaseLater(String queue, String key) {
+    return later("/v1/queue.lease", queue, key);
+  }
+
+  private CompletableFuture<Answer> later(String path, String queue, String key) {
     return CompletableFuture.supplyAsync(() ->
         with(
             "Bearer " + key,
-            "/v1/queue.lease",
+            path,
             "{'queue_name':'%s','client_id':'c','batch_size':1,'request_timeout':'1m'}"
                 .formatted(queue)));
   }
@@ -135,6 +139,26 @@ class KeysTest {
             "/v1/queue.lease",
             "{'queue_name':'waiting','client_id':'d','batch_size':1,'request_timeout':'10s'}");
     assertThat(next.body().at("/items/0/attempts").asInt()).isEqualTo(1);
+  }
+
+  @Test
+  void endsACallForTheNextItemsOfWhoMayNoLongerLease() {
+    makeQueue("next");
+    String role = "{'namespace':'_system','name':'worker','permissions':[%s]}";
+    admin("/v1/roles.create", role.formatted("'queue.complete','queue.lease'"));
+    String user = admin("/v1/users.create", "{'username':'w'}").body().path("id").asText();
+    admin(
+        "/v1/rolebindings.create",
+        "{'namespace':'_system','role_name':'worker','user_id':'%s'}".formatted(user));
+    JsonNode key = admin("/v1/apikeys.create", "{'user_id':'%s'}".formatted(user)).body();
+    CompletableFuture<Answer> next = later("/v1/queue.next", "next", key.path("key").asText());
+    awaitWaiting("next");
+
+    admin("/v1/roles.update", role.formatted("'queue.complete'"));
+    admin("/v1/queue.produce", "{'queue_name':'next','items':[{'utf8':'a'}]}");
+
+    assertThat(next.join().status()).isEqualTo(403);
+    assertThat(next.join().detail("permission")).isEqualTo("queue.lease");
   }
 
   @Test
