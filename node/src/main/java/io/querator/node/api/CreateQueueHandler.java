@@ -40,7 +40,7 @@ record CreateQueueHandler(
       throw Refusals.exists(name);
     }
     QueueChecks.newName("queue name", name);
-    ServedQueue dead = checks.deadQueue(name, info.getDeadQueue(), "");
+    ServedQueue dead = checks.deadQueue(name, info.getDeadQueue(), "", context.access());
     if (dead != null) {
       QueueChecks.mayBury(namespace, dead, context.access());
     }

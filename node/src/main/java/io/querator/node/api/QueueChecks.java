@@ -83,13 +83,12 @@ record QueueChecks(NodeService service) {
     }
   }
 
-  /// Whether items may come there from a queue of another namespace, or beyond those that the
-  /// caller's key is good for.
+  /// Whether items may come there from a queue of another namespace.
   ///
   /// @throws ReplyException if the caller could not put them there himself
   static void mayBury(String namespace, ServedQueue dead, CallAccess access) {
     String other = dead.record().namespace();
-    if (!other.equals(namespace) || !access.isFor(dead.name())) {
+    if (!other.equals(namespace)) {
       access.check(Permission.QUEUE_PRODUCE, other, dead.name());
     }
   }
@@ -98,7 +97,7 @@ record QueueChecks(NodeService service) {
   ///
   /// @param before the one that it has
   /// @return null if none is given
-  @Nullable ServedQueue deadQueue(String name, String deadQueue, String before) {
+  @Nullable ServedQueue deadQueue(String name, String deadQueue, String before, CallAccess access) {
     if (deadQueue.isEmpty()) {
       return null;
     }
@@ -108,6 +107,9 @@ record QueueChecks(NodeService service) {
     text("dead queue", deadQueue);
     if (!deadQueue.equals(before)) {
       newName("dead queue", deadQueue);
+      if (!access.isFor(deadQueue)) {
+        access.checkName(Permission.QUEUE_PRODUCE, deadQueue);
+      }
     }
     if (deadQueue.equals(name)) {
       throw Refusals.invalid("dead_queue cannot reference itself");

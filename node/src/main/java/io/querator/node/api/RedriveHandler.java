@@ -65,7 +65,7 @@ record RedriveHandler(
   }
 
   private Redrive checked(QueueRedriveRequest request, ServedQueue queue, CallAccess access) {
-    goals(queue.name(), request.getTo())
+    goals(queue.name(), request.getTo(), access)
         .forEach(
             goal -> access.check(Permission.QUEUE_PRODUCE, goal.record().namespace(), goal.name()));
     String kind = request.hasKind() ? checked("kind", request.getKind()) : null;
@@ -86,7 +86,7 @@ record RedriveHandler(
   }
 
   /// The queues that may get items: that one or, where none is named, those whose items die here.
-  private List<ServedQueue> goals(String deadQueue, String to) {
+  private List<ServedQueue> goals(String deadQueue, String to, CallAccess access) {
     if (to.isEmpty()) {
       return queues.queues().all().stream()
           .filter(queue -> queue.record().definition().deadQueue().equals(deadQueue))
@@ -96,6 +96,7 @@ record RedriveHandler(
     if (to.equals(deadQueue)) {
       throw Refusals.invalid("to is invalid; '" + to + "' is the dead queue itself");
     }
+    access.checkName(Permission.QUEUE_PRODUCE, to);
     ServedQueue goal = queues.known(to);
     if (goal == null) {
       throw Refusals.invalid("to is invalid; no such queue named '" + to + "'");

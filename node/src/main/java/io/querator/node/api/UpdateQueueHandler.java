@@ -26,7 +26,7 @@ record UpdateQueueHandler(
     QueueChecks.namespaceSyntax(info.getNamespace());
     ServedQueue queue = queues.existing(name, context.access());
     String before = queue.record().definition().deadQueue();
-    ServedQueue dead = checks.deadQueue(name, info.getDeadQueue(), before);
+    ServedQueue dead = checks.deadQueue(name, info.getDeadQueue(), before, context.access());
     if (dead != null && !info.getDeadQueue().equals(before)) {
       QueueChecks.mayBury(queue.record().namespace(), dead, context.access());
     }

@@ -89,7 +89,14 @@ public final class CallAccess {
   /// @throws ReplyException with 403
   public void checkName(String queue) {
     about("", queue);
-    require(permission(), rights -> rights.maySomewhere(permission(), queue));
+    checkName(permission(), queue);
+  }
+
+  /// Likewise for a further queue that the call names.
+  ///
+  /// @throws ReplyException with 403
+  public void checkName(Permission needed, String queue) {
+    require(needed, rights -> rights.maySomewhere(needed, queue));
   }
 
   /// Whether a queue is shown to the caller.

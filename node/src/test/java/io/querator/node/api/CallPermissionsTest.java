@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every call asks for its permission, in the namespace that it concerns.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -41,6 +42,20 @@ class CallPermissionsTest {
 
   /// They show what the caller may see, and refuse nobody.
   private static final Set<Call<?, ?>> FOR_EVERYBODY = Set.of(Call.ACCESS_ME, Call.QUEUES_OVERVIEW);
+
+  /// The calls whose permission has another name than they have.
+  private static final Map<String, String> NEEDED_BY =
+      Map.of(
+          "queue.complete", "queue.extend queue.release queue.next",
+          "queue.produce", "storage/items.import schedules.run",
+          "queue.update", "queue.reload queue.pause queue.resume schedules.put schedules.delete",
+          "queue.clear", "storage/items.delete queue.redrive redrives.stop",
+          "queue.stats",
+              "queues.info queue.explain partitions.list redrives.list schedules.list dead.overview"
+                  + " storage/items.list storage/scheduled.list storage/items.find"
+                  + " storage/items.search",
+          "cluster.update", "partitions.move storages.drain cluster.drain cluster.undrain",
+          "apikey.list", "access.overview");
 
   /// They concern the whole cluster.
   private static final Set<String> SYSTEM =
@@ -181,6 +196,30 @@ class CallPermissionsTest {
     assertThat(everywhere).as("everywhere").matches(answer -> !isDenied(answer));
   }
 
+  @ParameterizedTest
+  @MethodSource("calls")
+  void hasThePermissionThatWasPublished(Call<?, ?> call) {
+    String name = call.path().replace("/v1/", "");
+    String published =
+        NEEDED_BY.entrySet().stream()
+            .filter(row -> List.of(row.getValue().split(" ")).contains(name))
+            .map(Map.Entry::getKey)
+            .findAny()
+            .orElse(name.replace("s.", "."));
+
+    assertThat(permission(call).text()).isEqualTo(published);
+  }
+
+  @Test
+  void leasesNoNextItemsToWhoMayOnlyComplete() {
+    makeQueue();
+
+    Answer answer =
+        with(key("shop", List.of("queue.complete")), "/v1/queue.next", request(Call.QUEUE_NEXT));
+
+    assertThat(answer.detail("permission")).isEqualTo("queue.lease");
+  }
+
   @Test
   void makesNoScheduleForWhoMayNotProduce() {
     makeQueue();
@@ -251,6 +290,29 @@ class CallPermissionsTest {
     }
     assertThat(with(small, "/v1/queue.produce", "{'queue_name':'a-gone'}").message())
         .isEqualTo("queue does not exist; no such queue named 'a-gone'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orders", "orders-gone"})
+  void tellsNoNamesByADeadQueueOrARedrive(String other) {
+    makeQueue();
+    String small =
+        admin("/v1/apikeys.create", "{'queues':['b*'],'permissions':['queue.*']}")
+            .body()
+            .path("key")
+            .asText();
+    String queue =
+        "{'queue_name':'b-%s','lease_timeout':'1m','expire_timeout':'24h','requested_partitions':1,'dead_queue':'%s'}";
+
+    Answer create = with(small, "/v1/queues.create", queue.formatted(other, other));
+    assertThat(with(small, "/v1/queues.create", queue.formatted(other, "")).status())
+        .isEqualTo(200);
+    Answer update = with(small, "/v1/queues.update", queue.formatted(other, other));
+    Answer redrive =
+        with(small, "/v1/queue.redrive", "{'dead_queue':'b-%1$s','to':'%1$s'}".formatted(other));
+
+    assertThat(List.of(create, update, redrive))
+        .allMatch(answer -> answer.detail("permission").equals("queue.produce"));
   }
 
   @Test
