@@ -239,6 +239,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -286,6 +287,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - 400 items is invalid; list of items cannot be empty
@@ -346,6 +348,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -392,6 +395,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -451,6 +455,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'

@@ -74,14 +74,22 @@ public final class Api {
     on(
         calls,
         Call.QUEUE_COMPLETE,
-        completes.handler(Call.QUEUE_COMPLETE, new CompleteHandler(queues, deadlines, refusedIds)));
+        features.ofWorkers(
+            QueueCompleteRequest::getPartial,
+            completes.handler(
+                Call.QUEUE_COMPLETE, new CompleteHandler(queues, deadlines, refusedIds))));
     OwnerCalls<QueueRetryRequest> retries =
         owners.calls(
             QueueRetryRequest::getQueueName,
             QueueRetryRequest::getPartition,
             _ -> Limits.RETRY_TIMEOUT);
     RetryHandler retry = new RetryHandler(queues, deadlines, refusedIds, retryItems, features);
-    on(calls, Call.QUEUE_RETRY, retry.handler(retries.handler(Call.QUEUE_RETRY, retry::here)));
+    on(
+        calls,
+        Call.QUEUE_RETRY,
+        features.ofWorkers(
+            QueueRetryRequest::getPartial,
+            retry.handler(retries.handler(Call.QUEUE_RETRY, retry::here))));
     OwnerCalls<QueueExtendRequest> extensions =
         owners.calls(
             QueueExtendRequest::getQueueName,
@@ -92,8 +100,9 @@ public final class Api {
     on(
         calls,
         Call.QUEUE_EXTEND,
-        extensions.handler(
-            Call.QUEUE_EXTEND, new ExtendHandler(queues, deadlines, refusedIds, messages)));
+        features.ofWorkers(
+            extensions.handler(
+                Call.QUEUE_EXTEND, new ExtendHandler(queues, deadlines, refusedIds, messages))));
     OwnerCalls<QueueReleaseRequest> releases =
         owners.calls(
             QueueReleaseRequest::getQueueName,
@@ -104,14 +113,19 @@ public final class Api {
     on(
         calls,
         Call.QUEUE_RELEASE,
-        releases.handler(Call.QUEUE_RELEASE, new ReleaseHandler(queues, deadlines, refusedIds)));
+        features.ofWorkers(
+            releases.handler(
+                Call.QUEUE_RELEASE, new ReleaseHandler(queues, deadlines, refusedIds))));
     OwnerCalls<QueueNextRequest> nexts =
         owners.calls(
             QueueNextRequest::getQueueName,
             QueueNextRequest::getPartition,
             _ -> Limits.WORKER_TIMEOUT_DEFAULT);
     NextHandler next = new NextHandler(queues, deadlines, refusedIds, retryItems, leases);
-    on(calls, Call.QUEUE_NEXT, next.handler(nexts.handler(Call.QUEUE_NEXT, next::inOneTurn)));
+    on(
+        calls,
+        Call.QUEUE_NEXT,
+        features.ofWorkers(next.handler(nexts.handler(Call.QUEUE_NEXT, next::inOneTurn))));
     PauseHandler pauses = new PauseHandler(service.definitions(), queues, features, deadlines);
     onChange(calls, Call.QUEUE_PAUSE, pauses);
     onChange(

@@ -1,7 +1,10 @@
 package io.querator.node.api;
 
+import com.google.protobuf.Message;
 import io.querator.cluster.member.ClusterMember;
+import io.querator.node.http.CallHandler;
 import io.querator.service.OlderNodes;
+import java.util.function.Predicate;
 
 /// Whether all nodes of the cluster know what a request wants: during an upgrade some may not.
 record FeatureLevel(ClusterMember member) {
@@ -14,6 +17,9 @@ record FeatureLevel(ClusterMember member) {
   /// From which on a retry may have a delay and an error. An older owner would pass over them, and
   /// give the item out at once.
   private static final int RETRY_DELAYS = 3;
+
+  /// From which on there are extend, release and next, and a batch may end in part.
+  private static final int WORKER_CALLS = 3;
 
   /// From which on queues have the settings that are numbered from 100 on.
   private static final int LATER_SETTINGS = 3;
@@ -73,6 +79,22 @@ record FeatureLevel(ClusterMember member) {
 
   void checkRetryDelays() {
     check(RETRY_DELAYS, "delay and error are invalid");
+  }
+
+  /// Lets `handler` take a call that older owners do not know.
+  <Q extends Message, A extends Message> CallHandler<Q, A> ofWorkers(CallHandler<Q, A> handler) {
+    return ofWorkers(_ -> true, handler);
+  }
+
+  /// @param isNew whether a request wants what older owners do not know
+  <Q extends Message, A extends Message> CallHandler<Q, A> ofWorkers(
+      Predicate<Q> isNew, CallHandler<Q, A> handler) {
+    return (request, context) -> {
+      if (isNew.test(request) && context.caller().forwarded() == null) {
+        check(WORKER_CALLS, "extend, release, next and partial cannot be used");
+      }
+      return handler.handle(request, context);
+    };
   }
 
   /// Whether headers of items are given back by all nodes.

@@ -27,11 +27,10 @@ final class SpansTest {
   private static final String SECOND = "b".repeat(32);
   private static final String CALLER = "c".repeat(16);
   private static final String UNSAMPLED = "00-" + FIRST + "-" + CALLER + "-02";
-  private static final int WITH_ITEM_HEADERS = 3;
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
 
   @AutoClose private static final Tracing TRACING = tracing();
-  @AutoClose private static final TestNode NODE = new TestNode(TRACING.calls(), WITH_ITEM_HEADERS);
+  @AutoClose private static final TestNode NODE = new TestNode(TRACING.calls());
 
   private final String queue = NODE.queue("");
 

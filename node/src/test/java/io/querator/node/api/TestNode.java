@@ -23,6 +23,7 @@ import io.querator.node.quota.Quotas;
 import io.querator.queue.TurnObserver;
 import io.querator.service.LoneNode;
 import io.querator.service.NodeService;
+import io.querator.service.OlderNodes;
 import io.querator.service.ServiceSettings;
 import io.querator.service.SteadyClock;
 import io.querator.service.Storage;
@@ -74,22 +75,20 @@ final class TestNode implements AutoCloseable {
         List.of(memory("default")),
         new MemoryCatalogue(),
         rules,
-        CallFilter.NONE,
-        1);
+        CallFilter.NONE);
   }
 
-  TestNode(CallFilter filter, int featureLevel) {
+  TestNode(CallFilter filter) {
     this(
         ServiceSettings.DEFAULT,
         List.of(memory("default")),
         new MemoryCatalogue(),
         KeyRules.OPEN,
-        filter,
-        featureLevel);
+        filter);
   }
 
   TestNode(ServiceSettings settings, List<Storage> storages, Catalogue catalogue) {
-    this(settings, storages, catalogue, KeyRules.OPEN, CallFilter.NONE, 1);
+    this(settings, storages, catalogue, KeyRules.OPEN, CallFilter.NONE);
   }
 
   private TestNode(
@@ -97,8 +96,7 @@ final class TestNode implements AutoCloseable {
       List<Storage> storages,
       Catalogue catalogue,
       KeyRules rules,
-      CallFilter filter,
-      int featureLevel) {
+      CallFilter filter) {
     service =
         new NodeService(
             settings,
@@ -106,7 +104,7 @@ final class TestNode implements AutoCloseable {
             catalogue,
             new SteadyClock(InstantSource.system()),
             TurnObserver.NONE,
-            LoneNode.membership(featureLevel));
+            LoneNode.membership(OlderNodes.FLOW_LEVEL));
     service.start().orTimeout(10, TimeUnit.SECONDS).join();
     access.start().orTimeout(10, TimeUnit.SECONDS).join();
     Authenticator keys = new KeyAuthenticator(() -> access, rules, service.clock());

@@ -274,6 +274,7 @@ class ContractIT {
           "queue settings are invalid; a node of the cluster is too old",
           "headers and delay are invalid; a node of the cluster is too old",
           "delay and error are invalid; a node of the cluster is too old",
+          "extend, release, next and partial cannot be used; a node of the cluster is too old",
           "items cannot be searched; a node of the cluster is too old",
           "partition is invalid; the tenant or group of item <i> lies in partition <p>, import it there or use queue.produce",
           "tenant and group are invalid; a node of the cluster is too old",

@@ -7,12 +7,18 @@ import io.querator.client.Call;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueueClearRequest;
+import io.querator.client.message.QueueCompleteRequest;
+import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.message.QueueNextRequest;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryItem;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.Reply;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.StorageItemsSearchRequest;
 import java.io.IOException;
@@ -85,6 +91,7 @@ abstract class SeveralNodesVersions extends SeveralNodes {
                 .refused(Call.QUEUES_UPDATE, queue.info().toBuilder().setFlow(flow))
                 .getMessage())
         .isEqualTo("flow is invalid; a node of the cluster is too old");
+    refusesWhatWorkersAndTheirQueuesGotLater(queue);
     on("e", queue).produce("through the older node");
     QueueLeaseResponse leased = on("a", queue).lease(1);
     assertThat(leased.getItemsCount()).isEqualTo(1);
@@ -103,6 +110,34 @@ abstract class SeveralNodesVersions extends SeveralNodes {
     assertThat(waiting.join().status()).isEqualTo(200);
     assertThat(cluster.stop("e", "TERM")).isZero();
     awaitLevel(level);
+  }
+
+  private void refusesWhatWorkersAndTheirQueuesGotLater(TestQueue queue) {
+    ApiClient api = cluster.api("a");
+    String name = queue.name();
+    assertThat(
+            List.of(
+                api.refused(Call.QUEUE_EXTEND, QueueExtendRequest.newBuilder().setQueueName(name)),
+                api.refused(
+                    Call.QUEUE_RELEASE, QueueReleaseRequest.newBuilder().setQueueName(name)),
+                api.refused(Call.QUEUE_NEXT, QueueNextRequest.newBuilder().setQueueName(name)),
+                api.refused(
+                    Call.QUEUE_RETRY,
+                    QueueRetryRequest.newBuilder().setQueueName(name).setPartial(true)),
+                api.refused(
+                    Call.QUEUE_COMPLETE,
+                    QueueCompleteRequest.newBuilder().setQueueName(name).setPartial(true))))
+        .extracting(Reply::getMessage)
+        .containsOnly(
+            "extend, release, next and partial cannot be used; a node of the cluster is too old");
+    assertThat(
+            api.refused(Call.QUEUES_UPDATE, queue.info().toBuilder().setRetryDelay("1s"))
+                .getMessage())
+        .isEqualTo("queue settings are invalid; a node of the cluster is too old");
+    assertThat(
+            api.refused(Call.QUEUE_REDRIVE, QueueRedriveRequest.newBuilder().setDeadQueue(name))
+                .getMessage())
+        .isEqualTo("redrive is invalid; a node of the cluster is too old");
   }
 
   /// Several nodes may drain it at one time, so that one of them comes after the first order.
