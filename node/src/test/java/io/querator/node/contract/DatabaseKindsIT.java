@@ -98,6 +98,8 @@ final class DatabaseKindsIT {
           .isEqualTo(200);
 
       assertThat(dead.leaseOne().getBytes().toStringUtf8()).isEqualTo("poisoned");
+
+      new RedriveIT(server).putsBackWhatFailedAlike();
     }
   }
 

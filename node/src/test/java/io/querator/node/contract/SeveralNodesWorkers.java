@@ -8,12 +8,17 @@ import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +63,38 @@ abstract class SeveralNodesWorkers extends SeveralNodes {
     assertThat(none.getItemsList()).isEmpty();
     assertThat(none.getLostList()).isEmpty();
     assertThat(queue.total()).isZero();
+  }
+
+  @Test
+  void pausesAndResumesOnAllNodesFromTheAnswerOn() {
+    TestQueue queue = queue("a");
+    IntStream.range(0, PARTITIONS).forEach(partition -> queue.imported(partition, 1));
+
+    cluster
+        .api("a")
+        .ok(
+            Call.QUEUE_PAUSE,
+            QueuePauseRequest.newBuilder()
+                .setQueueName(queue.name())
+                .setLease(true)
+                .setProduce(true));
+
+    for (String node : NODES) {
+      assertThat(on(node, queue).isEmpty()).as(node).isTrue();
+      assertThat(
+              cluster.api(node).refused(Call.QUEUE_PRODUCE, queue.produceRequest("a")).getMessage())
+          .isEqualTo("queue is paused");
+    }
+    CompletableFuture<QueueLeaseResponse> waiting = on("b", queue).leaseWaiting(1);
+    cluster
+        .api("c")
+        .ok(Call.QUEUE_RESUME, QueueResumeRequest.newBuilder().setQueueName(queue.name()));
+    Set<Integer> served = new HashSet<>(Set.of(waiting.join().getPartition()));
+    for (int i = 1; i < PARTITIONS; i++) {
+      served.add(on(NODES.get(i % 3), queue).lease(1).getPartition());
+    }
+    assertThat(served).hasSize(PARTITIONS);
+    NODES.forEach(node -> on(node, queue).produce("a"));
   }
 
   /// A key has one home, so at least two of the nodes ask another one.
