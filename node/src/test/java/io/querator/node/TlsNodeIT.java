@@ -1,15 +1,22 @@
 package io.querator.node;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.querator.cli.trial.TrialCertificates;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.TlsFiles;
 import io.querator.client.message.QueueInfo;
+import io.querator.client.message.QueuesInfoRequest;
 import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,18 +47,8 @@ final class TlsNodeIT {
                 directory, "--tls-certificate=certs/node.pem", "--tls-key=certs/node-key.pem")
             .awaitReady()) {
       URI uri = URI.create("https://localhost:" + node.port());
-      try (QueratorClient client =
-          new QueratorClient(
-              ClientSettings.builder(List.of(uri))
-                  .tls(new TlsFiles(authority, null, null).context())
-                  .build())) {
-        client.createQueue(
-            QueueInfo.newBuilder()
-                .setQueueName("orders")
-                .setLeaseTimeout("1m")
-                .setExpireTimeout("24h")
-                .setRequestedPartitions(1)
-                .build());
+      try (QueratorClient client = client(node, new TlsFiles(authority, null, null))) {
+        client.createQueue(queue("orders"));
       }
 
       assertThat(node.output()).contains("is ready at https://localhost:" + node.port());
@@ -68,5 +65,60 @@ final class TlsNodeIT {
           .contains("PARTITION");
       assertThat(run(5, "queues", "--url", uri.toString())).contains("PKIX path building failed");
     }
+  }
+
+  @Test
+  void asksForCertificatesAndTakesANewAuthorityWithoutARestart()
+      throws IOException, InterruptedException {
+    TrialCertificates used = TestCertificates.FIRST.copy();
+    TrialCertificates next = TestCertificates.SECOND.copy();
+    try (NodeProcess node =
+            NodeProcess.start(
+                    directory,
+                    "--storage=memory",
+                    "--tls-certificate=" + used.nodeCertificate(),
+                    "--tls-key=" + used.nodeKey(),
+                    "--tls-client-authority=" + used.authority())
+                .awaitReady();
+        QueratorClient stranger = client(node, new TlsFiles(used.authority(), null, null));
+        QueratorClient before = client(node, used);
+        QueratorClient after = client(node, next)) {
+      assertThatThrownBy(() -> stranger.createQueue(queue("a")))
+          .hasMessageContaining("client certificate is required");
+      before.createQueue(queue("a"));
+
+      Files.copy(next.authority(), used.authority(), REPLACE_EXISTING);
+      Files.copy(next.nodeCertificate(), used.nodeCertificate(), REPLACE_EXISTING);
+      Files.copy(next.nodeKey(), used.nodeKey(), REPLACE_EXISTING);
+
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() ->
+              after
+                  .queueInfo(QueuesInfoRequest.newBuilder().setQueueName("a").build())
+                  .hasCreatedAt());
+      assertThat(node.output()).contains("new certificate in use");
+      assertThat(node.signal("TERM").awaitEnd()).isZero();
+    }
+  }
+
+  private static QueratorClient client(NodeProcess node, TrialCertificates made)
+      throws IOException {
+    return client(node, new TlsFiles(made.authority(), made.clientCertificate(), made.clientKey()));
+  }
+
+  private static QueratorClient client(NodeProcess node, TlsFiles files) throws IOException {
+    URI uri = URI.create("https://localhost:" + node.port());
+    return new QueratorClient(ClientSettings.builder(List.of(uri)).tls(files.context()).build());
+  }
+
+  private static QueueInfo queue(String name) {
+    return QueueInfo.newBuilder()
+        .setQueueName(name)
+        .setLeaseTimeout("1m")
+        .setExpireTimeout("24h")
+        .setRequestedPartitions(1)
+        .build();
   }
 }

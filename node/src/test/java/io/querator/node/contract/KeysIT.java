@@ -76,7 +76,9 @@ class KeysIT {
       server.restart();
 
       assertThat(file).doesNotExist();
-      assertThat(with(server, key, "/v1/access.me").status()).isEqualTo(401);
+      Answer refused = with(server, key, "/v1/access.me");
+      assertThat(refused.status()).isEqualTo(401);
+      assertThat(refused.header("WWW-Authenticate")).isEqualTo("Bearer");
     }
   }
 
