@@ -27,7 +27,9 @@ import java.util.regex.Pattern;
 /// A node as users run it: a process of its own, from the packaged jar. It ends with this JVM,
 /// however that ends.
 public final class NodeProcess implements AutoCloseable {
-  private static final Path JAR = Path.of("target", "querator.jar").toAbsolutePath();
+  /// What this build has made.
+  public static final Path JAR = Path.of("target", "querator.jar").toAbsolutePath();
+
   private static final Pattern LISTENING = Pattern.compile("Node: listening .*port=(\\d+)");
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -87,16 +89,37 @@ public final class NodeProcess implements AutoCloseable {
   public static NodeProcess start(
       Path directory, List<String> prefix, Map<String, String> environment, String... flags)
       throws IOException {
+    return start(JAR, directory, prefix, environment, flags);
+  }
+
+  /// @param jar of any version
+  public static NodeProcess start(
+      Path jar,
+      Path directory,
+      List<String> prefix,
+      Map<String, String> environment,
+      String... flags)
+      throws IOException {
     List<String> given = new ArrayList<>(List.of(flags));
     if (given.stream().noneMatch(flag -> flag.startsWith("--listen"))) {
       given.add("--listen=127.0.0.1:0");
     }
-    return run(directory, prefix, environment, given);
+    return run(jar, directory, prefix, environment, given);
   }
 
   /// Runs the program with these arguments.
   static NodeProcess run(
       Path directory, List<String> prefix, Map<String, String> environment, List<String> arguments)
+      throws IOException {
+    return run(JAR, directory, prefix, environment, arguments);
+  }
+
+  private static NodeProcess run(
+      Path jar,
+      Path directory,
+      List<String> prefix,
+      Map<String, String> environment,
+      List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>(DEFAULT_SIGNALS);
     command.addAll(prefix);
@@ -110,8 +133,8 @@ public final class NodeProcess implements AutoCloseable {
     if (prefix.isEmpty()) {
       command.add(TestPrograms.option());
     }
-    command.addAll(ChildNode.cache(JAR));
-    command.addAll(List.of("-jar", JAR.toString()));
+    command.addAll(ChildNode.cache(jar));
+    command.addAll(List.of("-jar", jar.toString()));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("QUERATOR_"));

@@ -70,6 +70,7 @@ final class TestCluster implements AutoCloseable {
   private final Map<String, ApiClient> apis = new ConcurrentHashMap<>();
   private final BinaryOperator<String> way;
   private final Function<String, List<String>> further;
+  private Path jar;
 
   /// Starts nodes `a`, `b` and `c`, and waits until they serve.
   TestCluster() throws IOException {
@@ -88,6 +89,13 @@ final class TestCluster implements AutoCloseable {
 
   TestCluster(BinaryOperator<String> way, Function<String, List<String>> further)
       throws IOException {
+    this(NodeProcess.JAR, way, further);
+  }
+
+  /// @param jar of the version that nodes run until another is [installed][#install]
+  TestCluster(Path jar, BinaryOperator<String> way, Function<String, List<String>> further)
+      throws IOException {
+    this.jar = jar;
     this.way = way;
     this.further = further;
     for (String name : List.of("a", "b", "c")) {
@@ -99,8 +107,13 @@ final class TestCluster implements AutoCloseable {
     startAll();
   }
 
+  /// Nodes that start from now on run `version`.
+  void install(Path version) {
+    jar = version;
+  }
+
   /// Starts a node, of the seeds or not, and does not wait.
-  private void startOne(String name, String... flags) {
+  void startOne(String name, String... flags) {
     startOne(name, Map.of(), flags);
   }
 
@@ -124,7 +137,7 @@ final class TestCluster implements AutoCloseable {
       given.addAll(further.apply(name));
       given.addAll(List.of(flags));
       NodeProcess node =
-          NodeProcess.start(directory, List.of(), environment, given.toArray(String[]::new));
+          NodeProcess.start(jar, directory, List.of(), environment, given.toArray(String[]::new));
       started.add(node);
       nodes.put(name, node);
     } catch (IOException e) {
