@@ -25,14 +25,14 @@ function actions(info, { item, partition = 0, state }) {
   const all = [
     ...(state === 'leased'
       ? /** @type {[string, string, string, () => void][]} */ ([
-          ['queue.retry', '', 'Retry…', () => back(queue, partition, item.id)],
+          ['queue.retry', '', 'Retry…', () => back(info, partition, item.id)],
           ['queue.release', '', 'Give back…', () => release(queue, partition, ids)],
           ...(info.dead_queue ? [['queue.retry', 'harm', 'To the dead queue…', () => giveUp(queue, partition, item.id)]] : []),
         ])
       : []),
     ...(item.dead_from
       ? /** @type {[string, string, string, () => void][]} */ ([
-          ['queue.redrive', 'first', 'Redrive…', () => redrive(queue, { kind: item.kind ?? '', error: item.error ?? '', reference: item.reference ?? '' })],
+          ['queue.redrive', 'first', 'Redrive all like it…', () => redrive(queue, { kind: item.kind ?? '', error: item.error ?? '', reference: item.reference ?? '' })],
         ])
       : []),
     ['storage/items.delete', 'harm', 'Delete…', () => remove(queue, partition, ids)],
@@ -41,14 +41,14 @@ function actions(info, { item, partition = 0, state }) {
     ${all.filter(([name]) => may(name, info)).map(([, style, label, act]) => html`<button class="button ${style}" @click=${act}>${label}</button>`)}</div>`;
 }
 
-/** @param {string} queue @param {number} partition @param {string} id */
-function back(queue, partition, id) {
+/** @param {QueueInfo} info @param {number} partition @param {string} id */
+function back({ queue_name: queue, retry_delay }, partition, id) {
   const values = { delay: '', error: '' };
   const request = () => ({ queue_name: queue, partition, items: [{ id, ...values }] });
   ask({
     title: 'Let somebody else try?',
     body: () => html`<p class="all">Its consumer loses it, and is told so when it completes.</p>
-      ${field('delay', 'After', input(values, 'delay', { placeholder: 'at once' }), 'such as 10m')}
+      ${field('delay', 'After', input(values, 'delay', { placeholder: retry_delay ? "the queue's back-off" : 'at once' }), 'such as 10m')}
       ${field('error', 'Why', input(values, 'error'), 'kept with the item')}`,
     button: () => 'Retry',
     request: () => ['queue.retry', request()],

@@ -75,6 +75,8 @@ export const overview = () => ({
     const found = problems(seen, fewest);
     const oldest = seen.items.find(line => line.oldest_seconds === seen.all.oldest_seconds)?.queue_name;
     const busiest = seen.items.toSorted((a, b) => b.out_rate - a.out_rate).slice(0, BUSIEST);
+    // those with a notice may have left no lines for the others
+    const ofAll = seen.items.length === seen.queues || seen.items.filter(line => !line.notices?.length).length >= BUSIEST;
     return html`${flow(seen.all, oldest)}
       <div class="beside">
         <section class="part">
@@ -83,7 +85,7 @@ export const overview = () => ({
           ${found.length > 0 ? html`<ul class="problems">${found.map(notice)}</ul>` : html`<p class="soft">Every queue is served, and somebody works on whatever waits.</p>`}
         </section>
         <section class="part" aria-labelledby="busiest">
-          <header><h2 id="busiest">Busiest queues</h2><a href=${link(['queues'])}>All ${number(seen.queues)}</a></header>
+          <header><h2 id="busiest">${ofAll ? 'Busiest queues' : 'Busiest of the urgent queues'}</h2><a href=${link(['queues'])}>All ${number(seen.queues)}</a></header>
           <table class="fold">
             <thead><tr><th class="w12">Queue</th><th class="n w4">Waiting</th><th class="n w3 late">Leased</th><th class="n w3">In/s</th><th class="n w3">Out/s</th><th class="n w5">Oldest</th><th>Completed, last 5 min</th><th class="n w4 late">Consumers</th><th class="w8">Forecast</th></tr></thead>
             <tbody>${busiest.map(row)}</tbody>
