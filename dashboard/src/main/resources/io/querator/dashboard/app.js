@@ -75,7 +75,7 @@ let reading = new AbortController();
 let next = 0;
 /** Empty: as often as costs a node next to nothing. */
 let chosen = localStorage.getItem('querator.interval') ?? '';
-/** How many queues the node goes through for this page. */
+/** How many queues or partitions the node goes through for this page. */
 let queueCount = 0;
 
 const cheap = () => Math.max(SECONDS_DEFAULT, Math.ceil(queueCount / QUEUES_A_SECOND));
@@ -156,7 +156,7 @@ async function load() {
     readAt = Date.now();
     took = performance.now() - begun;
     deadItems = found?.all?.dead ?? deadItems;
-    queueCount = found?.queues ?? 0;
+    queueCount = found?.queues ?? found?.partitions?.length ?? 0;
   } catch (thrown) {
     if (signal.aborted) {
       return;
