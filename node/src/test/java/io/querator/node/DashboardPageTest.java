@@ -66,6 +66,17 @@ class DashboardPageTest {
   }
 
   @Test
+  void letsABrowserRunAndCallNothingButItsOwn() {
+    assertThat(get("/").headers().get("Content-Security-Policy"))
+        .contains(
+            "default-src 'none'",
+            "script-src 'self'",
+            "connect-src 'self'",
+            "frame-ancestors 'none'")
+        .doesNotContain("unsafe", "*", "http");
+  }
+
+  @Test
   void sendsAFileAgainOnlyWhenItHasChanged() {
     String tag = get("/ui/app.js").headers().getOrDefault("ETag", "");
 

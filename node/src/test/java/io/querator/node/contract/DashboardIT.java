@@ -162,6 +162,24 @@ class DashboardIT {
   }
 
   @Test
+  void leadsFromANoticeToTheErrorOfAnItemThatFails() {
+    TestQueue queue = server.queue();
+    queue.produce("a");
+    for (int i = 0; i < 12; i++) {
+      queue.retry(TestQueue.retried(queue.leaseOne().getId()).setError("no such mailbox"));
+    }
+
+    tab.awaitText("Most tries fail in " + queue.name());
+    tab.press("See the errors");
+    tab.awaitText("no such mailbox");
+    tab.press(queue.items().getFirst().getId());
+
+    tab.awaitText("Facts");
+    assertThat(tab.text("main")).contains("no such mailbox");
+    queue.delete();
+  }
+
+  @Test
   void leadsFromWhoIsNextToTheItemsOfATenant() {
     String name = MARKUP + " \"" + "W".repeat(400);
     TestQueue queue =
