@@ -13,8 +13,6 @@ import io.querator.cluster.Renewal.Fate;
 import io.querator.cluster.Renewal.Report;
 import io.querator.storage.PartitionKey;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,32 +36,8 @@ public final class OwnershipTable {
   /// A tick counts for no more than this.
   public static final long ELAPSED_MAX_MILLIS = 300;
 
-  /// How many partitions may be on their way to a node at a time, at least. It opens them together,
-  /// and nobody serves any of them until it has.
-  static final int MOVES_MIN = 2;
-
-  /// A larger table moves so much of a node's share at a time.
-  static final int MOVES_SHARE = 16;
-
-  /// A partition that a node has not opened after this time holds up no others.
-  static final long OPEN_MAX_MILLIS = 5_000;
-
   /// An owner that has not let go within this time is passed over; the database fences it.
   static final long RELEASE_MAX_MILLIS = 5_000;
-
-  /// A node counts as cut off from the storages if another one has reached them for so long while
-  /// it could not. Nodes notice a storage that goes away, or comes back, at different times.
-  static final long CUT_OFF_MILLIS = 1_500;
-
-  /// A node that has come, or has come back to its storages, so lately takes nothing from one that
-  /// has been there for longer: its program is not warm, and whatever it takes is served by nobody
-  /// while it opens it slowly. What nobody owns it takes at once.
-  static final long SETTLE_MILLIS = 3_000;
-
-  /// While another node has come so lately, a node takes nothing either, but for what a draining
-  /// one gives up: where nodes share processors, one that starts makes the others slow. A node that
-  /// has been there for so long waits for no others.
-  static final long CALM_MAX_MILLIS = 3 * SETTLE_MILLIS;
 
   /// How many processes that left lately are remembered: renewals of theirs may be under way.
   private static final int LEFT_MAX = 64;
@@ -204,7 +178,7 @@ public final class OwnershipTable {
   /// At once to who comes next, if there is somebody: so that it does not go anywhere else.
   private void release(Ownership partition) {
     NodeId next = partition.next();
-    Member to = next != null && eligible().contains(next) ? members.get(next) : null;
+    Member to = next != null && eligibility().eligible().contains(next) ? members.get(next) : null;
     if (to == null) {
       put(partition.freed(now));
     } else {
@@ -309,70 +283,28 @@ public final class OwnershipTable {
 
   // Assignment
 
-  /// Who may own partitions: not those whose storage is away while others reach theirs, and not
-  /// those who have failed lately.
-  private SortedSet<NodeId> eligible() {
-    List<Member> candidates =
-        members.values().stream().filter(member -> !isDraining(member)).toList();
-    List<Member> reaching = candidates.stream().filter(member -> !isCutOff(member)).toList();
-    // what those who are cut off own stays where it is if there is nobody else
-    return withoutTheWorst(reaching.isEmpty() ? candidates : reaching);
-  }
-
-  /// Without those that have failed lately, but for no more than half of all: the rest must not be
-  /// overloaded.
-  private SortedSet<NodeId> withoutTheWorst(List<Member> candidates) {
-    SortedSet<NodeId> eligible = new TreeSet<>();
-    List<NodeId> failed = new ArrayList<>();
-    for (Member member : candidates) {
-      eligible.add(member.id());
-      if (isKeptOut(member.id())) {
-        failed.add(member.id());
-      }
-    }
-    failed.sort(
-        Comparator.comparingLong((NodeId node) -> failuresOf(node).until())
-            .reversed()
-            .thenComparing(Comparator.naturalOrder()));
-    failed.stream().limit(candidates.size() / 2).forEach(eligible::remove);
-    return eligible;
+  private Eligibility eligibility() {
+    return new Eligibility(members, failures, this::isDraining, now);
   }
 
   private boolean isDraining(Member member) {
     return member.incarnation().equals(draining.get(member.id()));
   }
 
-  private boolean isCutOff(@Nullable NodeId node) {
-    Member member = node == null ? null : members.get(node);
-    return member != null && isCutOff(member);
-  }
-
-  private boolean isCutOff(Member member) {
-    return !member.storageReachable()
-        && members.values().stream()
-            .filter(Member::storageReachable)
-            .mapToLong(other -> now - Math.max(other.storageSince(), member.storageSince()))
-            .anyMatch(both -> both >= CUT_OFF_MILLIS);
-  }
-
-  private boolean isKeptOut(NodeId node) {
-    return failuresOf(node).until() > now;
-  }
-
-  private Failures failuresOf(NodeId node) {
-    return failures.getOrDefault(node, Failures.NONE);
-  }
-
   private void assign() {
-    SortedSet<NodeId> eligible = eligible();
+    Eligibility eligibility = eligibility();
+    SortedSet<NodeId> eligible = eligibility.eligible();
     if (generation == 0 || (!changed && eligible.equals(plannedFor))) {
       return;
     }
     SortedMap<PartitionKey, NodeId> plan = Balancer.moves(eligible, partitions.values());
     boolean heldBack = false;
-    int movesMax = movesMax(eligible);
+    HandOverPace pace = new HandOverPace(members, partitions.values(), this::isDraining, now);
+    int movesMax = pace.movesMax(eligible);
     Map<NodeId, Integer> moving =
-        plan.keySet().stream().anyMatch(key -> isOwned(partitions.get(key))) ? moving() : Map.of();
+        plan.keySet().stream().anyMatch(key -> isOwned(partitions.get(key)))
+            ? pace.moving()
+            : Map.of();
     for (Map.Entry<PartitionKey, NodeId> move : plan.entrySet()) {
       Ownership partition = Objects.requireNonNull(partitions.get(move.getKey()));
       NodeId home = move.getValue();
@@ -380,10 +312,11 @@ public final class OwnershipTable {
         case FREE -> assign(partition, home);
         case RELEASING -> put(partition.releasing(home, now));
         case ASSIGNED, SERVING -> {
-          if (isCutOff(partition.owner())) {
+          if (eligibility.isCutOff(partition.owner())) {
             // it could not let go before its database answers, which keeps it from writing
             assign(partition, home);
-          } else if (moving.getOrDefault(home, 0) < movesMax && mayMove(partition.owner(), home)) {
+          } else if (moving.getOrDefault(home, 0) < movesMax
+              && pace.mayMove(partition.owner(), home)) {
             moving.merge(home, 1, Integer::sum);
             put(partition.releasing(home, now));
           } else {
@@ -395,47 +328,6 @@ public final class OwnershipTable {
     plannedFor = eligible;
     // what was held back is planned anew with each command until nothing is
     changed = heldBack;
-  }
-
-  private int movesMax(SortedSet<NodeId> eligible) {
-    return Math.max(MOVES_MIN, partitions.size() / Math.max(1, eligible.size()) / MOVES_SHARE);
-  }
-
-  /// How many partitions are on their way to each node: not served, or not for long.
-  private Map<NodeId, Integer> moving() {
-    Map<NodeId, Integer> moving = new HashMap<>();
-    for (Ownership partition : partitions.values()) {
-      boolean opening =
-          partition.state() == State.ASSIGNED && now - partition.since() < OPEN_MAX_MILLIS;
-      NodeId to = partition.home();
-      if (to != null && (opening || partition.state() == State.RELEASING)) {
-        moving.merge(to, 1, Integer::sum);
-      }
-    }
-    return moving;
-  }
-
-  /// Whether a partition may be taken from the one and given to the other now.
-  private boolean mayMove(@Nullable NodeId from, NodeId to) {
-    if (!isSettled(from)) {
-      return true;
-    }
-    Member leaving = from == null ? null : members.get(from);
-    return isSettled(to) && ((leaving != null && isDraining(leaving)) || isCalm(to));
-  }
-
-  /// Whether nobody else has come lately, or that has held up `node` for long enough.
-  private boolean isCalm(NodeId node) {
-    return isThereFor(node, CALM_MAX_MILLIS) || members.keySet().stream().allMatch(this::isSettled);
-  }
-
-  private boolean isSettled(@Nullable NodeId node) {
-    return isThereFor(node, SETTLE_MILLIS);
-  }
-
-  private boolean isThereFor(@Nullable NodeId node, long millis) {
-    Member member = node == null ? null : members.get(node);
-    return member != null && now - member.storageSince() >= millis;
   }
 
   private void assign(Ownership partition, NodeId home) {

@@ -121,9 +121,9 @@ class OwnershipTableTest {
 
     tick(0, "a", "b");
 
-    assertThat(in(State.RELEASING)).isEqualTo(OwnershipTable.MOVES_MIN);
+    assertThat(in(State.RELEASING)).isEqualTo(HandOverPace.MOVES_MIN);
     tick(0, "a");
-    assertThat(in(State.ASSIGNED)).isEqualTo(OwnershipTable.MOVES_MIN);
+    assertThat(in(State.ASSIGNED)).isEqualTo(HandOverPace.MOVES_MIN);
     assertThat(in(State.RELEASING)).isZero();
     settle("a", "b");
     settle("a", "b");
@@ -139,7 +139,7 @@ class OwnershipTableTest {
 
     tick(0, "a", "b");
 
-    assertThat(in(State.RELEASING)).isEqualTo(1_600 / 2 / OwnershipTable.MOVES_SHARE);
+    assertThat(in(State.RELEASING)).isEqualTo(1_600 / 2 / HandOverPace.MOVES_SHARE);
   }
 
   @Test
@@ -148,26 +148,26 @@ class OwnershipTableTest {
     settle("a");
     tick(0, "a", "b");
     tick(0, "a");
-    assertThat(in(State.ASSIGNED)).isEqualTo(OwnershipTable.MOVES_MIN);
+    assertThat(in(State.ASSIGNED)).isEqualTo(HandOverPace.MOVES_MIN);
 
     // b is heard of, and opens nothing
-    for (long passed = 0; passed <= OwnershipTable.OPEN_MAX_MILLIS; passed += 250) {
+    for (long passed = 0; passed <= HandOverPace.OPEN_MAX_MILLIS; passed += 250) {
       List<Renewal> renewals = List.of(renewal("a", reports("a")), renewal("b", List.of()));
       apply(new Tick(controller, 250, LEASE, renewals));
     }
 
-    assertThat(in(State.ASSIGNED)).isEqualTo(2 * OwnershipTable.MOVES_MIN);
+    assertThat(in(State.ASSIGNED)).isEqualTo(2 * HandOverPace.MOVES_MIN);
   }
 
   @Test
   void takesNothingFromASettledNodeForOneThatHasJustCome() {
     define(4);
     settle("a");
-    let(OwnershipTable.SETTLE_MILLIS, "a");
+    let(HandOverPace.SETTLE_MILLIS, "a");
 
     tick(1, "a", "b");
     assertThat(counts()).containsExactly(Map.entry("a", 4));
-    let(OwnershipTable.SETTLE_MILLIS, "a", "b");
+    let(HandOverPace.SETTLE_MILLIS, "a", "b");
     settle("a", "b");
 
     assertThat(counts()).containsOnly(Map.entry("a", 2), Map.entry("b", 2));
@@ -177,15 +177,15 @@ class OwnershipTableTest {
   void takesNothingFromASettledNodeWhileAnotherHasJustCome() {
     define(6);
     settle("a");
-    let(OwnershipTable.SETTLE_MILLIS, "a");
+    let(HandOverPace.SETTLE_MILLIS, "a");
     tick(1, "a", "b");
-    let(OwnershipTable.SETTLE_MILLIS / 2, "a", "b");
+    let(HandOverPace.SETTLE_MILLIS / 2, "a", "b");
 
     tick(1, "a", "b", "c");
-    let(OwnershipTable.SETTLE_MILLIS / 2, "a", "b", "c");
+    let(HandOverPace.SETTLE_MILLIS / 2, "a", "b", "c");
     settle("a", "b", "c");
     assertThat(counts()).containsExactly(Map.entry("a", 6));
-    let(OwnershipTable.SETTLE_MILLIS, "a", "b", "c");
+    let(HandOverPace.SETTLE_MILLIS, "a", "b", "c");
     settle("a", "b", "c");
 
     assertThat(counts()).containsOnly(Map.entry("a", 2), Map.entry("b", 2), Map.entry("c", 2));
@@ -195,9 +195,9 @@ class OwnershipTableTest {
   void isNotHeldUpForEverByNodesThatCome() {
     define(4);
     settle("a");
-    let(OwnershipTable.SETTLE_MILLIS, "a");
+    let(HandOverPace.SETTLE_MILLIS, "a");
     tick(1, "a", "b");
-    long last = table.view().now() + OwnershipTable.CALM_MAX_MILLIS - 1_000;
+    long last = table.view().now() + HandOverPace.CALM_MAX_MILLIS - 1_000;
     for (int i = 0; table.view().now() < last; i++) {
       // one comes and goes, then another
       tick(300, "a", "b", "x" + i);
@@ -216,7 +216,7 @@ class OwnershipTableTest {
   void givesWhatIsFreeToANodeThatHasJustCome() {
     define(4);
     settle("a");
-    let(OwnershipTable.SETTLE_MILLIS, "a");
+    let(HandOverPace.SETTLE_MILLIS, "a");
     tick(1, "a", "b");
 
     apply(new Leave(new NodeId("a"), incarnation("a")));
@@ -384,7 +384,7 @@ class OwnershipTableTest {
     unreachable.add("b");
     settle("a", "b");
     assertThat(counts()).isEqualTo(Map.of("a", 5, "b", 5));
-    let(OwnershipTable.CUT_OFF_MILLIS, "a", "b");
+    let(Eligibility.CUT_OFF_MILLIS, "a", "b");
     // without waiting for a node whose turns hang
     assertThat(counts()).isEqualTo(Map.of("a", 10));
     settle("a", "b");
@@ -401,7 +401,7 @@ class OwnershipTableTest {
             () -> unreachable.remove("b"),
             () -> unreachable.remove("a"))) {
       step.run();
-      let(OwnershipTable.CUT_OFF_MILLIS - OwnershipTable.ELAPSED_MAX_MILLIS, "a", "b");
+      let(Eligibility.CUT_OFF_MILLIS - OwnershipTable.ELAPSED_MAX_MILLIS, "a", "b");
     }
 
     assertThat(table.view().partitions()).extracting(Ownership::version).isEqualTo(before);
