@@ -93,7 +93,7 @@ final class Drains {
   private static boolean isDrained(PartitionSlot slot) {
     return slot.isServedHere()
         && slot.health() == PartitionSlot.Health.SERVING
-        && slot.waiting() == 0
+        && slot.standing().waiting() == 0
         && slot.mailboxDepth() == 0
         && slot.isCertainlyEmpty();
   }

@@ -126,7 +126,7 @@ final class Hints {
     do {
       PartitionSlot slot = readyHere(queue);
       while (slot != null) {
-        Hinted hinted = peers.hint(node, queue, slot.key(), slot.readyItems());
+        Hinted hinted = peers.hint(node, queue, slot.key(), slot.standing().readyItems());
         if (hinted == Hinted.NOBODY) {
           interest.end();
           ready(queue, slot.key()); // calls may wait on a third node

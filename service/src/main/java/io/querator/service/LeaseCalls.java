@@ -191,7 +191,7 @@ final class LeaseCalls {
       return false;
     }
     otherNodes.peers().notifyLeasing(otherNodes.queue());
-    boolean shared = room.hasTenants() && all.stream().anyMatch(PartitionSlot::hasTenants);
+    boolean shared = room.hasTenants() && all.stream().anyMatch(one -> one.standing().hasTenants());
     return (shared ? choice.isDrawnAnew(all, slot) : waits && choice.movesOn(all, slot))
         || (ranked && choice.givesWay(all, slot));
   }
@@ -268,7 +268,7 @@ final class LeaseCalls {
       if (got instanceof LeaseAnswer.Unknown) {
         room.unknown(waiter);
       }
-      slot.remoteReady(PartitionSlot.Ready.NOTHING);
+      slot.standing().remoteReady(Standing.Ready.NOTHING);
       room.release(List.of(waiter));
       return false;
     }
@@ -315,7 +315,7 @@ final class LeaseCalls {
 
   /// Leases what is ready in a partition here to a call that waits on another node.
   LeaseAnswer leaseHere(Waiter waiter, PartitionSlot slot, long deadline) {
-    if (slot.flow() != null && !slot.hasReady()) {
+    if (slot.standing().flow() != null && !slot.hasReady()) {
       return new LeaseAnswer.Ended(Reason.TIMEOUT); // all is held back: a hint tells when that ends
     }
     if (room.park(waiter, slot.key()) != WaitingRoom.Parked.WAITING) {

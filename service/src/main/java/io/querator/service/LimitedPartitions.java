@@ -58,7 +58,7 @@ final class LimitedPartitions implements LimitKeeper.Partitions {
   @Override
   public @Nullable FlowStats stats(PartitionKey key) {
     PartitionSlot slot = requireNonNull(slots.get(key));
-    return slot.healthForChoice() == PartitionSlot.Health.SERVING ? slot.flow() : null;
+    return slot.healthForChoice() == PartitionSlot.Health.SERVING ? slot.standing().flow() : null;
   }
 
   @Override
@@ -86,8 +86,9 @@ final class LimitedPartitions implements LimitKeeper.Partitions {
     }
     Outcome<PartAnswer> outcome =
         peers.changePart(new Peers.Target(owner, queue, slot.key()), change, deadline);
-    slot.remoteFlow(
-        outcome instanceof Outcome.Done<PartAnswer>(var answer) ? answer.stats() : null);
+    slot.standing()
+        .remoteFlow(
+            outcome instanceof Outcome.Done<PartAnswer>(var answer) ? answer.stats() : null);
     return outcome;
   }
 }

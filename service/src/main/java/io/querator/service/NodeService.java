@@ -319,8 +319,8 @@ public final class NodeService implements AutoCloseable {
     if (served != null && slot != null) {
       served.room().sawPriority(priority);
       served.room().sawFlow(flow);
-      slot.remoteFlow(flow);
-      slot.remoteReady(new PartitionSlot.Ready(waiting, headPlacedAt, priority));
+      slot.standing().remoteFlow(flow);
+      slot.standing().remoteReady(new Standing.Ready(waiting, headPlacedAt, priority));
     }
   }
 

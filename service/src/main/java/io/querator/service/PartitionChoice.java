@@ -75,14 +75,15 @@ final class PartitionChoice {
         continue;
       }
       boolean here = slot.owner() == null;
-      long waiting = slot.waiting();
+      long waiting = slot.standing().waiting();
       boolean better =
           best == null
               || health != bestHealth
               || (here != bestHere
                   ? here
                   : waiting < bestWaiting
-                      || (waiting == bestWaiting && slot.lastProduce() < best.lastProduce()));
+                      || (waiting == bestWaiting
+                          && slot.standing().lastProduce() < best.standing().lastProduce()));
       if (better) {
         best = slot;
         bestHealth = health;
@@ -92,18 +93,18 @@ final class PartitionChoice {
     }
     PartitionSlot last = produced;
     if (last != null
-        && mayJoin(last.producing())
+        && mayJoin(last.standing().producing())
         && slots.contains(last)
         && !tried.contains(last)
         && last.isActive()
         && last.healthForChoice() == bestHealth
         && (last.owner() == null) == bestHere
-        && last.waiting() - bestWaiting <= APART_MAX) {
+        && last.standing().waiting() - bestWaiting <= APART_MAX) {
       best = last;
     }
     produced = best;
     if (best != null) {
-      best.producedAt(produces.incrementAndGet());
+      best.standing().producedAt(produces.incrementAndGet());
     }
     return best;
   }
@@ -135,22 +136,24 @@ final class PartitionChoice {
     for (int i = 0; i < slots.size(); i++) {
       PartitionSlot slot = slots.get(i);
       boolean here = slot.hasReady();
-      if (!here && !slot.isRemoteReady()) {
+      if (!here && !slot.standing().isRemoteReady()) {
         continue;
       }
-      int priority = slot.priority();
+      int priority = slot.standing().priority();
       ranked |= priority != Strand.PRIORITY_NORMAL;
-      shared |= slot.hasTenants();
+      shared |= slot.standing().hasTenants();
       if (priority > bestPriority) {
         continue;
       }
-      long rank = oldest ? -slot.headPlacedAt() : slot.waiting();
+      long rank = oldest ? -slot.standing().headPlacedAt() : slot.standing().waiting();
       boolean better =
           best == null
               || priority < bestPriority
               || (here != bestHere && !oldest
                   ? here
-                  : rank > bestRank || (rank == bestRank && slot.lastLease() < best.lastLease()));
+                  : rank > bestRank
+                      || (rank == bestRank
+                          && slot.standing().lastLease() < best.standing().lastLease()));
       if (better) {
         best = slot;
         bestHere = here;
@@ -170,17 +173,17 @@ final class PartitionChoice {
     } else if (!oldest) {
       PartitionSlot last = leased;
       if (last != null
-          && mayJoin(last.leasing())
+          && mayJoin(last.standing().leasing())
           && slots.contains(last)
           && last.hasReady()
-          && last.priority() == bestPriority
-          && bestRank - last.waiting() <= APART_MAX) {
+          && last.standing().priority() == bestPriority
+          && bestRank - last.standing().waiting() <= APART_MAX) {
         best = last;
       }
       leased = best;
     }
     if (best != null) {
-      best.leasedAt(number);
+      best.standing().leasedAt(number);
     }
     return best;
   }
@@ -192,18 +195,21 @@ final class PartitionChoice {
   @Nullable PartitionSlot forHint(List<PartitionSlot> slots, boolean shared) {
     PartitionSlot best = null;
     for (PartitionSlot slot : slots) {
-      if (slot.hasReady() && (best == null || slot.priority() < best.priority())) {
+      if (slot.hasReady()
+          && (best == null || slot.standing().priority() < best.standing().priority())) {
         best = slot;
       }
     }
     PartitionSlot drawn =
-        shared && best != null ? drawn(slots, best.priority(), PartitionSlot::hasReady) : null;
+        shared && best != null
+            ? drawn(slots, best.standing().priority(), PartitionSlot::hasReady)
+            : null;
     return drawn == null ? best : drawn;
   }
 
   private @Nullable PartitionSlot drawn(
       List<PartitionSlot> slots, int priority, Predicate<PartitionSlot> ready) {
-    return draw.among(slots, ready.and(slot -> slot.priority() == priority));
+    return draw.among(slots, ready.and(slot -> slot.standing().priority() == priority));
   }
 
   /// Of the partitions with a lower priority, the one whose head has waited longest; null unless
@@ -211,13 +217,16 @@ final class PartitionChoice {
   private @Nullable PartitionSlot overdue(List<PartitionSlot> slots, int priority) {
     long before = overdueBefore.getAsLong();
     return slots.stream()
-        .filter(slot -> isReady(slot) && slot.priority() > priority && slot.headPlacedAt() < before)
-        .min(Comparator.comparingLong(PartitionSlot::headPlacedAt))
+        .filter(slot ->
+            isReady(slot)
+                && slot.standing().priority() > priority
+                && slot.standing().headPlacedAt() < before)
+        .min(Comparator.comparingLong(slot -> slot.standing().headPlacedAt()))
         .orElse(null);
   }
 
   private static boolean isReady(PartitionSlot slot) {
-    return slot.hasReady() || slot.isRemoteReady();
+    return slot.hasReady() || slot.standing().isRemoteReady();
   }
 
   /// Whether a worker that would go on in `current` is to be given [#forLease] instead. New items
@@ -226,19 +235,19 @@ final class PartitionChoice {
     if (stays.incrementAndGet() % LOOK_AROUND_EVERY != 0) {
       return false;
     }
-    long head = current.headPlacedAt();
-    return slots.stream().anyMatch(slot -> isReady(slot) && slot.headPlacedAt() < head);
+    long head = current.standing().headPlacedAt();
+    return slots.stream().anyMatch(slot -> isReady(slot) && slot.standing().headPlacedAt() < head);
   }
 
   /// As [#movesOn], in a queue with priorities: whether another partition has a higher one, or it
   /// is the turn of one that is overdue.
   boolean givesWay(List<PartitionSlot> slots, PartitionSlot current) {
-    int priority = current.priority();
+    int priority = current.standing().priority();
     if (rankedStays.incrementAndGet() % OLDEST_EVERY == 0 && overdue(slots, priority) != null) {
       owesOverdue.set(true);
       return true;
     }
-    return slots.stream().anyMatch(slot -> slot.priority() < priority && isReady(slot));
+    return slots.stream().anyMatch(slot -> slot.standing().priority() < priority && isReady(slot));
   }
 
   /// In the place of [#movesOn], where tenants compete.

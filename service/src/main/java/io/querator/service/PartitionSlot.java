@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command;
-import io.querator.queue.FlowStats;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -17,7 +16,6 @@ import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionRecord;
-import io.querator.storage.Strand;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.OptionalLong;
@@ -26,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,16 +36,10 @@ public final class PartitionSlot {
   private final PartitionKey key;
   private final InstantSource clock;
   private final Runnable changed;
-  private final AtomicLong pendingItems = new AtomicLong();
-  private final AtomicInteger producing = new AtomicInteger();
-  private final AtomicInteger leasing = new AtomicInteger();
+  private final Standing standing = new Standing(this);
   private volatile PartitionRecord record;
   private volatile State state = new State.Opening(new CompletableFuture<>());
   private volatile @Nullable PartitionCopy copy;
-  private volatile Ready remoteReady = Ready.NOTHING;
-  private volatile @Nullable FlowStats remoteFlow;
-  private volatile long lastProduce;
-  private volatile long lastLease;
   private volatile Instant keyedAt = Instant.EPOCH;
   private Epoch noted = Epoch.NONE;
   private int losses;
@@ -243,88 +233,15 @@ public final class PartitionSlot {
     };
   }
 
-  // What choices go by
-
-  /// What another node that owns it has last said of it.
-  ///
-  /// @param waiting items that wait there
-  /// @param headPlacedAt when the first of them took its place, [Long#MAX_VALUE] if there is none
-  /// @param priority of that one
-  record Ready(long waiting, long headPlacedAt, int priority) {
-    static final Ready NOTHING = new Ready(0, Long.MAX_VALUE, Strand.PRIORITY_NORMAL);
-  }
-
-  /// Items that wait, those of produce calls under way counted.
-  long waiting() {
-    PartitionStats stats = stats();
-    return (stats == null ? remoteReady.waiting() : stats.waiting()) + pendingItems.get();
-  }
-
-  /// The owner, another node, has told how much is ready.
-  void remoteReady(Ready ready) {
-    remoteReady = ready;
-  }
-
-  /// The owner, another node, has told these numbers; null: it has none, or does not answer.
-  void remoteFlow(@Nullable FlowStats flow) {
-    remoteFlow = flow;
-  }
-
-  /// See [PartitionStats#flow]; also of another node's.
-  @Nullable FlowStats flow() {
-    PartitionStats stats = stats();
-    return stats == null ? remoteFlow : stats.flow();
-  }
-
-  /// Whether a tenant with a name competes in its first priority.
-  boolean hasTenants() {
-    FlowStats flow = flow();
-    return flow != null && flow.weight() > 0;
-  }
-
-  /// Whether another node that owns it has said that something is ready.
-  boolean isRemoteReady() {
-    return state instanceof State.Elsewhere && remoteReady.headPlacedAt() != Long.MAX_VALUE;
-  }
-
-  /// How many items can be leased here at once.
-  int readyItems() {
-    PartitionStats stats = stats();
-    return stats == null ? 0 : Math.max(stats.ready(), stats.more() ? 1 : 0);
+  /// What choices among partitions go by.
+  Standing standing() {
+    return standing;
   }
 
   /// Whether items can be leased here at once.
   public boolean hasReady() {
     PartitionStats stats = stats();
     return stats != null && stats.hasReady() && !hangs();
-  }
-
-  /// When the item that is next took its place.
-  long headPlacedAt() {
-    PartitionStats stats = stats();
-    return stats == null ? remoteReady.headPlacedAt() : stats.nextPlacedAt();
-  }
-
-  /// The first priority of which items wait.
-  int priority() {
-    PartitionStats stats = stats();
-    return stats == null ? remoteReady.priority() : stats.priority();
-  }
-
-  long lastProduce() {
-    return lastProduce;
-  }
-
-  void producedAt(long turn) {
-    lastProduce = turn;
-  }
-
-  long lastLease() {
-    return lastLease;
-  }
-
-  void leasedAt(long turn) {
-    lastLease = turn;
   }
 
   /// A key may be remembered here from now on.
@@ -376,13 +293,11 @@ public final class PartitionSlot {
   ///
   /// @param hasOther whether there is one
   Outcome<Produced> produce(Command.Produce command, long deadline, BooleanSupplier hasOther) {
-    pendingItems.addAndGet(command.items());
-    producing.incrementAndGet();
+    standing.beginProduce(command.items());
     try {
       return call(command, deadline, hasOther);
     } finally {
-      producing.decrementAndGet();
-      pendingItems.addAndGet(-command.items());
+      standing.endProduce(command.items());
     }
   }
 
@@ -412,23 +327,13 @@ public final class PartitionSlot {
   ///
   /// @return what `await` returns
   <T extends @Nullable Object> T lease(Supplier<T> await) {
-    leasing.incrementAndGet();
+    standing.beginLease();
     try {
       wake();
       return await.get();
     } finally {
-      leasing.decrementAndGet();
+      standing.endLease();
     }
-  }
-
-  /// Produce calls under way.
-  int producing() {
-    return producing.get();
-  }
-
-  /// Lease calls that came for this partition first, and have not been told anything yet.
-  int leasing() {
-    return leasing.get();
   }
 
   /// Asks the partition to look into the waiting room.
@@ -515,8 +420,8 @@ public final class PartitionSlot {
       // whoever owned it before may have been sent keys
       keyedAt = clock.instant();
     }
-    remoteFlow = null;
-    remoteReady = Ready.NOTHING;
+    standing.remoteFlow(null);
+    standing.remoteReady(Standing.Ready.NOTHING);
     noted = partition.opened().epoch();
     become(new State.Open(partition));
     CompletableFuture<Boolean> waiting = settled;

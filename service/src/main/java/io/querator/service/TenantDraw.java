@@ -22,7 +22,7 @@ record TenantDraw(RandomGenerator random) {
   /// @return null unless a tenant with a name competes in one of them
   @Nullable PartitionSlot among(List<PartitionSlot> slots, Predicate<PartitionSlot> may) {
     List<Lot> lots = slots.stream().filter(may).map(TenantDraw::lot).toList();
-    if (lots.stream().noneMatch(lot -> lot.slot().hasTenants())) {
+    if (lots.stream().noneMatch(lot -> lot.slot().standing().hasTenants())) {
       return null;
     }
     double usual = pullPerWeight(lots);
@@ -39,7 +39,7 @@ record TenantDraw(RandomGenerator random) {
   }
 
   private static Lot lot(PartitionSlot slot) {
-    FlowStats flow = slot.flow();
+    FlowStats flow = slot.standing().flow();
     return flow == null ? new Lot(slot, 1, 0) : new Lot(slot, flow.weightOrOne(), flow.pull());
   }
 

@@ -85,7 +85,7 @@ class LeaseCallsTest {
   void saysThatNobodyKnowsWhetherAnythingWasLeased() {
     LeaseCalls calls =
         waitingElsewhere(ScriptedPeers.of(Map.of("lease", _ -> new LeaseAnswer.Unknown())));
-    slot.remoteReady(new PartitionSlot.Ready(1, 0, Strand.PRIORITY_NORMAL));
+    slot.standing().remoteReady(new Standing.Ready(1, 0, Strand.PRIORITY_NORMAL));
 
     LeaseResult result = calls.lease(new Waiter("client", 1), in(Duration.ZERO), _ -> {});
 
@@ -105,7 +105,7 @@ class LeaseCallsTest {
                       given.set((long) arguments[2]);
                       return new LeaseAnswer.Ended(Reason.MOVED);
                     })));
-    slot.remoteReady(new PartitionSlot.Ready(1, 0, Strand.PRIORITY_NORMAL));
+    slot.standing().remoteReady(new Standing.Ready(1, 0, Strand.PRIORITY_NORMAL));
     long deadline = 0;
     while (given.get() == 0) { // where the machine stood still, the time was over before it asked
       deadline = in(Duration.ofMillis(100));

@@ -65,7 +65,7 @@ class PartitionChoiceTest {
   }
 
   private static List<Integer> producing(ServedQueue queue) {
-    return queue.partitions().stream().map(PartitionSlot::producing).toList();
+    return queue.partitions().stream().map(slot -> slot.standing().producing()).toList();
   }
 
   /// Produce calls, each begun when the one before is under way.

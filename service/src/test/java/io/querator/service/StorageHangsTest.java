@@ -114,7 +114,7 @@ class StorageHangsTest {
 
     // all choose the partition where nothing waits
     CompletableFuture<Placed<Produced>> inTurn = producing(queue);
-    await().until(() -> hanging.producing() == 1 && hanging.mailboxDepth() == 0);
+    await().until(() -> hanging.standing().producing() == 1 && hanging.mailboxDepth() == 0);
     List<CompletableFuture<Placed<Produced>>> behind =
         Stream.generate(() -> producing(queue)).limit(9).toList();
 

@@ -132,10 +132,16 @@ class TenantSharesTest {
             .toList();
     for (PartitionSlot slot : slots) {
       slot.ownedBy(new NodeId("other"), true);
-      slot.remoteReady(new PartitionSlot.Ready(1, 0, Strand.PRIORITY_NORMAL));
+      slot.standing().remoteReady(new Standing.Ready(1, 0, Strand.PRIORITY_NORMAL));
     }
-    slots.get(0).remoteFlow(new FlowStats(Strand.PRIORITY_NORMAL, 1, 0.9, LimitPart.NONE, 0, 1, 0));
-    slots.get(1).remoteFlow(new FlowStats(Strand.PRIORITY_NORMAL, 1, 0.1, LimitPart.NONE, 0, 1, 0));
+    slots
+        .get(0)
+        .standing()
+        .remoteFlow(new FlowStats(Strand.PRIORITY_NORMAL, 1, 0.9, LimitPart.NONE, 0, 1, 0));
+    slots
+        .get(1)
+        .standing()
+        .remoteFlow(new FlowStats(Strand.PRIORITY_NORMAL, 1, 0.1, LimitPart.NONE, 0, 1, 0));
     PartitionChoice choice = new PartitionChoice(() -> 0, new TenantDraw(new SplittableRandom(1)));
 
     int[] drawn = new int[3];
