@@ -1,5 +1,8 @@
 package io.querator.node;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -8,6 +11,8 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.querator.access.AccessRefusal;
+import io.querator.access.Rights;
 
 /// Who may import what, over all modules.
 @AnalyzeClasses(
@@ -28,6 +33,7 @@ final class ArchitectureTest {
   private static final String STORAGE = "io.querator.storage";
   private static final String QUEUE = "io.querator.queue..";
   private static final String CLIENT = "io.querator.client..";
+  private static final String ACCESS = "io.querator.access..";
   private static final String CLUSTER = "io.querator.cluster..";
   private static final String SERVICE = "io.querator.service..";
   private static final String CLI = "io.querator.cli..";
@@ -41,7 +47,7 @@ final class ArchitectureTest {
           .resideInAPackage(STORAGE + "..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(QUEUE, CLIENT, CLUSTER, SERVICE, CLI, NODE);
+          .resideInAnyPackage(QUEUE, CLIENT, ACCESS, CLUSTER, SERVICE, CLI, NODE);
 
   @ArchTest
   static final ArchRule QUEUE_KNOWS_THE_PORT_ONLY =
@@ -67,6 +73,15 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(STORAGE + "..", QUEUE, CLUSTER, SERVICE, CLI, NODE);
+
+  @ArchTest
+  static final ArchRule ACCESS_KNOWS_NO_QUEUES_AND_NO_SERVER =
+      noClasses()
+          .that()
+          .resideInAPackage(ACCESS)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(QUEUE, CLUSTER, SERVICE, CLI, NODE);
 
   /// Its pages know the API alone.
   @ArchTest
@@ -175,4 +190,14 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(STORAGE + "..", QUEUE, CLUSTER, SERVICE, "io.querator.node.api..");
+
+  /// It carries the caller's rights to the handlers, and a refusal back.
+  @ArchTest
+  static final ArchRule HTTP_KNOWS_NO_KEYS_OR_ROLES =
+      noClasses()
+          .that()
+          .resideInAPackage("io.querator.node.http..")
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage(ACCESS).and(not(belongToAnyOf(Rights.class, AccessRefusal.class))));
 }
