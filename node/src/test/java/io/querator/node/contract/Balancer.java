@@ -140,6 +140,10 @@ final class Balancer implements AutoCloseable {
     return changed;
   }
 
+  static boolean isAnyInstalled() {
+    return program("haproxy").isPresent() || program("nginx").isPresent();
+  }
+
   private static Optional<String> program(String name) {
     String folders = System.getenv("PATH") + ":/usr/sbin:/usr/local/sbin";
     return Arrays.stream(folders.split(":"))

@@ -11,8 +11,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /// What clients see through real load balancers while a node is stopped: once for both.
+@EnabledIf(
+    value = "io.querator.node.contract.Balancer#isAnyInstalled",
+    disabledReason = "haproxy and nginx are missing")
 class BalancerIT {
   private static Optional<Map<String, Integer>> haproxy = Optional.empty();
   private static Optional<Map<String, Integer>> nginx = Optional.empty();
