@@ -11,6 +11,11 @@
   <artifactId>querator-queue</artifactId>
   <name>Querator :: queue</name>
 
+  <properties>
+    <!-- The models repeat the same turns a million times. -->
+    <test.jvm.compiler>-XX:+UseSerialGC</test.jvm.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.querator</groupId>
