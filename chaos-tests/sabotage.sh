@@ -1,7 +1,7 @@
 #!/bin/sh
-# Shows that the chaos tests work: breaks the product on purpose, each way in a copy of this checkout, and demands that a
-# run finds it: chaos-tests/sabotage.sh [name ...], a name being one of chaos-tests/sabotage/*.patch; all without one.
-# Needs what the build needs, and `patch`. Each takes a build and a run of two minutes; the copies are removed.
+# Shows that the chaos and model tests work: breaks the product on purpose, each way in a copy of this checkout, and demands
+# that a run finds it: chaos-tests/sabotage.sh [name ...], a name being one of chaos-tests/sabotage/*.patch; all without one.
+# Needs what the build needs, and `patch`. Each takes a build and a run of up to two minutes; the copies are removed.
 set -eu
 
 root=$(cd "$(dirname "$0")/.." && pwd -P)
@@ -10,8 +10,8 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-# What brings each to light.
-faults() {
+# What brings each to light: faults of a chaos run, or a test of the module queue.
+finder() {
   case $1 in
     no-fence) echo pause-node,pause-leader,isolate-node ;;
     early-answer) echo kill-node,kill-database,lose-commits ;;
@@ -22,8 +22,28 @@ faults() {
     place-forgotten) echo drain-node,kill-database,refuse-database ;;
     limit-undivided) echo drain-node ;;
     time-repeated) echo refuse-database,lose-commits ;;
+    late-worker) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
+    group-forgotten) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
+    false-duplicate) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
+    plain-pays) echo 'PlainQueueTest#doesWhatWasRecorded' ;;
     *) echo "no faults are known for '$1'" >&2; return 1 ;;
   esac
+}
+
+# These two end with 1 if they find something: by_… FINDER COPY LOG
+by_chaos() {
+  ended=0
+  "$2/querator" chaos --minutes 2 --seed "${SEED:-1}" --faults "$1" --report "$2/report" >"$3" 2>&1 || ended=$?
+  grep -E 'violations;|^[A-Z_]+: ' "$3" | head -n 6
+  return "$ended"
+}
+
+by_test() {
+  JAVA_HOME=$("$2/bin/find-jdk") mvn -B -f "$2/pom.xml" -pl queue -am -P '!format' test "-Dtest=$1" \
+    -Dsurefire.failIfNoSpecifiedTests=false >"$3" 2>&1 && return 0
+  grep -E '^\[ERROR\] Tests run: 1, Failures: 1' "$3" >/dev/null || return 3
+  grep -E -A 2 'AssertionError|AssertionFailedError' "$3" | grep -v '^[[:space:]]*at ' | cut -c 1-160 | head -n 6
+  return 1
 }
 
 if [ $# -eq 0 ]; then
@@ -34,16 +54,17 @@ missed=
 for name in "$@"; do
   patch_file=$root/chaos-tests/sabotage/$name.patch
   [ -f "$patch_file" ] || { echo "no such sabotage: $name" >&2; exit 2; }
-  chosen=$(faults "$name")
+  chosen=$(finder "$name")
   echo "== $name: building"
   copy=$work/$name
   mkdir "$copy"
   (cd "$root" && tar -cf - --exclude=target --exclude=.git --exclude=./data .) | tar -xf - -C "$copy"
   patch -s -d "$copy" -p1 <"$patch_file"
   status=0
-  "$copy/querator" chaos --minutes 2 --seed "${SEED:-1}" --faults "$chosen" --report "$work/report-$name" \
-    >"$work/$name.log" 2>&1 || status=$?
-  grep -E 'violations;|^[A-Z_]+: ' "$work/$name.log" | head -n 6 || true
+  case $chosen in
+    *Test*) by_test "$chosen" "$copy" "$work/$name.log" || status=$? ;;
+    *) by_chaos "$chosen" "$copy" "$work/$name.log" || status=$? ;;
+  esac
   if [ "$status" -eq 1 ]; then
     echo "== $name: found"
   else
