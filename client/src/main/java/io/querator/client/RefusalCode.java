@@ -70,7 +70,7 @@ public enum RefusalCode {
     this(text, null);
   }
 
-  /// @param beginning of the message of nodes that name no code, which tells theirs
+  /// @param beginning of the message by which nodes of version 0.1.0, which name no code, tell it
   RefusalCode(String text, @Nullable String beginning) {
     this.text = requireNonNull(text, "text");
     this.beginning = beginning;

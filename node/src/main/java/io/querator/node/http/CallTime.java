@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 
 /// How much time a call has left, on whichever node: it begins when the request has been read, and
-/// who passes the call on gives what is left then, for no clock is the same on two nodes.
+/// who forwards the call gives what is left then, for no clock is the same on two nodes.
 ///
 /// @param begunNanos when the request had been read, by [System#nanoTime]
 /// @param most what the node that forwarded the call on has left for it
