@@ -32,18 +32,18 @@ final class LimitPlan {
   /// @param partitions where it is not enough for all, the first ones get it
   /// @return a part for each, in their order
   static List<LimitPart> of(FlowLimit limit, LimitPart free, List<FlowStats> partitions) {
-    long[] leases =
-        divide(
-            free.leases(),
-            partitions,
-            one -> one.leased() + one.wanted(),
-            one -> one.part().leases());
-    long[] burst =
-        divide(
-            free.burst(),
-            partitions,
-            one -> burstFor(one.wanted(), limit),
-            one -> one.part().burst());
+    long[] leasesNeeded =
+        partitions.stream().mapToLong(one -> one.leased() + one.wanted()).toArray();
+    long[] leases = divide(free.leases(), partitions, leasesNeeded, one -> one.part().leases());
+    // who may lease nothing has no use for a rate
+    long[] burstNeeded =
+        IntStream.range(0, leases.length)
+            .mapToLong(i ->
+                limit.maxLeased() > 0 && leases[i] == 0
+                    ? 0
+                    : burstFor(partitions.get(i).wanted(), limit))
+            .toArray();
+    long[] burst = divide(free.burst(), partitions, burstNeeded, one -> one.part().burst());
     return IntStream.range(0, leases.length)
         .mapToObj(i -> new LimitPart(leases[i], burst[i]))
         .toList();
@@ -55,15 +55,11 @@ final class LimitPlan {
   }
 
   private static long[] divide(
-      long total,
-      List<FlowStats> partitions,
-      ToLongFunction<FlowStats> need,
-      ToLongFunction<FlowStats> has) {
+      long total, List<FlowStats> partitions, long[] needs, ToLongFunction<FlowStats> has) {
     LimitPlan plan = new LimitPlan(partitions.size(), total);
     if (total == 0) {
       return plan.parts;
     }
-    long[] needs = partitions.stream().mapToLong(need).toArray();
     double[] weights = partitions.stream().mapToDouble(LimitPlan::weight).toArray();
     double[] equal = partitions.stream().mapToDouble(_ -> 1).toArray();
     plan.fill(Arrays.stream(needs).map(one -> Math.min(1, one)), equal);

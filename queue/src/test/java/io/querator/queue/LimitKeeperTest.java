@@ -58,6 +58,15 @@ final class LimitKeeperTest {
   }
 
   @Test
+  void givesTheRateToThePartitionThatMayLease() {
+    DividedQueue queue = filled(new FlowLimit(1, 2, 6, false), 300, 300, 300);
+
+    List<Integer> delivered = work(queue, queue.keeper(queue.settings, queue::send), 240, 0, 1, 2);
+
+    assertThat(delivered).as("a third of 120 each").allMatch(each -> each >= 36);
+  }
+
+  @Test
   void dividesByTheWeightsOfTenants() {
     DividedQueue queue = filled(new FlowLimit(8, 0, 0, false), 100, 0);
     List.of("a", "b", "c").forEach(tenant -> queue.produce(1, 100, tenant));
