@@ -8,7 +8,6 @@ import java.util.List;
 ///
 /// An idempotency key is kept once for each home, since a repeat may be split otherwise than the
 /// first request. Where a queue has never had another partition, one key stands for all homes.
-
 public final class ArrivalKeys {
   /// The key of no home.
   private static final long ALL_HOMES = -1;

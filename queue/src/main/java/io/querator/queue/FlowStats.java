@@ -10,7 +10,6 @@ import io.querator.storage.Strand;
 /// @param part what it may use of limits that are divided
 /// @param wanted how many items wait; 0 if none could go even without the limits of the queue
 /// @param delivered changes with each delivery
-
 public record FlowStats(
     int priority,
     double weight,

@@ -7,7 +7,6 @@ import io.querator.storage.Home;
 /// @param version rises with each change of `count`; [#FIRST] before any
 /// @param count of the active partitions
 /// @param index of this partition
-
 public record Layout(long version, int count, int index) {
   public static final long FIRST = 0;
 

@@ -6,7 +6,6 @@ import io.querator.storage.FlowLimit;
 ///
 /// @param leases of `max_leased`
 /// @param burst of `burst`; as large a fraction of the rate comes with it
-
 public record LimitPart(long leases, long burst) {
   public static final LimitPart NONE = new LimitPart(0, 0);
 

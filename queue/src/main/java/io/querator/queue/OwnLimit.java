@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /// that the [LimitKeeper] has given it. Owned by the partition loop.
 ///
 /// The part is not stored: memory that is read anew has none.
-
 final class OwnLimit {
   /// Stored: it keeps its number.
   private static final int NOTE_KIND = 10;

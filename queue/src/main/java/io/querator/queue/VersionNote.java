@@ -6,7 +6,6 @@ import io.querator.storage.StoredLease;
 /// partition loop.
 ///
 /// It is kept as a note, as a [MarkNote] is, with the version in the place of the client.
-
 final class VersionNote {
   private static final long NOT_STORED = -1;
 

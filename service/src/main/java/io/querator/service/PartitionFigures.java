@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param nextDue when the next scheduled item gets ready; [#NEVER] if there is none
 /// @param headSince since when the first ready item has waited; [#NEVER] if there is none
 /// @param flow null unless it has priorities, tenants, groups or limits
-
 public record PartitionFigures(
     int index,
     long epoch,

@@ -10,7 +10,6 @@ import java.util.List;
 /// the partition count moves as few as possible. Stored items rely on it: it never changes.
 ///
 /// @param key the [Strand#key] of the tenant alone, or of the group
-
 public record Home(long key) {
   /// Of items that have neither, which may lie anywhere.
   public static final Home NONE = new Home(0);

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 
 /// Why a queue has more partitions than it asks for.
-
 final class DrainReason {
   private static final String DRAINING = "draining";
 

@@ -6,7 +6,6 @@ import io.querator.service.Whose;
 import org.jspecify.annotations.Nullable;
 
 /// The `tenant` and `group` to which a request limits itself.
-
 record NameFilters(NodeService service) {
   /// Before the request goes to an owner: an older one would pass over the names, and take all
   /// items.
