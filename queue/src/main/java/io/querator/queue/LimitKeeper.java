@@ -7,6 +7,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /// Divides the limits of a queue among its partitions, so that together they never exceed them. For
 /// one thread at a time. See ADR 0038.
 ///
@@ -14,10 +18,6 @@ import java.util.List;
 /// lowers parts, that of the first partition last, and then raises others by what is certainly
 /// free. A keeper that has been replaced cannot commit in the first partition, and the tickets that
 /// it has from before end as soon as its successor asks.
-import java.util.Map;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-
 public final class LimitKeeper {
   /// After so many rounds the partitions that were served go to the end of the line.
   private static final int ROUNDS_IN_LINE = 8;

@@ -4,15 +4,15 @@ import io.querator.storage.FlowLimit;
 import io.querator.storage.Strand;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
 /// Which partition should have how much of the limits of its queue. Nothing that is decided here
 /// can exceed them: the [LimitKeeper] sees to that.
 ///
 /// Each that has work gets one, then what it needs, by weight and priority, then as much again. The
 /// rest goes to those that have least, so that new items need not wait.
-import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-
 final class LimitPlan {
   /// By which the weight of a partition grows with each priority.
   private static final double PRIORITY_FACTOR = 8;

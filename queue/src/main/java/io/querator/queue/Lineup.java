@@ -1,6 +1,9 @@
 package io.querator.queue;
 
 import io.querator.storage.FlowLimit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// Who is next in a partition, and why the others wait, as far as memory knows. Times are
 /// microseconds from now.
 ///
@@ -10,9 +13,6 @@ import io.querator.storage.FlowLimit;
 ///   next
 /// @param tenantCount of how many these are a part; likewise `groupCount`
 /// @param groups some that wait for one of their items, those with the most attempts first
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 public record Lineup(
     Brake queue,
     boolean tooManyHolds,

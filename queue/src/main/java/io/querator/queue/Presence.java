@@ -3,6 +3,8 @@ package io.querator.queue;
 import io.querator.storage.Home;
 import io.querator.storage.KeyHash;
 import java.util.Map;
+import java.util.Set;
+
 /// What a partition has of the homes and keys that it was asked for.
 ///
 /// @param guests those that are still here; it will take no items of the other guests
@@ -10,8 +12,6 @@ import java.util.Map;
 /// @param tokens what is in the buckets of guests that have left, unless they are full
 /// @param vacated whether nothing is left of any guest, so that it need not be asked again under
 ///   this [Layout]
-import java.util.Set;
-
 public record Presence(
     Set<Home> guests, Set<KeyHash> keys, Map<Home, Double> tokens, boolean vacated) {
   public Presence {

@@ -3,10 +3,10 @@ package io.querator.queue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-/// Makes one answer of those to the parts of a produce. For one thread.
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+/// Makes one answer of those to the parts of a produce. For one thread.
 public final class ProducedParts {
   private final int count;
   private final Map<Integer, ItemId> ids = new TreeMap<>();

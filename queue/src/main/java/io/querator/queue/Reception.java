@@ -8,12 +8,6 @@ import io.querator.storage.KeyHash;
 import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.HashMap;
-/// Decides whether items that have a [Home] may come into this partition. Owned by the partition
-/// loop; lives for one command.
-///
-/// A [guest][Layout#isGuest] that has nothing here is turned away, and so is every sender whose
-/// layout is older than one that was seen. So a partition that has said that a guest is gone never
-/// gets it back unasked. See ADR 0037.
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+/// Decides whether items that have a [Home] may come into this partition. Owned by the partition
+/// loop; lives for one command.
+///
+/// A [guest][Layout#isGuest] that has nothing here is turned away, and so is every sender whose
+/// layout is older than one that was seen. So a partition that has said that a guest is gone never
+/// gets it back unasked. See ADR 0037.
 final class Reception {
   private final ItemMoves moves;
   private final PartitionMemory memory;

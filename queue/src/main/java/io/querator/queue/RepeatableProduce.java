@@ -7,14 +7,14 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-/// A produce with an idempotency key whose items have a [Home]: adds those of the homes that the
-/// key has not come with before, see [ArrivalKeys]. Owned by the partition loop; lives for one
-/// produce.
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 
+/// A produce with an idempotency key whose items have a [Home]: adds those of the homes that the
+/// key has not come with before, see [ArrivalKeys]. Owned by the partition loop; lives for one
+/// produce.
 record RepeatableProduce(
     ItemMoves moves, Arrivals arrivals, Command.Produce produce, Command.RequestKey key) {
   Produced add(Admission admission) {

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-/// Real partition loops of one queue, stepped by hand, and what their workers have got. It fails at
-/// the delivery that exceeds a limit.
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
+/// Real partition loops of one queue, stepped by hand, and what their workers have got. It fails at
+/// the delivery that exceeds a limit.
 final class DividedQueue {
   final List<Owned> partitions = new ArrayList<>();
 

@@ -8,16 +8,16 @@ import io.querator.storage.Strand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-/// One random history of a [DividedQueue]. Owners are replaced and go on as if they were not, new
-/// ones know old definitions, the limits and the partition count change, and messages are lost or
-/// come late. Anything may happen between two messages of a keeper. At the end all items must be
-/// delivered.
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
+/// One random history of a [DividedQueue]. Owners are replaced and go on as if they were not, new
+/// ones know old definitions, the limits and the partition count change, and messages are lost or
+/// come late. Anything may happen between two messages of a keeper. At the end all items must be
+/// delivered.
 final class LimitHistory {
   private static final int PARTITIONS_MAX = 4;
   private static final int NESTING_MAX = 2;

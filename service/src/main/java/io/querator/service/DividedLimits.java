@@ -7,10 +7,10 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-/// Runs a [LimitKeeper] for each queue whose limits are divided, and whose first partition is open
-/// here. Its state belongs to the [ServiceThread]; rounds run elsewhere, one at a time for a queue.
 import java.util.Set;
 
+/// Runs a [LimitKeeper] for each queue whose limits are divided, and whose first partition is open
+/// here. Its state belongs to the [ServiceThread]; rounds run elsewhere, one at a time for a queue.
 final class DividedLimits {
   private static final Duration INTERVAL = Duration.ofMillis(250);
 

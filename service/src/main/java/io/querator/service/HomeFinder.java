@@ -1,10 +1,6 @@
 package io.querator.service;
 
 import io.querator.queue.Admission;
-/// Finds the partitions that items with a [Home] must go to. Safe for use by many threads.
-///
-/// After a change of the partition count a home stays where it is for as long as it has anything
-/// there. So its earlier partitions are asked, until they say that they are vacated. See ADR 0037.
 import io.querator.queue.Command;
 import io.querator.queue.Layout;
 import io.querator.queue.Outcome;
@@ -27,6 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+/// Finds the partitions that items with a [Home] must go to. Safe for use by many threads.
+///
+/// After a change of the partition count a home stays where it is for as long as it has anything
+/// there. So its earlier partitions are asked, until they say that they are vacated. See ADR 0037.
 final class HomeFinder {
   private final Peers peers;
 

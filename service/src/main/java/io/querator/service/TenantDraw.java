@@ -2,14 +2,14 @@ package io.querator.service;
 
 import io.querator.queue.FlowStats;
 import java.util.List;
-/// Gives tenants their shares over partitions: each partition is drawn as often as its tenants need
-/// deliveries to get worker time by their weights. Safe for use by many threads.
-///
-/// @param random safe for many threads
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
+/// Gives tenants their shares over partitions: each partition is drawn as often as its tenants need
+/// deliveries to get worker time by their weights. Safe for use by many threads.
+///
+/// @param random safe for many threads
 record TenantDraw(RandomGenerator random) {
   /// One in so many workers that would go on in their partition is drawn anew. It is the same in
   /// every partition, so that staying changes no share.

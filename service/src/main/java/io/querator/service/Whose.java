@@ -1,12 +1,6 @@
 package io.querator.service;
 
 import io.querator.queue.Partition;
-/// The items of one tenant, or of one group.
-///
-/// @param tenant empty: the items without one
-/// @param group empty: of any group, or of none
-/// @param dead whether they are looked for in a dead queue, where items keep their names but wait
-///   as plain ones
 import io.querator.storage.DueRange;
 import io.querator.storage.ItemExtra;
 import io.querator.storage.ItemFlow;
@@ -18,6 +12,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
+/// The items of one tenant, or of one group.
+///
+/// @param tenant empty: the items without one
+/// @param group empty: of any group, or of none
+/// @param dead whether they are looked for in a dead queue, where items keep their names but wait
+///   as plain ones
 public record Whose(String tenant, String group, boolean dead) {
   public Whose {
     if (tenant.isEmpty() && group.isEmpty()) {

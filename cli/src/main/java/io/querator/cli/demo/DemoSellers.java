@@ -5,10 +5,10 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.Schedule;
 import java.util.List;
-/// The queue of the demo that tenants share: sellers send changes of their articles, and those of
-/// one article keep their order.
 import java.util.random.RandomGenerator;
 
+/// The queue of the demo that tenants share: sellers send changes of their articles, and those of
+/// one article keep their order.
 final class DemoSellers {
   static final String QUEUE = "sellers.import";
 

@@ -7,10 +7,10 @@ import io.querator.queue.Unique;
 import io.querator.storage.ItemFlow;
 import io.querator.storage.Micros;
 import io.querator.storage.Strand;
-/// The tenant and group of an item, and whether it is unique, as requests give them.
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
+/// The tenant and group of an item, and whether it is unique, as requests give them.
 final class ItemFlows {
   private static final Duration TIME_MIN = Duration.ofMillis(1);
 

@@ -3,8 +3,6 @@ package io.querator.node.peer;
 import io.querator.cluster.WireNumbers;
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.Admission;
-/// How commands for homes, and their answers, are put into the messages of `peer.proto` and taken
-/// out again.
 import io.querator.queue.Command;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.RequestKey;
@@ -25,6 +23,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+/// How commands for homes, and their answers, are put into the messages of `peer.proto` and taken
+/// out again.
 final class HomeCodec {
   private static final WireNumbers<Unique.While> WHILE =
       new WireNumbers<>(
