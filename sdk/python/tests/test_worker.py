@@ -112,11 +112,13 @@ def test_waiting_for_a_blocked_loop_is_not_runtime(client, queue):
     assert ("waits", 1) in seen
 
 
-def test_ends_when_it_may_lease_but_not_complete():
+@pytest.mark.parametrize(("code", "reason"), [(403, "no-permission"), (400, "too-old")])
+def test_ends_when_it_may_lease_but_not_complete(code, reason):
     def node(request):
         if request.url.path.endswith("lease"):
             return httpx.Response(200, json={"items": [{"id": "a", "lease_left": "1m"}]})
-        return httpx.Response(403, json={"code": 403, "message": "not allowed"})
+        reply = {"code": code, "message": "not allowed", "details": {"reason": reason}}
+        return httpx.Response(code, json=reply)
 
     worker = Worker("q", repr, client=Client(transport=httpx.MockTransport(node)), concurrency=1)
     with pytest.raises(QueratorError, match="not allowed"), worker:

@@ -29,6 +29,7 @@ export class QueratorError extends Error {
   }
 }
 
-export function refusesKey(error: unknown): boolean {
-  return error instanceof QueratorError && (error.code === 401 || error.code === 403);
+/** Whether a worker that went on would do all items again and again, or none. */
+export function endsWorker(error: unknown): boolean {
+  return error instanceof QueratorError && (error.code === 401 || error.code === 403 || error.reason === "too-old");
 }

@@ -75,11 +75,13 @@ nodeTest("waiting for a blocked event loop is not runtime", async ({ client, que
   assert.deepEqual(seen[1], ["waits", 1]);
 });
 
-test("ends when it may lease but not complete", async () => {
-  const leased = Response.json({ items: [{ id: "a", lease_left: "1m" }] });
-  const { client, calls } = tapped((_, number) => (number === 1 ? leased : refusal(403)));
-  await assert.rejects(new Worker("q", () => {}, { client, concurrency: 1, logger: { warn() {} } }).run(), {
-    code: 403,
+for (const [code, reason] of Object.entries({ 403: "no-permission", 400: "too-old" })) {
+  test(`ends when it may lease but not complete: ${reason}`, { timeout: 60_000 }, async (t) => {
+    const leased = Response.json({ items: [{ id: "a", lease_left: "1m" }] });
+    const { client, calls } = tapped((_, number) => (number === 1 ? leased : refusal(Number(code), { reason })));
+    const worker = new Worker("q", () => {}, { client, concurrency: 1, logger: { warn() {} } });
+    t.after(() => worker.stop(0));
+    await assert.rejects(worker.run(), { reason });
+    assert.equal(calls.length, 2);
   });
-  assert.equal(calls.length, 2);
-});
+}

@@ -5,8 +5,6 @@ from typing import Literal
 
 Outcome = Literal["not-executed", "unknown"]
 
-KEY_REFUSED = (401, 403)
-
 
 class QueratorError(Exception):
     """A call was refused, or no node answered in time."""
@@ -37,3 +35,8 @@ class QueratorError(Exception):
     def temporary(self) -> bool:
         """Whether the same call may succeed later, or on another node."""
         return (self.code in (0, 408, 429, 453, 454, 500) or self.code > 501) and self.reason != "deleted"
+
+
+def ends_worker(error: QueratorError) -> bool:
+    """Whether a worker that went on would do all items again and again, or none."""
+    return error.code in (401, 403) or error.reason == "too-old"

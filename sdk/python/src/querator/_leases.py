@@ -8,7 +8,7 @@ from typing import Any
 
 from ._connection import ATTEMPT_SECONDS, Call, Connection
 from ._durations import parse
-from ._errors import KEY_REFUSED, QueratorError
+from ._errors import QueratorError, ends_worker
 from ._gathering import ITEMS_MAX
 from ._items import CancelReason, Item
 from ._log import warn
@@ -98,7 +98,7 @@ class LeaseKeeper:
         try:
             answer = await self._connection.repeat(call, first.deadline, first.patience)
         except QueratorError as error:
-            if error.code in KEY_REFUSED:
+            if ends_worker(error):
                 raise
             warn("cannot extend leases", queue=self._queue, error=str(error))
             answer = {}

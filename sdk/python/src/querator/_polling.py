@@ -8,7 +8,7 @@ import time
 
 from ._connection import ATTEMPT_SECONDS, Call, Connection, backoff
 from ._durations import as_text, parse
-from ._errors import KEY_REFUSED, QueratorError
+from ._errors import QueratorError, ends_worker
 from ._items import read_item
 from ._leases import Lease
 from ._log import warn
@@ -43,7 +43,7 @@ class Poller:
         try:
             answer = await self._connection.send(Call("queue.lease", fields), ATTEMPT_SECONDS)
         except QueratorError as error:
-            if error.code in KEY_REFUSED:
+            if ends_worker(error):
                 raise
             if error.reason != "no-items":
                 await self._recover(error, time.monotonic() - began)

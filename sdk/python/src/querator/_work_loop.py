@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ._connection import Connection
-from ._errors import KEY_REFUSED, QueratorError
+from ._errors import QueratorError, ends_worker
 from ._handlers import Result
 from ._leases import Lease, LeaseKeeper, by_group
 from ._log import warn, warn_of
@@ -203,7 +203,7 @@ class WorkLoop:
                 warn_of(item, "lease lost; the item may be delivered again")
         except QueratorError as error:
             warn_of(item, "cannot report the result; the item may be delivered again", error=str(error))
-            if error.code in KEY_REFUSED:
+            if ends_worker(error):
                 self._fail(error)
         finally:
             self._keeper.drop(lease)

@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ATTEMPT_MS, backoffMs, type Connection } from "../connection.js";
-import { QueratorError, refusesKey } from "../errors.js";
+import { QueratorError, endsWorker } from "../errors.js";
 import type { QueueLeaseResponse } from "../messages.js";
 import { durationText } from "../time.js";
 import { Lease } from "./leases.js";
@@ -32,7 +32,7 @@ export class Poller {
     try {
       answer = await this.connection.send({ name: "queue.lease", fields }, ATTEMPT_MS, signal);
     } catch (error) {
-      if (!(error instanceof QueratorError) || refusesKey(error)) throw error;
+      if (!(error instanceof QueratorError) || endsWorker(error)) throw error;
       if (error.reason !== "no-items") {
         this.#failed(error, performance.now() - began);
         return sleep(backoffMs(this.#failures), [], { signal });

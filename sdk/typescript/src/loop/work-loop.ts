@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Connection } from "../connection.js";
-import { refusesKey, type QueratorError } from "../errors.js";
+import { endsWorker, type QueratorError } from "../errors.js";
 import { atMost, deferred } from "../time.js";
 import type { Counts } from "../verdicts.js";
 import { byGroup, LeaseKeeper, type Lease } from "./leases.js";
@@ -46,7 +46,7 @@ export class WorkLoop {
     const connection = new Connection(plan.settings, this.#closed.signal);
     this.#keeper = new LeaseKeeper(connection, plan.queue, (error) => {
       this.#warn("cannot extend leases", { error: String(error) });
-      if (refusesKey(error)) this.#fail(error);
+      if (endsWorker(error)) this.#fail(error);
     });
     this.#settler = new Settler(connection, plan.queue);
     this.#idle = Array.from({ length: POLLERS }, () => new Poller(connection, plan.queue, this.#warn));
@@ -190,7 +190,7 @@ export class WorkLoop {
       this.#warnOf(lease, "lease lost; the item may be delivered again");
     } catch (error) {
       this.#warnOf(lease, "cannot report the result; the item may be delivered again", { error: String(error) });
-      if (refusesKey(error)) this.#fail(error);
+      if (endsWorker(error)) this.#fail(error);
     }
     return "lost";
   }

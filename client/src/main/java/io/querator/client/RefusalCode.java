@@ -58,7 +58,9 @@ public enum RefusalCode {
   /// The header `Host` is not a name of the node.
   FOREIGN_HOST("foreign-host"),
   /// The node is open to private addresses only.
-  PUBLIC_ADDRESS("public-address");
+  PUBLIC_ADDRESS("public-address"),
+  /// A node of the cluster is too old for what the request wants.
+  TOO_OLD("too-old");
 
   /// The key in the details of an answer whose value is the [#text()] of a code.
   public static final String DETAIL = "reason";

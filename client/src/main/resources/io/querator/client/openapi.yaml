@@ -3282,6 +3282,7 @@ components:
     foreign-site: With 403. A page of another site sent the request.
     foreign-host: With 403. The header `Host` is not a name of the node.
     public-address: With 403. The node is open to private addresses only.
+    too-old: With 400. A node of the cluster is too old for what the request wants. Finish the upgrade.
   schemas:
     Protobuf:
       type: string

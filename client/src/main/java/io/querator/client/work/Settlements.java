@@ -3,6 +3,7 @@ package io.querator.client.work;
 import io.querator.client.Limits;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -133,7 +134,7 @@ final class Settlements {
         hand.lose(held);
       }
     }
-    if (Failures.isOfAccess(failure)) {
+    if (Failures.isOfAccess(failure) || failure.is(RefusalCode.TOO_OLD)) {
       // Else it would do all items again and again.
       polls.giveUp(failure);
     }

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.querator.client.Call;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.Reply;
 import java.io.IOException;
@@ -39,6 +40,11 @@ final class SteppedNode implements AutoCloseable {
 
     Q refuse(int code, String message) throws IOException {
       return send(code, Reply.newBuilder().setCode(code).setMessage(message).build());
+    }
+
+    Q refuse(int code, RefusalCode reason) throws IOException {
+      Reply.Builder reply = Reply.newBuilder().setCode(code).setMessage(reason.text());
+      return send(code, reply.putDetails(RefusalCode.DETAIL, reason.text()).build());
     }
 
     Q refuseAsProxy(int status) throws IOException {

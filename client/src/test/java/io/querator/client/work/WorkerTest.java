@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueStatsResponse;
 import io.querator.client.message.Reply;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a real node cannot be made to do at a chosen moment. The scenarios of `sdk-tests` have the
@@ -268,13 +270,14 @@ final class WorkerTest {
     assertThat(second).isNotEqualTo(first);
   }
 
-  @Test
-  void endsIfItsKeyMayLeaseButNotComplete() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"403, NO_PERMISSION", "400, TOO_OLD"})
+  void endsIfItMayLeaseButNotComplete(int code, RefusalCode reason) throws Exception {
     Worker worker = startWith(worker(), items("1h", "a"));
 
-    node.take(Call.QUEUE_COMPLETE).refuse(403, "not allowed");
+    node.take(Call.QUEUE_COMPLETE).refuse(code, reason);
 
-    assertThatThrownBy(worker::await).hasMessage("not allowed");
+    assertThatThrownBy(worker::await).hasMessage(reason.text());
   }
 
   @Test

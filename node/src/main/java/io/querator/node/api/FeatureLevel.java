@@ -1,6 +1,7 @@
 package io.querator.node.api;
 
 import com.google.protobuf.Message;
+import io.querator.client.RefusalCode;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.node.http.CallHandler;
 import io.querator.service.OlderNodes;
@@ -108,7 +109,8 @@ record FeatureLevel(ClusterMember member) {
 
   private void check(int level, String consequence) {
     if (!all(level)) {
-      throw Refusals.invalid(consequence + "; a node of the cluster is too old");
+      throw Refusals.invalid(
+          RefusalCode.TOO_OLD, consequence + "; a node of the cluster is too old");
     }
   }
 }

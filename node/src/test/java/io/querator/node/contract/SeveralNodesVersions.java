@@ -127,6 +127,7 @@ abstract class SeveralNodesVersions extends SeveralNodes {
                 api.refused(
                     Call.QUEUE_COMPLETE,
                     QueueCompleteRequest.newBuilder().setQueueName(name).setPartial(true))))
+        .allMatch(reply -> reply.getDetailsOrThrow("reason").equals("too-old"))
         .extracting(Reply::getMessage)
         .containsOnly(
             "extend, release, next and partial cannot be used; a node of the cluster is too old");
