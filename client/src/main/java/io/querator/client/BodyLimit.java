@@ -2,9 +2,6 @@ package io.querator.client;
 
 import static java.util.Objects.requireNonNull;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-
 /// The largest request body of a call.
 ///
 /// @param bytes 1 or more
@@ -31,14 +28,15 @@ public record BodyLimit(int bytes, String text) {
     if (bytes < unit) {
       return bytes + "B";
     }
-    double value = (double) bytes / unit;
+    long divisor = unit;
     int power = 0;
-    while (value >= unit) {
-      value /= unit;
+    while (bytes / divisor >= unit) {
+      divisor *= unit;
       power++;
     }
-    // not by a Formatter, which would have every program that starts load the data of locales
-    BigDecimal rounded = BigDecimal.valueOf(value).setScale(1, RoundingMode.HALF_UP);
-    return rounded.toPlainString() + prefixes.charAt(power) + suffix;
+    // neither by a Formatter nor by BigDecimal: each takes a tenth of a short program's time to set
+    // up
+    long tenths = (bytes * 10L + divisor / 2) / divisor;
+    return tenths / 10 + "." + tenths % 10 + prefixes.charAt(power) + suffix;
   }
 }
