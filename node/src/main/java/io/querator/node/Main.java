@@ -1,6 +1,7 @@
 package io.querator.node;
 
 import io.querator.cli.ExitStatus;
+import io.querator.cli.Preparation;
 import io.querator.cli.Tools;
 import io.querator.cli.shell.Shell;
 import io.querator.node.log.Logging;
@@ -42,9 +43,7 @@ public final class Main {
   }
 
   private static int runTool(List<String> arguments) {
-    // The HTTP client will search all jars for services. This opens them while the arguments are
-    // parsed.
-    Thread.ofPlatform().daemon().start(() -> ClassLoader.getSystemResource("in no jar"));
+    Preparation.start();
     try {
       return tools().run(arguments);
     } catch (RuntimeException defect) {
