@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,17 +23,7 @@ final class FirstMinuteIT {
 
   @BeforeAll
   static void startNode() throws IOException {
-    Path launcher =
-        Files.writeString(
-            home.resolve("querator"),
-            """
-            #!/bin/sh
-            exec '%s/bin/java' -XX:TieredStopAtLevel=1 '-XX:AOTCache=%2$s-cli.aot' -Xlog:disable --sun-misc-unsafe-memory-access=allow -jar '%2$s.jar' "$@"
-            """
-                .formatted(
-                    System.getProperty("java.home"),
-                    Path.of("target", "querator").toAbsolutePath()));
-    assertThat(launcher.toFile().setExecutable(true)).isTrue();
+    TestShell.writeLauncher(home);
     node =
         NodeProcess.start(
                 Files.createDirectory(home.resolve("elsewhere")),
@@ -61,24 +50,7 @@ final class FirstMinuteIT {
 
   /// @return its stdout
   private static String type(String script) throws IOException, InterruptedException {
-    Path out = home.resolve("stdout");
-    Path err = home.resolve("stderr");
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", "-ec", script)
-            .directory(home.toFile())
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("QUERATOR_"));
-    builder
-        .environment()
-        .putAll(Map.of("XDG_CONFIG_HOME", home + "/config", "TERM", "xterm", "SHELL", "/bin/sh"));
-    Process shell = builder.start();
-    if (!shell.waitFor(2, TimeUnit.MINUTES)) {
-      shell.descendants().forEach(ProcessHandle::destroyForcibly);
-      shell.destroyForcibly();
-    }
-    assertThat(shell.waitFor()).as(Files.readString(out) + Files.readString(err)).isZero();
-    return Files.readString(out);
+    return TestShell.type(home, script);
   }
 
   private static String commands(String text) {
@@ -159,6 +131,21 @@ final class FirstMinuteIT {
 
     assertThat(Files.readString(home.resolve("screen")))
         .containsSubsequence("\033[?1049h", "WAITING", "\033[?1049l");
+  }
+
+  /// Setting that class up takes a tenth of a command's time.
+  @Test
+  void aCommandDoesWithoutBigDecimal() throws IOException, InterruptedException {
+    type(
+        """
+        ./querator queues create quick
+        JAVA_TOOL_OPTIONS=-Xlog:class+init:file=classes ./querator produce quick a
+        """);
+
+    assertThat(home.resolve("classes"))
+        .content()
+        .contains("Initializing 'io/querator/client/Limits'")
+        .doesNotContain("Initializing 'java/math/BigDecimal'");
   }
 
   @Test
