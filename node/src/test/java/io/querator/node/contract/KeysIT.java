@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.querator.client.Call;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.APIKeyCreateRequest;
@@ -11,7 +12,11 @@ import io.querator.client.message.APIKeyCreateResponse;
 import io.querator.client.message.APIKeysDeleteRequest;
 import io.querator.client.message.APIKeysListRequest;
 import io.querator.client.message.QueuesListRequest;
+import io.querator.node.NodeProcess;
 import io.querator.storage.Async;
+import io.querator.storage.CutProxy;
+import io.querator.storage.CutProxy.Fault;
+import io.querator.storage.TestDirectories;
 import io.querator.storage.TestPorts;
 import io.querator.storage.TestPostgres;
 import java.io.IOException;
@@ -23,11 +28,16 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A node that asks for keys: how the first one comes, and what is answered without any.
 class KeysIT {
@@ -39,10 +49,13 @@ class KeysIT {
 
   /// The first version of the program that may open the database.
   private static int oldestReader(TestServer server) throws SQLException {
-    try (Connection connection = server.database().connect();
+    return number(server.database(), "SELECT MAX(oldest_reader) FROM querator.schema_version");
+  }
+
+  private static int number(TestPostgres.Database database, String query) throws SQLException {
+    try (Connection connection = database.connect();
         Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery("SELECT MAX(oldest_reader) FROM querator.schema_version")) {
+        ResultSet row = statement.executeQuery(query)) {
       row.next();
       return row.getInt(1);
     }
@@ -79,6 +92,44 @@ class KeysIT {
       Answer refused = with(server, key, "/v1/access.me");
       assertThat(refused.status()).isEqualTo(401);
       assertThat(refused.header("WWW-Authenticate")).isEqualTo("Bearer");
+    }
+  }
+
+  /// Before the database has the key, and after it has, but before the node knows.
+  @Test
+  void makesOneFirstKeyThoughItIsKilledMeanwhile() throws IOException, InterruptedException {
+    TestPostgres.Database database = TestPostgres.database();
+    Path directory = TestDirectories.create("first-key");
+    Path file = directory.resolve("data/admin-key");
+    Set<String> written = new HashSet<>();
+    try (CutProxy proxy = CutProxy.before(database.jdbcUrl())) {
+      List<String> storage =
+          TestServer.storage(
+              0, proxy.through(database.jdbcUrl()), database.user(), database.password());
+      String[] flags =
+          Stream.concat(storage.stream(), Stream.of("--access-mode=keys")).toArray(String[]::new);
+      for (Fault fault : List.of(Fault.SWALLOW_REQUEST, Fault.HOLD_ANSWER)) {
+        proxy.arm(fault, "(revision, kind, id, record, changed_at)");
+        try (NodeProcess node = NodeProcess.start(directory, flags)) {
+          node.awaitOutput("Node: listening");
+          proxy.awaitSeen();
+          if (fault == Fault.HOLD_ANSWER) {
+            await().until(() -> number(database, "SELECT COUNT(*) FROM querator.access") > 0);
+          }
+          node.signal("KILL").awaitEnd();
+          assertThat(node.output()).doesNotContain("Node: ready");
+        }
+        written.add(Files.readString(file).strip());
+      }
+
+      try (NodeProcess node = NodeProcess.start(directory, flags).awaitReady();
+          ApiClient api = new ApiClient(node::uri, () -> "Bearer " + written.iterator().next())) {
+        assertThat(written).containsExactly(Files.readString(file).strip());
+        assertThat(Files.getPosixFilePermissions(file))
+            .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(api.ok(Call.APIKEYS_LIST, APIKeysListRequest.newBuilder()).getItemsList())
+            .hasSize(1);
+      }
     }
   }
 
@@ -168,6 +219,24 @@ class KeysIT {
     return server.api().json(path, "{}", "Authorization", "Bearer " + key);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 403", "true, 200"})
+  void letsAScopedKeyIntoTheSystemNamespaceByItsSwitchOnly(boolean on, int status) {
+    try (TestServer server =
+        TestServer.start(
+            "--access-admin-key=" + ADMIN, "--access-scoped-keys-reach-system=" + on)) {
+      ApiClient api = server.api();
+      String[] admin = {"Authorization", "Bearer " + ADMIN};
+      assertThat(api.json("/v1/namespaces.create", "{'name':'shop'}", admin).ok()).isTrue();
+      String scoped =
+          api.json("/v1/apikeys.create", "{'namespace_scope':'shop','permissions':['*']}", admin)
+              .as(APIKeyCreateResponse.getDefaultInstance())
+              .getKey();
+
+      assertThat(with(server, scoped, "/v1/users.list").status()).isEqualTo(status);
+    }
+  }
+
   @Test
   void showsItsHealthToEverybodyAndTheRestToWhoMay() throws IOException {
     try (TestServer server =
@@ -202,7 +271,8 @@ class KeysIT {
           .contains(
               "access_refusals_total{enforced=\"true\",reason=\"permission\"} 9.0",
               "access_refusals_total{enforced=\"true\",reason=\"format\"} 3.0",
-              "access_revision 10.0")
+              "access_revision 10.0",
+              "access_records 9.0")
           .doesNotContain(ADMIN);
     }
   }
