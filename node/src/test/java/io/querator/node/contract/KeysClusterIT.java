@@ -38,10 +38,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGeneratorFactory;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -361,10 +363,7 @@ class KeysClusterIT {
       String address = URI.create(toD.through("http://d/")).getAuthority();
       cluster.start("d", "--cluster-listen=127.0.0.1:" + port, "--cluster-address=" + address);
       APIKeyCreateResponse first = newKey("a");
-      APIKeyCreateResponse second = newKey("a");
-      await()
-          .atMost(PATIENCE)
-          .until(() -> produce("d", first.getKey()).ok() && produce("d", second.getKey()).ok());
+      await().atMost(PATIENCE).until(() -> produce("d", first.getKey()).ok());
 
       try (Callers _ = new Callers(first.getKey())) {
         requireNonNull(databaseOfD).cutAll();
@@ -381,9 +380,32 @@ class KeysClusterIT {
 
       requireNonNull(databaseOfD).restore();
       toD.cutAll();
-      delete(second);
-      await().atMost(PATIENCE).until(() -> produce("d", second.getKey()).status() == 401);
+      // again where the machine was too busy
+      await()
+          .atMost(PATIENCE)
+          .until(KeysClusterIT::timeUntilDRefuses, time -> time.toSeconds() < 1);
     }
+  }
+
+  /// From the answer to a delete on. Node `d` has just read the key, so its next reading is as far
+  /// off as can be.
+  private static Duration timeUntilDRefuses() {
+    APIKeyCreateResponse key = newKey("a");
+    IntSupplier status =
+        () ->
+            cluster
+                .api("d")
+                .json(Call.ACCESS_ME.path(), "{}", "Authorization", "Bearer " + key.getKey())
+                .status();
+    int revision = metric("a", "access_revision");
+    ConditionFactory often = await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20));
+    often.until(() -> metric("d", "access_revision") >= revision);
+    assertThat(status.getAsInt()).isEqualTo(200);
+
+    delete(key);
+    long answered = System.nanoTime();
+    often.until(() -> status.getAsInt() == 401);
+    return Duration.ofNanos(System.nanoTime() - answered);
   }
 
   private static void delete(APIKeyCreateResponse key) {
