@@ -1,33 +1,47 @@
 package io.querator.node.contract;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.querator.client.Call;
+import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.node.NodeProcess;
+import io.querator.storage.TestDirectories;
+import io.querator.storage.TestPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Real nodes of version 0.1.0 before, beside and after those of this build.
-@EnabledIfSystemProperty(
-    named = ReleasedVersionIT.JAR,
-    matches = ".+",
-    disabledReason = "needs a build of the release, see CONTRIBUTING.md")
 final class ReleasedVersionIT {
-  static final String JAR = "querator.released.jar";
-
   private static final int PARTITIONS = 3;
   private static final int MANY = 100;
 
-  private final Path released = Path.of(System.getProperty(JAR, "")).toAbsolutePath();
+  /// The exit status of `bin/released-jar` in a clone without history.
+  private static final int NO_HISTORY = 3;
+
+  private static Path released;
+
+  @BeforeAll
+  static void buildTheRelease() throws IOException, InterruptedException {
+    Process build = new ProcessBuilder("../bin/released-jar").redirectErrorStream(true).start();
+    String output = new String(build.getInputStream().readAllBytes(), UTF_8).strip();
+    assumeTrue(build.waitFor() != NO_HISTORY, output);
+    assertThat(build.exitValue()).as(output).isZero();
+    released = Path.of(output.lines().toList().getLast());
+  }
 
   private static TestCluster cluster(Path jar, String... flags) throws IOException {
     return new TestCluster(jar, (_, url) -> url, _ -> List.of(flags));
@@ -67,6 +81,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void losesNoItemOfAPartitionWithStrandsHoldsAndClears() throws IOException, InterruptedException {
     try (TestCluster cluster = cluster(NodeProcess.JAR, TestCluster.LONG_LEASE)) {
       TestQueue queue = TestQueue.create(cluster.api(), "flow", info -> info.setLeaseTimeout("1h"));
@@ -98,16 +113,38 @@ final class ReleasedVersionIT {
   }
 
   @Test
-  void doesNotOpenWhatKeysProtect() throws IOException, InterruptedException {
-    try (TestCluster cluster = cluster(NodeProcess.JAR)) {
-      cluster.stop("a", "TERM");
-      cluster.start("a", "--access-mode=keys").stop("a", "TERM");
-
-      cluster.install(released);
-      cluster.startOne("a");
-
-      assertThat(cluster.node("a").awaitEnd()).isNotZero();
-      assertThat(cluster.node("a").output()).contains("which needs at least version");
+  void opensItsDatabaseAgainUntilKeysProtectIt() throws IOException, InterruptedException {
+    TestPostgres.Database database = TestPostgres.database();
+    try (NodeProcess node = alone(released, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri)) {
+      TestQueue.create(api, "kept", info -> info).produce("before");
     }
+    try (NodeProcess node = alone(NodeProcess.JAR, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri)) {
+      new TestQueue(api, "kept").produce("after");
+      api.ok(Call.APIKEYS_CREATE, APIKeyCreateRequest.newBuilder().addPermissions("queue.list"));
+    }
+
+    try (NodeProcess node = alone(released, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri)) {
+      assertThat(TestQueue.payloads(new TestQueue(api, "kept").lease(10)))
+          .containsExactly("before", "after");
+    }
+
+    alone(NodeProcess.JAR, database, "--access-mode=keys").awaitReady().close();
+    try (NodeProcess node = alone(released, database)) {
+      assertThat(node.awaitEnd()).isNotZero();
+      assertThat(node.output()).contains("which needs at least version");
+    }
+  }
+
+  private static NodeProcess alone(Path jar, TestPostgres.Database database, String... further)
+      throws IOException {
+    List<String> flags =
+        new ArrayList<>(
+            TestServer.storage(0, database.jdbcUrl(), database.user(), database.password()));
+    flags.addAll(List.of(further));
+    return NodeProcess.start(
+        jar, TestDirectories.create("node"), List.of(), Map.of(), flags.toArray(String[]::new));
   }
 }
