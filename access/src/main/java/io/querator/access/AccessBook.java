@@ -10,6 +10,7 @@ import io.querator.access.AccessRecord.User;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -156,7 +157,9 @@ public final class AccessBook {
 
   /// `;` comes after `:`.
   private Collection<Binding> below(String start) {
-    return bindingsByUser.subMap(start + ":", start + ";").values();
+    return bindingsByUser.isEmpty()
+        ? List.of()
+        : bindingsByUser.subMap(start + ":", start + ";").values();
   }
 
   // Changes, by the history
