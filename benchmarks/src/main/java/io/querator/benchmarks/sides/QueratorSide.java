@@ -1,10 +1,19 @@
 package io.querator.benchmarks.sides;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.querator.cli.ExitStatus;
+import io.querator.cli.bench.Bench;
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
+import io.querator.cli.shell.Format;
+import io.querator.cli.shell.Output;
+import io.querator.cli.shell.Shell;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,9 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
-/// Querator: a node on the shared server, loaded over HTTP by `querator bench` in a process of its
-/// own.
+/// Querator: a node on the shared server, loaded over HTTP by `querator bench`. That runs in this
+/// process, so it is as warm as the clients of the other sides.
 public final class QueratorSide implements Side {
   private static final String HEAP = "-XX:MaxRAMPercentage=25";
   private static final Duration START = Duration.ofMinutes(1);
@@ -41,7 +51,6 @@ public final class QueratorSide implements Side {
   }
 
   private final Server server;
-  private final Path jar;
   private final Path directory;
   private final ChildNode node;
   private final Clients clients;
@@ -50,14 +59,12 @@ public final class QueratorSide implements Side {
 
   private QueratorSide(
       Server server,
-      Path jar,
       Path directory,
       ChildNode node,
       Clients clients,
       CleanUp cleanUp,
       boolean ownsNode) {
     this.server = server;
-    this.jar = jar;
     this.directory = directory;
     this.node = node;
     this.clients = clients;
@@ -74,7 +81,7 @@ public final class QueratorSide implements Side {
       throws UnavailableException, InterruptedException {
     try {
       ChildNode node = startNode(server, jar, directory, cleanUp);
-      return new QueratorSide(server, jar, directory, node, Clients.JSON, cleanUp, true);
+      return new QueratorSide(server, directory, node, Clients.JSON, cleanUp, true);
     } catch (IOException e) {
       throw new UnavailableException("the node does not start: " + e.getMessage(), e);
     }
@@ -132,7 +139,7 @@ public final class QueratorSide implements Side {
   }
 
   private QueratorSide with(Clients others) {
-    return new QueratorSide(server, jar, directory, node, others, cleanUp, false);
+    return new QueratorSide(server, directory, node, others, cleanUp, false);
   }
 
   @Override
@@ -148,33 +155,39 @@ public final class QueratorSide implements Side {
   @Override
   public Measured run(Work work) throws IOException, InterruptedException {
     Path file = directory.resolve("bench-" + clients.text() + ".json");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("--sun-misc-unsafe-memory-access=allow");
-    command.add(HEAP);
-    // it lives for seconds, all of which the optimizing compiler would take from the servers
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    command.addAll(ChildNode.cache(jar));
-    command.addAll(List.of("-jar", jar.toString(), "bench"));
-    command.add("--url=" + node.uri());
-    command.add("--database=" + server.url());
-    command.add("--batch=" + work.batch());
-    command.add("--payload=" + work.payloadBytes());
-    command.add("--producers=" + work.producers());
-    command.add("--consumers=" + work.consumers());
-    command.add("--warm-up=" + work.warmUp().toSeconds());
-    command.add("--seconds=" + work.measured().toSeconds());
-    command.addAll(clients.options);
-    command.add("--json=" + file);
-    Path output = directory.resolve("bench-" + clients.text() + ".log");
-    try (Child bench = Child.start(new ProcessBuilder(command), output, cleanUp)) {
-      bench.awaitEnd();
-    }
+    List<String> options = new ArrayList<>();
+    options.add("--url=" + node.uri());
+    options.add("--database=" + server.url());
+    options.add("--batch=" + work.batch());
+    options.add("--payload=" + work.payloadBytes());
+    options.add("--producers=" + work.producers());
+    options.add("--consumers=" + work.consumers());
+    options.add("--warm-up=" + work.warmUp().toSeconds());
+    options.add("--seconds=" + work.measured().toSeconds());
+    options.addAll(clients.options);
+    options.add("--json=" + file);
+    bench(options);
     JsonNode found = JSON.readTree(file.toFile()).path("measurements").path(0);
     if (found.isMissingNode()) {
       throw new LoadException("querator bench has measured nothing");
     }
     return measured(found);
+  }
+
+  private static void bench(List<String> options) throws InterruptedException {
+    ByteArrayOutputStream told = new ByteArrayOutputStream();
+    Shell shell =
+        new Shell(
+            Map.of(),
+            InputStream.nullInputStream(),
+            told,
+            told,
+            false,
+            CompletableFuture::new,
+            _ -> {});
+    if (Bench.run(options, new Output(shell, Format.TABLE)) != ExitStatus.OK) {
+      throw new LoadException("querator bench has failed:\n" + told.toString(UTF_8));
+    }
   }
 
   private static Measured measured(JsonNode found) {
