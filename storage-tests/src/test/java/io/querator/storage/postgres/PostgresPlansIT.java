@@ -195,7 +195,9 @@ final class PostgresPlansIT {
     assertThat(plan)
         .doesNotContain(
             "Seq Scan on q_", "Seq Scan on key", "Seq Scan on lease", "Seq Scan on fence")
-        .contains("Scan using fence_pkey on fence")
+        // before version 17 that may read all leases of a partition, or all keys of a minute
+        .doesNotContainPattern("\\b(id|hash) = ANY")
+        .contains("Scan using fence_pkey on fence", "Tid Scan on lease", "Tid Scan on key")
         .containsPattern("(Scan using|Bitmap Index Scan on) q_\\w+_pkey")
         .containsPattern("(Scan using|Bitmap Index Scan on) lease_pkey")
         .containsPattern("(Scan using|Bitmap Index Scan on) key_pkey");

@@ -52,7 +52,8 @@ final class PartitionReads {
   }
 
   /// Keys are stored by minute, so that new ones lie together. There are few minutes: the statement
-  /// walks from one to the next along the index, and probes each for all hashes.
+  /// walks from one to the next along the index, and probes each for each hash. Before version 17,
+  /// `hash = ANY` may read a whole minute.
   Map<KeyHash, KeyEntry> keys(Connection connection, Set<KeyHash> hashes, int fromMinute)
       throws SQLException {
     String sql =
@@ -63,8 +64,8 @@ final class PartitionReads {
           SELECT (SELECT k.minute FROM %1$s k WHERE k.partition = ? AND k.minute > m.minute ORDER BY k.minute LIMIT 1)
           FROM m WHERE m.minute IS NOT NULL)
         SELECT k.minute, k.hash, k.request, k.first, k.count
-        FROM m CROSS JOIN LATERAL (
-          SELECT * FROM %1$s k WHERE k.partition = ? AND k.minute = m.minute AND k.hash = ANY (?) OFFSET 0) k
+        FROM m CROSS JOIN unnest(?) AS h (hash) CROSS JOIN LATERAL (
+          SELECT * FROM %1$s k WHERE k.partition = ? AND k.minute = m.minute AND k.hash = h.hash OFFSET 0) k
         ORDER BY k.minute
         """
             .formatted(tables.key());
@@ -73,8 +74,8 @@ final class PartitionReads {
           .add(partition)
           .add(fromMinute)
           .add(partition)
-          .add(partition)
-          .add(ArrayParameter.uuid(hashes));
+          .add(ArrayParameter.uuid(hashes))
+          .add(partition);
       Map<KeyHash, KeyEntry> found = new HashMap<>();
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {

@@ -7,7 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.List;
+import java.util.UUID;
 
 /// Tells from what is stored whether a turn was written: any row that only it can have made. Nobody
 /// else removes such a row, since its epoch was raised by the one who asks.
@@ -52,13 +52,12 @@ final class TurnEvidence {
   }
 
   private boolean key(Connection connection, KeyEntry key) throws SQLException {
-    String sql =
-        "SELECT EXISTS (SELECT 1 FROM %s WHERE partition = ? AND minute = ? AND hash = ANY (?))";
+    String sql = "SELECT EXISTS (SELECT 1 FROM %s WHERE partition = ? AND minute = ? AND hash = ?)";
     try (PreparedStatement statement = connection.prepareStatement(sql.formatted(tables.key()))) {
       new Parameters(statement)
           .add(batch.partition().key().bits())
           .add(key.minute())
-          .add(ArrayParameter.uuid(List.of(key.hash())));
+          .add(new UUID(key.hash().high(), key.hash().low()));
       return isTrue(statement);
     }
   }

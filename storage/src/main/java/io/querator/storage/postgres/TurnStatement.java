@@ -16,8 +16,8 @@ import java.util.Collections;
 /// - every part that changes data names `f`, and returns rows, so that it does nothing once fenced;
 /// - parts do not see each other's changes and run in no particular order, so a move is a delete
 ///   that feeds an insert;
-/// - stored rows are reached by `= ANY (array)` only, which stays an index scan however the table
-///   grows;
+/// - stored rows are reached by `= ANY (array)` only, of positions or of [#places], which stays an
+///   index scan however the table grows;
 /// - there is no `ON CONFLICT`.
 ///
 /// Parts that a turn does not need are left out, by groups, so that there are at most 64 texts for
@@ -54,6 +54,19 @@ final class TurnStatement {
   /// by side; behind `FROM` each would be copied into a table of its own first.
   private static String rows(int columns) {
     return String.join(", ", Collections.nCopies(columns, "unnest(?)")) + " FROM f RETURNING 1)";
+  }
+
+  /// Where the rows lie whose primary key ends in an element of an array, by one probe for each.
+  /// Before version 17, `= ANY` on a column that is not the first of its index may become a filter
+  /// over all rows that have the earlier ones.
+  ///
+  /// @param key conditions for the earlier columns, and the name of the last
+  private static String places(String table, String key) {
+    return "(ARRAY(SELECT (SELECT ctid FROM "
+        + table
+        + " WHERE "
+        + key
+        + " = u.last) FROM unnest(?) AS u (last)))";
   }
 
   Outcome execute(Connection connection) throws SQLException {
@@ -101,7 +114,9 @@ final class TurnStatement {
     if (has(Part.ENDED_LEASES)) {
       sql.append(", e AS (DELETE FROM ")
           .append(tables.lease())
-          .append(" USING f WHERE partition = ? AND id = ANY (?) RETURNING 1)");
+          .append(" USING f WHERE ctid = ANY ")
+          .append(places(tables.lease(), "partition = ? AND id"))
+          .append(" RETURNING 1)");
     }
     if (has(Part.KEYS)) {
       appendKeys(sql);
@@ -165,7 +180,9 @@ final class TurnStatement {
         .append(KEY_ROWS)
         .append(", g AS (DELETE FROM ")
         .append(tables.key())
-        .append(" USING f WHERE partition = ? AND minute = ? AND hash = ANY (?) RETURNING 1)")
+        .append(" USING f WHERE ctid = ANY ")
+        .append(places(tables.key(), "partition = ? AND minute = ? AND hash"))
+        .append(" RETURNING 1)")
         .append(", w AS (INSERT INTO ")
         .append(tables.lowWater())
         .append(" (partition, ready, not_ready) SELECT ?, ")
