@@ -129,6 +129,9 @@ public final class NodeProcess implements AutoCloseable {
             "-Xmx256m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            // the cache's profiles are for the optimizing compiler, and cost a tenth of a start
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTReplayTraining",
             "--sun-misc-unsafe-memory-access=allow"));
     if (prefix.isEmpty()) {
       command.add(TestPrograms.option());
