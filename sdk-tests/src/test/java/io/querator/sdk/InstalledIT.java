@@ -48,6 +48,36 @@ final class InstalledIT {
   }
 
   @Test
+  void theReadmeOfTheJavaClientRuns() throws Exception {
+    String readme = Files.readString(Path.of("../sdk/java/README.md"));
+    String program = readme.split("```java\n", -1)[1].split("```", -1)[0];
+    File log = Nodes.logs().resolve("java-readme.log").toFile();
+    try (QueratorClient client = QueratorClient.to(node.uri())) {
+      TestQueue queue = new TestQueue(client, List.of(node.uri()), Duration.ofMinutes(1), 1);
+      Path source =
+          Files.writeString(
+              directory.resolve("Mails.java"),
+              program
+                  .replace("http://localhost:2319", node.uri().toString())
+                  .replace("email-queue", queue.name()));
+      List<String> command = new ArrayList<>(Nodes.java());
+      command.addAll(List.of("-cp", System.getProperty("java.class.path"), source.toString()));
+      Process mails =
+          new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start();
+      try {
+        await().untilAsserted(() -> assertThat(log).content().contains("mail to ada@example.com"));
+
+        mails.destroy();
+
+        assertThat(mails.waitFor(Patience.LIMIT)).isTrue();
+      } finally {
+        mails.destroyForcibly();
+      }
+      assertThat(queue.items()).isEmpty();
+    }
+  }
+
+  @Test
   void theSpringExampleRejectsABadAddressAndFinishesAMailWhenStopped() throws Exception {
     Path jar = buildSpringExample();
     File log = Nodes.logs().resolve("spring.log").toFile();
