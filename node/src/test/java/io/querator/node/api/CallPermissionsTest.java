@@ -9,7 +9,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.querator.client.Call;
 import io.querator.client.Permission;
+import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.QueueInfo;
+import io.querator.client.message.Reply;
 import io.querator.node.api.TestNode.Answer;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +118,10 @@ class CallPermissionsTest {
     return permission;
   }
 
-  private static String request(Call<?, ?> call) {
+  private static Message message(Call<?, ?> call) {
+    if (call.equals(Call.APIKEYS_CREATE)) {
+      return APIKeyCreateRequest.newBuilder().addPermissions("apikey.create").build();
+    }
     Message.Builder request = call.request().newBuilderForType();
     for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
       String value = VALUES.get(field.getName());
@@ -125,11 +130,12 @@ class CallPermissionsTest {
         request.setField(field, value);
       }
     }
-    if (call.equals(Call.APIKEYS_CREATE)) {
-      return "{'permissions':['apikey.create']}";
-    }
+    return request.build();
+  }
+
+  private static String request(Call<?, ?> call) {
     try {
-      return JsonFormat.printer().print(request).replace('"', '\'');
+      return JsonFormat.printer().print(message(call)).replace('"', '\'');
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException(e);
     }
@@ -194,6 +200,18 @@ class CallPermissionsTest {
     assertThat(nobody.detail("caller")).isEqualTo("anonymous");
     assertThat(isDenied(there)).as("there: %s", there).isEqualTo(ofSystem);
     assertThat(everywhere).as("everywhere").matches(answer -> !isDenied(answer));
+
+    makeQueue();
+    Reply refusal = inProtobuf(keyElsewhere, call).reply();
+    assertThat(refusal.getMessage()).isEqualTo(elsewhere.message());
+    assertThat(refusal.getDetailsMap()).containsEntry("permission", elsewhere.detail("permission"));
+    assertThat(inProtobuf(keyThere, call).status() == 403)
+        .as("there, in protobuf")
+        .isEqualTo(ofSystem);
+  }
+
+  private TestNode.Refusal inProtobuf(String key, Call<?, ?> call) {
+    return node.postProtobuf(call.path(), message(call), "Authorization", "Bearer " + key);
   }
 
   @ParameterizedTest

@@ -179,17 +179,21 @@ final class TestNode implements AutoCloseable {
   /// A refusal in protobuf.
   record Refusal(int status, Reply reply) {}
 
-  Refusal postProtobuf(String path, Message message) {
-    HttpRequest request =
+  /// @param headers further ones, each a name and a value
+  /// @return of a success only the status
+  Refusal postProtobuf(String path, Message message, String... headers) {
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://localhost:" + server.port() + path))
             .POST(HttpRequest.BodyPublishers.ofByteArray(message.toByteArray()))
             .header("Content-Type", "application/protobuf")
-            .header("Accept", "application/protobuf")
-            .build();
-    return http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+            .header("Accept", "application/protobuf");
+    return http.sendAsync(
+            (headers.length == 0 ? request : request.headers(headers)).build(),
+            HttpResponse.BodyHandlers.ofByteArray())
         .thenApply(response -> {
           try {
-            return new Refusal(response.statusCode(), Reply.parseFrom(response.body()));
+            byte[] reply = response.statusCode() == 200 ? new byte[0] : response.body();
+            return new Refusal(response.statusCode(), Reply.parseFrom(reply));
           } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException("not a Reply", e);
           }
