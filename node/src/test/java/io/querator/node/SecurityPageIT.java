@@ -19,12 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class SecurityPageIT {
   private static final Pattern BLOCK = Pattern.compile("```sh\\n(.*?)```", Pattern.DOTALL);
+  private static final Pattern PEER_PORT = Pattern.compile(":233[123]\\b");
 
   /// What a reader does by looking at the nodes.
   private static final String AWAIT_NODES =
       """
       for port in "${ports[@]}"; do
-        until curl -fso /dev/null --cacert certs/authority.pem "https://localhost:$port/health/ready"; do sleep 0.2; done
+        until curl -fso /dev/null --cacert certs/authority.pem "https://localhost:$port/health/ready"; do
+          ((SECONDS < 100))
+          sleep 0.2
+        done
       done
       """;
 
@@ -62,14 +66,13 @@ final class SecurityPageIT {
   private static String here(String script) {
     TestPostgres.Database database = TestPostgres.database();
     URI url = URI.create(database.jdbcUrl().substring("jdbc:".length()));
-    return script
+    return PEER_PORT
+        .matcher(script)
+        .replaceAll(_ -> ":" + TestPorts.reserve())
+        .replace("$((2318 + n))", "${ports[n - 1]}")
+        .replace("localhost:2319/", "localhost:${ports[0]}/")
         .replace(
             "user:password@localhost/app",
-            database.user() + ":" + database.password() + "@" + url.getAuthority() + url.getPath())
-        .replace("$((2318 + n))", "${ports[n - 1]}")
-        .replace(":2319", ":${ports[0]}")
-        .replace(":2331", ":" + TestPorts.reserve())
-        .replace(":2332", ":" + TestPorts.reserve())
-        .replace(":2333", ":" + TestPorts.reserve());
+            database.user() + ":" + database.password() + "@" + url.getAuthority() + url.getPath());
   }
 }
