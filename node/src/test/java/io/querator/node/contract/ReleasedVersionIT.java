@@ -1,6 +1,5 @@
 package io.querator.node.contract;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,11 +14,13 @@ import io.querator.node.NodeProcess;
 import io.querator.storage.TestDirectories;
 import io.querator.storage.TestPostgres;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,10 +37,19 @@ final class ReleasedVersionIT {
 
   @BeforeAll
   static void buildTheRelease() throws IOException, InterruptedException {
-    Process build = new ProcessBuilder("../bin/released-jar").redirectErrorStream(true).start();
-    String output = new String(build.getInputStream().readAllBytes(), UTF_8).strip();
-    assumeTrue(build.waitFor() != NO_HISTORY, output);
-    assertThat(build.exitValue()).as(output).isZero();
+    Path log = TestDirectories.create("release").resolve("log");
+    Process build =
+        new ProcessBuilder("../bin/released-jar")
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    if (!build.waitFor(10, TimeUnit.MINUTES)) {
+      build.descendants().forEach(ProcessHandle::destroyForcibly);
+    }
+    int status = build.waitFor();
+    String output = Files.readString(log).strip();
+    assumeTrue(status != NO_HISTORY, output);
+    assertThat(status).as(output).isZero();
     released = Path.of(output.lines().toList().getLast());
   }
 
