@@ -61,17 +61,6 @@ final class Child implements AutoCloseable {
     throw new UnavailableException("it does not start: " + Files.readString(output).strip());
   }
 
-  /// Waits until it ends by itself.
-  ///
-  /// @throws LoadException if it fails
-  void awaitEnd() throws IOException, InterruptedException {
-    int status = process.waitFor();
-    if (status != 0) {
-      throw new LoadException(
-          "it ended with %d: %s".formatted(status, Files.readString(output).strip()));
-    }
-  }
-
   /// What listens may be a child of a script.
   private void watchAll() throws IOException {
     for (long pid : process.descendants().mapToLong(ProcessHandle::pid).toArray()) {
