@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class CutProxy implements AutoCloseable {
 
   private static final Pattern ADDRESS = Pattern.compile("//([^/:]+):(\\d+)");
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final int SILENCE_MILLIS = 300;
 
   private final String host;
   private final int port;
@@ -247,6 +249,7 @@ public final class CutProxy implements AutoCloseable {
         byte[] buffer = new byte[BUFFER_BYTES];
         for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
           if (loseAnswer) {
+            awaitSilence(in);
             break;
           }
           if (held != null) {
@@ -262,6 +265,17 @@ public final class CutProxy implements AutoCloseable {
         if (!silent) {
           close();
         }
+      }
+    }
+
+    /// MariaDB answers each statement of a request by itself: cut at the first answer, it might
+    /// never come to the last statement.
+    private void awaitSilence(InputStream answers) throws IOException {
+      server.setSoTimeout(SILENCE_MILLIS);
+      try {
+        answers.transferTo(OutputStream.nullOutputStream());
+      } catch (SocketTimeoutException e) {
+        // It has said all.
       }
     }
 
