@@ -65,7 +65,7 @@ class OutageIT {
             "acknowledged %d, refused %d, unknown %d; back after %d ms; %d lines logged%n",
             traffic.acknowledged(),
             traffic.refused(),
-            traffic.unknown(),
+            traffic.unknown().size(),
             back.toMillis(),
             log.lines().size());
       } finally {

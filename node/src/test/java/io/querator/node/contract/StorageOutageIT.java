@@ -119,7 +119,12 @@ class StorageOutageIT {
       System.out.printf(
           "%s away: the others at %.2f of their rate while it hangs, %.2f while it is down; "
               + "acknowledged %d, refused %d, unknown %d%n",
-          storage, hanging, dead, traffic.acknowledged(), traffic.refused(), traffic.unknown());
+          storage,
+          hanging,
+          dead,
+          traffic.acknowledged(),
+          traffic.refused(),
+          traffic.unknown().size());
       assertThat(hanging).isGreaterThanOrEqualTo(LEAST);
       assertThat(dead).isGreaterThanOrEqualTo(LEAST);
       await().atMost(PATIENCE).until(() -> health(server).path("status").asText().equals("pass"));

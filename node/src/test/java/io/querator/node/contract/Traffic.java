@@ -12,6 +12,7 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.StorageItem;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -74,7 +76,7 @@ final class Traffic {
   private final AtomicInteger numbers = new AtomicInteger();
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
-  private final AtomicInteger unknown = new AtomicInteger();
+  private final List<String> unknown = new CopyOnWriteArrayList<>();
   private final AtomicInteger hangs = new AtomicInteger();
 
   /// Payloads whose produce was answered with 200.
@@ -153,9 +155,9 @@ final class Traffic {
     return refused.get();
   }
 
-  /// How many calls were answered with 454 and an unknown outcome, or not at all.
-  int unknown() {
-    return unknown.get();
+  /// The calls that were answered with 454 and an unknown outcome, or not at all: when, and how.
+  List<String> unknown() {
+    return List.copyOf(unknown);
   }
 
   /// Waits until so many more are acknowledged.
@@ -265,15 +267,15 @@ final class Traffic {
       if (notSent) {
         LockSupport.parkNanos(ABSENCE.toNanos());
       }
-      return counted(notSent ? Outcome.NOT_EXECUTED : Outcome.UNKNOWN, null);
+      return notSent ? notExecuted(null) : unknown(call, e, null);
     } catch (TimeoutException e) {
       if (hangs.get() == hangsBefore) {
         violations.add("not answered within " + most + ": " + call.path());
       }
-      return counted(Outcome.UNKNOWN, null);
+      return unknown(call, e, null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return counted(Outcome.UNKNOWN, null);
+      return unknown(call, e, null);
     }
   }
 
@@ -283,12 +285,17 @@ final class Traffic {
       violations.add(call.path() + " answered " + answer);
     }
     boolean unsure = "unknown".equals(answer.reply().getDetailsMap().get("outcome"));
-    return counted(unsure ? Outcome.UNKNOWN : Outcome.NOT_EXECUTED, answer);
+    return unsure ? unknown(call, answer.reply(), answer) : notExecuted(answer);
   }
 
-  private Result counted(Outcome outcome, @Nullable Answer answer) {
-    (outcome == Outcome.UNKNOWN ? unknown : refused).incrementAndGet();
-    return new Result(outcome, answer);
+  private Result notExecuted(@Nullable Answer answer) {
+    refused.incrementAndGet();
+    return new Result(Outcome.NOT_EXECUTED, answer);
+  }
+
+  private Result unknown(Call<?, ?> call, Object why, @Nullable Answer answer) {
+    unknown.add(Instant.now() + " " + call.path() + " " + why);
+    return new Result(Outcome.UNKNOWN, answer);
   }
 
   /// What was acknowledged is there once or was completed, and nothing else is there. Nobody else
