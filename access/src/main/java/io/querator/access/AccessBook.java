@@ -10,7 +10,6 @@ import io.querator.access.AccessRecord.User;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -157,9 +156,7 @@ public final class AccessBook {
 
   /// `;` comes after `:`.
   private Collection<Binding> below(String start) {
-    return bindingsByUser.isEmpty()
-        ? List.of()
-        : bindingsByUser.subMap(start + ":", start + ";").values();
+    return bindingsByUser.subMap(start + ":", start + ";").values();
   }
 
   // Changes, by the history

@@ -97,20 +97,9 @@ public final class Rights {
 
   /// Whether there could be a queue of that name for which he has the permission.
   public boolean maySomewhere(Permission permission, String queue) {
-    if (!isFor(queue)) {
-      return false;
-    }
-    if (isGiven(permission, Limits.SYSTEM_NAMESPACE)
-        || (key != null && !key.scope().isEmpty() && isGiven(permission, key.scope()))) {
-      return true;
-    }
-    // each call asks this, so not by `places`
-    for (Binding binding : book.bindingsOf(user)) {
-      if (isGiven(permission, binding.namespace())) {
-        return true;
-      }
-    }
-    return false;
+    return isFor(queue)
+        && (isGiven(permission, Limits.SYSTEM_NAMESPACE)
+            || places().stream().anyMatch(place -> isGiven(permission, place)));
   }
 
   private boolean isGiven(Permission permission, String namespace) {

@@ -90,11 +90,10 @@ public final class SiteRules {
   /// @throws ReplyException with 403
   void checkSite(Exchange exchange) {
     List<String> sites = exchange.headers(FETCH_SITE);
-    List<String> origins = exchange.headers(HeaderNames.ORIGIN);
     boolean own =
         sites.isEmpty()
-            ? origins.isEmpty()
-                || origins.stream().allMatch(origin -> isOwn(origin, exchange.host()))
+            ? exchange.headers(HeaderNames.ORIGIN).stream()
+                .allMatch(origin -> isOwn(origin, exchange.host()))
             : OWN.containsAll(sites);
     if (!own) {
       throw denied(RefusalCode.FOREIGN_SITE, "the request comes from another site");
