@@ -59,6 +59,31 @@ class ClusterIT {
 
   @Test
   @Order(3)
+  void refusesNothingWhenNodesLeaveAndJoin() throws IOException, InterruptedException {
+    TestQueue queue = cluster.queue(PARTITIONS);
+    Traffic traffic = new Traffic(cluster.api(), queue, PARTITIONS, TIMEOUT).start(PAIRS);
+    try {
+      traffic.awaitMore(MANY);
+      cluster.start("d");
+      traffic.awaitMore(MANY);
+      assertThat(cluster.stop("d", "TERM")).isZero();
+      for (String name : cluster.names()) {
+        traffic.awaitMore(MANY);
+        assertThat(cluster.stop(name, "TERM")).isZero();
+        cluster.awaitServing(queue, PARTITIONS);
+        cluster.start(name);
+      }
+      traffic.awaitMore(MANY);
+    } finally {
+      traffic.stop();
+    }
+
+    assertThat(traffic.unknown()).as(cluster::output).isEmpty();
+    traffic.assertNothingLost();
+  }
+
+  @Test
+  @Order(4)
   void goesOnWhenANodeHangsAndLetsItWriteNothingWhenItWakes()
       throws IOException, InterruptedException {
     TestQueue queue = cluster.queue(PARTITIONS);
