@@ -3,6 +3,7 @@ package io.querator.node;
 import io.querator.access.AccessData;
 import io.querator.client.Permission;
 import io.querator.client.TlsFiles;
+import io.querator.cluster.member.ClusterMember;
 import io.querator.dashboard.Dashboard;
 import io.querator.node.access.AuditLog;
 import io.querator.node.access.GuardedPage;
@@ -49,6 +50,9 @@ public final class Node implements AutoCloseable {
 
   /// How long a stop waits for a start that it interrupts.
   private static final Duration START_END = Duration.ofSeconds(60);
+
+  /// Longer than an election, and than the usual lease of a former process of this node.
+  private static final Duration ADMISSION = Duration.ofSeconds(5);
 
   private static final int OK = 200;
 
@@ -141,6 +145,7 @@ public final class Node implements AutoCloseable {
       AccessStart.begin(settings, allowed, connection.node().value());
       connection.member().join();
       awaitOthers(found, deadlineNanos);
+      awaitAdmission(connection.member());
       open(settled, deadlineNanos);
       state.advance(Phase.SERVING);
       log.atInfo()
@@ -185,6 +190,13 @@ public final class Node implements AutoCloseable {
           "most of the nodes in cluster.seeds cannot be reached, or have another cluster.secret or cluster.tls-authority: "
               + settings.cluster().seeds(),
           null);
+    }
+  }
+
+  /// Other nodes tell only members of a change, such as a key that is deleted.
+  private void awaitAdmission(ClusterMember member) {
+    if (!stop.await(member.whenAdmitted(), ADMISSION)) {
+      log.atWarn().log("serving, though the other nodes do not know this one yet");
     }
   }
 

@@ -85,6 +85,21 @@ public final class ClusterMember implements AutoCloseable {
     renewals.start();
   }
 
+  /// Completes when the table has this process, so that the others know of it. After [#join].
+  public CompletableFuture<?> whenAdmitted() {
+    CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+    Consumer<OwnershipView> look =
+        view -> {
+          if (view.members().stream()
+              .anyMatch(one -> one.incarnation().equals(settings.incarnation()))) {
+            admitted.complete(true);
+          }
+        };
+    onChange(look);
+    look.accept(view());
+    return admitted;
+  }
+
   private void elected() {
     Leadership leading = leadership;
     if (leading != null) {

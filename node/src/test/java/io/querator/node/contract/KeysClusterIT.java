@@ -362,15 +362,9 @@ class KeysClusterIT {
     try (CutProxy toD = new CutProxy("127.0.0.1", port)) {
       String address = URI.create(toD.through("http://d/")).getAuthority();
       cluster.start("d", "--cluster-listen=127.0.0.1:" + port, "--cluster-address=" + address);
-      // only then does a tell it of changes
-      await()
-          .atMost(PATIENCE)
-          .until(() ->
-              cluster
-                  .api("a")
-                  .get("/cluster", "Authorization", "Bearer " + admin)
-                  .text()
-                  .contains(address));
+      assertThat(cluster.api("d").get("/cluster", "Authorization", "Bearer " + admin).text())
+          .as("a node that is ready is a member, whom the others tell of changes")
+          .contains(address);
       APIKeyCreateResponse first = newKey("a");
       await().atMost(PATIENCE).until(() -> produce("d", first.getKey()).ok());
 
