@@ -9,6 +9,7 @@ import io.querator.client.message.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -48,25 +49,7 @@ public final class ApiClient implements AutoCloseable {
   /// The header `Authorization` of requests that have none of their own; none if it is empty.
   private final Supplier<String> authorization;
 
-  /// By blocking the thread that waits, which takes the least of the processors.
-  private final MinimalHttpClient http =
-      HttpClients.createMinimal(
-          PoolingHttpClientConnectionManagerBuilder.create()
-              .setMaxConnPerRoute(Integer.MAX_VALUE)
-              .setMaxConnTotal(Integer.MAX_VALUE)
-              .setTlsSocketStrategy((_, host, _, _, _) -> {
-                throw new IOException("no TLS with " + host);
-              })
-              .setConnectionFactory(
-                  ManagedHttpClientConnectionFactory.builder()
-                      .responseOutOfOrderStrategy(MonitoringResponseOutOfOrderStrategy.INSTANCE)
-                      .build())
-              .setDefaultConnectionConfig(
-                  ConnectionConfig.custom()
-                      .setValidateAfterInactivity(TRUSTED)
-                      .setSocketTimeout(SILENCE)
-                      .build())
-              .build());
+  private final MinimalHttpClient http;
 
   /// @param node where it is at the moment
   public ApiClient(Supplier<URI> node) {
@@ -75,8 +58,44 @@ public final class ApiClient implements AutoCloseable {
 
   /// @param authorization the header of that name, if a request has none of its own; or empty
   ApiClient(Supplier<URI> node, Supplier<String> authorization) {
+    this(node, authorization, TimeValue.NEG_ONE_SECOND);
+  }
+
+  /// For a node that soon closes idle connections: a request that is sent on one just then is lost.
+  ///
+  /// @param ageMax no older connection is used again
+  ApiClient(Supplier<URI> node, Duration ageMax) {
+    this(node, () -> "", TimeValue.of(ageMax));
+  }
+
+  private ApiClient(Supplier<URI> node, Supplier<String> authorization, TimeValue ageMax) {
     this.node = node;
     this.authorization = authorization;
+    http = blockingClient(ageMax);
+  }
+
+  /// It blocks the thread that waits, which takes the least of the processors.
+  ///
+  /// @param ageMax negative: none
+  private static MinimalHttpClient blockingClient(TimeValue ageMax) {
+    return HttpClients.createMinimal(
+        PoolingHttpClientConnectionManagerBuilder.create()
+            .setMaxConnPerRoute(Integer.MAX_VALUE)
+            .setMaxConnTotal(Integer.MAX_VALUE)
+            .setTlsSocketStrategy((_, host, _, _, _) -> {
+              throw new IOException("no TLS with " + host);
+            })
+            .setConnectionFactory(
+                ManagedHttpClientConnectionFactory.builder()
+                    .responseOutOfOrderStrategy(MonitoringResponseOutOfOrderStrategy.INSTANCE)
+                    .build())
+            .setDefaultConnectionConfig(
+                ConnectionConfig.custom()
+                    .setValidateAfterInactivity(TRUSTED)
+                    .setTimeToLive(ageMax)
+                    .setSocketTimeout(SILENCE)
+                    .build())
+            .build());
   }
 
   /// Calls, in one encoding or another, and expects success.
@@ -202,7 +221,7 @@ public final class ApiClient implements AutoCloseable {
     try {
       return send(request);
     } catch (IOException e) {
-      throw new AssertionError("no answer", e);
+      throw new AssertionError("no answer to " + request + ": " + e, e);
     }
   }
 
@@ -225,7 +244,7 @@ public final class ApiClient implements AutoCloseable {
     try {
       return answer.join();
     } catch (CompletionException e) {
-      throw new AssertionError("no answer", e.getCause());
+      throw new AssertionError("no answer: " + e.getCause(), e.getCause());
     }
   }
 

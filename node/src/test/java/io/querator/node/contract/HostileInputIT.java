@@ -55,7 +55,7 @@ class HostileInputIT {
                 "--http-idle-timeout=4s",
                 "--access-admin-key=" + ADMIN)
             .awaitReady();
-    api = new ApiClient(node::uri);
+    api = new ApiClient(node::uri, Duration.ofSeconds(1));
     letEverybodyDoEverything();
   }
 
