@@ -1,7 +1,7 @@
 package io.querator.cli.trial;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.querator.cli.shell.Json;
 import io.querator.cli.text.NodeKey;
 import io.querator.cli.text.Table;
 import java.io.IOException;
@@ -21,7 +21,6 @@ public final class ClusterStatus {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int QUEUES_MAX = 50;
   private static final int FAILOVERS_MAX = 5;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final JsonNode page;
 
@@ -43,7 +42,7 @@ public final class ClusterStatus {
       if (answer.statusCode() != 200) {
         throw new TrialException(node + " answers " + answer.statusCode() + answer.body(), null);
       }
-      return new ClusterStatus(JSON.readTree(answer.body()));
+      return new ClusterStatus(Json.parse(answer.body()));
     } catch (IOException e) {
       throw new TrialException("no answer from " + node + ": " + e, e);
     }
