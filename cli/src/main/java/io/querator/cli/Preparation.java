@@ -1,5 +1,6 @@
 package io.querator.cli;
 
+import io.querator.cli.connection.Connection;
 import io.querator.client.message.QueratorProto;
 
 /// Sets up on a second processor what most commands will need, while the first one parses their
@@ -12,9 +13,8 @@ public final class Preparation {
   }
 
   private static void run() {
-    // The HTTP client will search all jars for services, and this opens them.
-    var _ = ClassLoader.getSystemResource("in no jar");
     // For messages with a map, and for JSON.
     var _ = QueratorProto.getDescriptor();
+    Connection.rehearse();
   }
 }

@@ -55,8 +55,8 @@ public final class Tools {
   /// In the order of the help. Only the one that is run is made, for a quick start.
   private final Map<String, Supplier<Callable<Integer>>> commands = new LinkedHashMap<>();
 
-  /// @param version of this program
-  public Tools(Shell shell, String version) {
+  /// @param version of this program, read only by the command that needs it
+  public Tools(Shell shell, Supplier<String> version) {
     this.shell = shell;
     commands.put("queues", () -> new QueuesCommand(shell));
     commands.put("produce", () -> new ProduceCommand(shell));
@@ -71,7 +71,7 @@ public final class Tools {
     commands.put("export", () -> new ExportCommand(shell));
     commands.put("import", () -> new ImportCommand(shell));
     commands.put("check", () -> new CheckCommand(shell));
-    commands.put("doctor", () -> new DoctorCommand(shell, version));
+    commands.put("doctor", () -> new DoctorCommand(shell, version.get()));
     commands.put("context", () -> new ContextCommand(shell));
     commands.put("keys", () -> new KeysCommand(shell));
     commands.put("api", () -> new ApiCommand(shell));

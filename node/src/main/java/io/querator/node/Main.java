@@ -54,7 +54,7 @@ public final class Main {
   }
 
   static Tools tools() {
-    return new Tools(shell(), NodeVersion.text());
+    return new Tools(shell(), NodeVersion::text);
   }
 
   static Shell shell() {

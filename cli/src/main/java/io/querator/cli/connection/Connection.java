@@ -59,6 +59,11 @@ public final class Connection {
     }
   }
 
+  /// Makes and drops an HTTP client, which connects to nothing: the next one is made sooner.
+  public static void rehearse() {
+    HttpClient.newBuilder().sslContext(NoTls.context()).build().shutdownNow();
+  }
+
   public Context context() {
     return context;
   }

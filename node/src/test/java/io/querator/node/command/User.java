@@ -93,7 +93,7 @@ record User(Map<String, String> environment) {
     Shell shell =
         new Shell(environment, in, running.out, running.err, false, () -> running.signal, _ -> {});
     running.status.completeAsync(
-        () -> new Tools(shell, "1.2.3").run(arguments), Thread.ofPlatform().daemon()::start);
+        () -> new Tools(shell, () -> "1.2.3").run(arguments), Thread.ofPlatform().daemon()::start);
     return running;
   }
 
