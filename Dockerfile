@@ -10,9 +10,10 @@ WORKDIR /build
 COPY --from=outline /build .
 RUN mvn -B -ntp -pl node -am -DskipTests -Dmaven.antrun.skip -P '!format' package
 COPY . .
-# The node shares the ahead-of-time cache of commands: its own would add 70 MB.
+# Node and commands share one jar, and so one ahead-of-time cache: a second would add 70 MB.
 RUN mvn -B -ntp -pl node -am -DskipTests -Dmaven.antrun.skip -P '!format' package \
   && packaging/assemble /opt/querator \
+  && rm /opt/querator/querator-cli.jar \
   && packaging/caches /opt/querator --commands \
   && ln -s querator-cli.aot /opt/querator/querator.aot \
   && install packaging/health /opt/querator/bin/querator-health

@@ -11,6 +11,12 @@
   <artifactId>querator-node</artifactId>
   <name>Querator :: node</name>
 
+  <properties>
+    <!-- A manifest parts jars by a space, which Maven would trim if it stood alone. -->
+    <nothing/>
+    <mdep.pathSeparator>${nothing} ${nothing}</mdep.pathSeparator>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.querator</groupId>
@@ -215,10 +221,49 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- The same classes with few libraries, for commands: the JDK opens each jar to search it for services. -->
+          <execution>
+            <id>commands</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>cli</classifier>
+              <archive>
+                <manifest>
+                  <addClasspath>false</addClasspath>
+                </manifest>
+                <manifestEntries>
+                  <Class-Path>${commands.libraries}</Class-Path>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- CommandsJarIT finds what is missing here. -->
+          <execution>
+            <id>libraries-of-commands</id>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>querator-cli,querator-client,querator-storage,picocli,protobuf-java,HdrHistogram,jspecify,
+                jackson-annotations,jackson-core,jackson-databind,opentelemetry-api,opentelemetry-common,opentelemetry-context,
+                slf4j-api,slf4j-jdk-platform-logging,jul-to-slf4j,logback-classic,logback-core</includeArtifactIds>
+              <prefix>lib</prefix>
+              <fileSeparator>/</fileSeparator>
+              <outputProperty>commands.libraries</outputProperty>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The modules that follow wait for these tests, so they take two processors. -->
       <plugin>

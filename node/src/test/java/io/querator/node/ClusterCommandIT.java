@@ -185,9 +185,11 @@ final class ClusterCommandIT {
     command.add("-Djdk.virtualThreadScheduler.parallelism=1");
     command.add("-Djdk.virtualThreadScheduler.maxPoolSize=1");
     command.add(TestPrograms.option());
-    // that of commands, as the launcher has it
-    command.addAll(ChildNode.cache(JAR.resolveSibling("querator-cli.jar")));
-    command.addAll(List.of("-jar", JAR.toString(), name));
+    // as the launcher chooses
+    boolean startsNodes = arguments[0].startsWith("-");
+    Path jar = startsNodes ? JAR : JAR.resolveSibling("querator-cli.jar");
+    command.addAll(ChildNode.cache(jar));
+    command.addAll(List.of("-jar", jar.toString(), name));
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);

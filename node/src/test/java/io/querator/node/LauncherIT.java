@@ -238,6 +238,26 @@ final class LauncherIT {
   }
 
   @Test
+  void runsWhatStartsNoNodeFromTheJarOfCommands() throws Exception {
+    launch();
+    Files.createFile(checkout.resolve("node/target/querator-cli.jar"));
+
+    for (String words : List.of("queues", "items -o json", "cluster -o json status", "--help")) {
+      assertThat(launch(words.split(" ", -1)).output()).as(words).contains("querator-cli.jar>");
+    }
+    for (String words :
+        List.of(
+            "server",
+            "cluster",
+            "cluster --directory status",
+            "demo",
+            "bench",
+            "--version --check")) {
+      assertThat(launch(words.split(" ", -1)).output()).as(words).contains("querator.jar>");
+    }
+  }
+
+  @Test
   void worksThroughLinks() throws Exception {
     Path link = Files.createSymbolicLink(temporary.resolve("link"), checkout.resolve("querator"));
     Path second = Files.createSymbolicLink(temporary.resolve("second"), link.getFileName());

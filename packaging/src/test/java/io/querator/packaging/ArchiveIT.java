@@ -25,12 +25,11 @@ final class ArchiveIT {
 
       shell.run(
           "querator certs", "bash -c '. querator/completion/querator && complete -p querator'");
-      for (String cache : List.of("querator.aot", "querator-cli.aot")) {
+      for (String name : List.of("querator", "querator-cli")) {
         // fails if the cache does not fit where it lies now
         shell.run(
-            "querator/runtime/bin/java -XX:AOTMode=on -XX:AOTCache=querator/"
-                + cache
-                + " -jar $PWD/querator/querator.jar --version");
+            "querator/runtime/bin/java -XX:AOTMode=on -XX:AOTCache=querator/%1$s.aot -jar $PWD/querator/%1$s.jar --version"
+                .formatted(name));
       }
     }
   }
