@@ -51,7 +51,7 @@ public final class Node implements AutoCloseable {
   /// How long a stop waits for a start that it interrupts.
   private static final Duration START_END = Duration.ofSeconds(60);
 
-  /// Longer than an election, and than the usual lease of a former process of this node.
+  /// Longer than an election.
   private static final Duration ADMISSION = Duration.ofSeconds(5);
 
   private static final int OK = 200;

@@ -85,7 +85,7 @@ public final class ClusterMember implements AutoCloseable {
     renewals.start();
   }
 
-  /// Completes when the table has this process, so that the others know of it. After [#join].
+  /// Completes when the table has this process, from which the others learn of it. After [#join].
   public CompletableFuture<?> whenAdmitted() {
     CompletableFuture<Boolean> admitted = new CompletableFuture<>();
     Consumer<OwnershipView> look =

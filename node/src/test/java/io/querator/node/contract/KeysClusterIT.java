@@ -365,6 +365,15 @@ class KeysClusterIT {
       assertThat(cluster.api("d").get("/cluster", "Authorization", "Bearer " + admin).text())
           .as("a node that is ready is a member, whom the others tell of changes")
           .contains(address);
+      // each node gets the table by itself
+      await()
+          .atMost(PATIENCE)
+          .until(() ->
+              cluster
+                  .api("a")
+                  .get("/cluster", "Authorization", "Bearer " + admin)
+                  .text()
+                  .contains(address));
       APIKeyCreateResponse first = newKey("a");
       await().atMost(PATIENCE).until(() -> produce("d", first.getKey()).ok());
 
