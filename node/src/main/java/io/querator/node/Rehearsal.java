@@ -28,12 +28,14 @@ public final class Rehearsal {
           "top",
           "queues resume a",
           "redrive a-dead --dry-run",
+          "schedules ls a",
           "doctor",
           "keys",
           "api queues.list",
           "partitions list a",
           "cluster status",
           "queues clear a --yes",
+          "forward a -e --to URL",
           "queues rm a a-dead --yes",
           "queues --help");
 
@@ -42,9 +44,11 @@ public final class Rehearsal {
   /// @param arguments the URL of a node that has no queues, and is thrown away afterwards
   public static void main(String[] arguments) throws InterruptedException {
     Main.run(List.of("--help"));
+    Main.run(List.of("context", "ls"));
     for (String format : List.of("table", "json")) {
       for (String command : COMMANDS) {
-        List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+        List<String> words =
+            new ArrayList<>(List.of(command.replace("URL", arguments[0]).split(" ", -1)));
         words.addAll(1, List.of("-o", format, "--url", arguments[0]));
         System.setIn(new ByteArrayInputStream("{\"utf8\": \"x\"}\n".getBytes(UTF_8)));
         int status = Main.run(words);
