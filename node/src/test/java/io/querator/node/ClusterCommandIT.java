@@ -186,7 +186,7 @@ final class ClusterCommandIT {
     command.add("-Djdk.virtualThreadScheduler.maxPoolSize=1");
     command.add(TestPrograms.option());
     // as the launcher chooses
-    boolean startsNodes = arguments[0].startsWith("-");
+    boolean startsNodes = arguments.length == 0 || arguments[0].startsWith("-");
     Path jar = startsNodes ? JAR : JAR.resolveSibling("querator-cli.jar");
     command.addAll(ChildNode.cache(jar));
     command.addAll(List.of("-jar", jar.toString(), name));

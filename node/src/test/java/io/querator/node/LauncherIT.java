@@ -136,6 +136,19 @@ final class LauncherIT {
   }
 
   @Test
+  void buildsForACommandOnlyOnFirstUse() throws Exception {
+    launch("queues");
+    assertThat(builds()).hasSize(1);
+
+    letTimePass();
+    source("queue/src/main/java/Queue.java");
+    assertThat(launch("queues").output()).endsWith("<queues>\n");
+    assertThat(builds()).hasSize(1);
+    launch("cluster");
+    assertThat(builds()).hasSize(2);
+  }
+
+  @Test
   void saysWhyABuildFailedAndTriesAgainNextTime() throws Exception {
     Files.createFile(home.resolve("broken"));
 
@@ -242,7 +255,7 @@ final class LauncherIT {
     launch();
     Files.createFile(checkout.resolve("node/target/querator-cli.jar"));
 
-    for (String words : List.of("queues", "items -o json", "cluster -o json status", "--help")) {
+    for (String words : List.of("queues", "items -o json", "cluster status", "--help")) {
       assertThat(launch(words.split(" ", -1)).output()).as(words).contains("querator-cli.jar>");
     }
     for (String words :
