@@ -19,11 +19,14 @@ final class TestShell {
             home.resolve("querator"),
             """
             #!/bin/sh
-            exec '%s/bin/java' -XX:TieredStopAtLevel=1 '-XX:AOTCache=%2$s-cli.aot' '-Xlog:cds*=off' '-Xlog:aot*=off' --sun-misc-unsafe-memory-access=allow -jar '%2$s.jar' "$@"
+            QUERATOR_JAVA_OPTS=-XX:TieredStopAtLevel=1
+            . '%s'
+            run_java '%s' '%s' ./querator "$@"
             """
                 .formatted(
+                    Path.of("..", "bin", "run-java").toAbsolutePath(),
                     System.getProperty("java.home"),
-                    Path.of("target", "querator").toAbsolutePath()));
+                    NodeProcess.JAR));
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
   }
 
