@@ -246,7 +246,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- CommandsJarIT finds what cli and client lack here; the last five are for the log. -->
+          <!-- CommandsJarIT finds what cli and client lack here. The last five are the log of a worker. -->
           <execution>
             <id>libraries-of-commands</id>
             <goals>

@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Runs the usual commands in one JVM, from which `bin/aot-cache` learns what they load.
+///
+/// Each command loads all that is in the cache. So workers are left out: they need a fourth more
+/// classes, and run for long.
 public final class Rehearsal {
   private static final List<String> COMMANDS =
       List.of(
@@ -21,7 +24,6 @@ public final class Rehearsal {
           "items a",
           "tail a -e",
           "export a",
-          "work a -n 1 -- true",
           "explain a",
           "check a --age 1h",
           "queues pause a",
@@ -35,7 +37,6 @@ public final class Rehearsal {
           "partitions list a",
           "cluster status",
           "queues clear a --yes",
-          "forward a -e --to URL",
           "queues rm a a-dead --yes",
           "queues --help");
 
@@ -47,8 +48,7 @@ public final class Rehearsal {
     Main.run(List.of("context", "ls"));
     for (String format : List.of("table", "json")) {
       for (String command : COMMANDS) {
-        List<String> words =
-            new ArrayList<>(List.of(command.replace("URL", arguments[0]).split(" ", -1)));
+        List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
         words.addAll(1, List.of("-o", format, "--url", arguments[0]));
         System.setIn(new ByteArrayInputStream("{\"utf8\": \"x\"}\n".getBytes(UTF_8)));
         int status = Main.run(words);
