@@ -28,6 +28,7 @@ import java.io.PrintWriter;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ import picocli.CommandLine.Model.OptionSpec;
 /// The commands that people type beside a server.
 public final class Tools {
   private static final int HELP_COLUMNS = 100;
+
+  /// What a command does without a sub-command has one of these names.
+  private static final List<String> LISTING = List.of("ls", "list");
 
   static {
     // picocli would search all jars for Groovy, and look up converters that no option needs
@@ -136,8 +140,11 @@ public final class Tools {
     CommandLine parser = new CommandLine(CommandSpec.create().name("querator"));
     for (Callable<Integer> command : known) {
       CommandLine line = new CommandLine(command);
-      String word = firstWord(line.getCommandSpec(), arguments).orElse("ls");
-      List<Method> named = CommandLine.getCommandMethods(command.getClass(), word);
+      List<Method> named = new ArrayList<>();
+      for (String word :
+          firstWord(line.getCommandSpec(), arguments).map(List::of).orElse(LISTING)) {
+        named.addAll(CommandLine.getCommandMethods(command.getClass(), word));
+      }
       for (Method method :
           named.isEmpty() ? CommandLine.getCommandMethods(command.getClass(), null) : named) {
         line.addSubcommand(method);

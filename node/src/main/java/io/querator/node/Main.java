@@ -23,14 +23,22 @@ public final class Main {
     } catch (RuntimeException | Error | InterruptedException e) {
       uncaught(Thread.currentThread(), e);
     }
-    if (arguments.length > 0
-        && !arguments[0].matches("(?!--help|--version)-.*|server|cluster|demo|bench")) {
+    if (!runsNodes(arguments)) {
       // These commands have nothing to clean up, and exit would set up the log only to tell it of
       // the end.
       Runtime.getRuntime().halt(status);
     }
     // whatever threads there still are
     System.exit(status);
+  }
+
+  private static boolean runsNodes(String[] arguments) {
+    return switch (arguments.length == 0 ? "server" : arguments[0]) {
+      case "server", "demo", "bench" -> true;
+      case "cluster" -> arguments.length == 1 || arguments[1].startsWith("-");
+      case "--help", "--version" -> false;
+      default -> arguments[0].startsWith("-");
+    };
   }
 
   static int run(List<String> arguments) throws InterruptedException {
@@ -43,7 +51,7 @@ public final class Main {
   }
 
   private static int runTool(List<String> arguments) {
-    Preparation.start();
+    Preparation.start(arguments.getFirst());
     try {
       return tools().run(arguments);
     } catch (RuntimeException defect) {
