@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// On an open node it only tells who it is: nothing in that header is a reason to refuse a call.
 public final class KeyAuthenticator implements Authenticator {
   private static final String ANONYMOUS = User.ANONYMOUS.username();
-  private static final Pattern BEARER = Pattern.compile("(?i:bearer)(?:\\s+(.+)|\\s*)");
+  private static final Pattern BEARER = Pattern.compile("(?i:bearer)(?:\\s+|$)");
 
   /// How long the storage may take to tell whether there is a key.
   private static final Duration CATCH_UP = Duration.ofSeconds(2);
@@ -62,14 +62,11 @@ public final class KeyAuthenticator implements Authenticator {
       return anonymous(known);
     }
     Matcher bearer = BEARER.matcher(given);
-    if (!bearer.matches()) {
+    if (!bearer.lookingAt()) {
       throw malformed("invalid authorization header format");
     }
-    String key = bearer.group(1);
-    if (key == null) {
-      return anonymous(known);
-    }
-    return withKey(known, key);
+    String key = given.substring(bearer.end());
+    return key.isEmpty() ? anonymous(known) : withKey(known, key);
   }
 
   private Caller withKey(AccessData known, String text) {
