@@ -189,23 +189,40 @@ final class PostgresPlansIT {
 
   /// What a new session plans for a turn with all its parts.
   private void assertIndexScans() throws SQLException {
-    TurnStatement turn = new TurnStatement(new Tables("querator"), everything(next).build());
-    String plan = explain(turn.sql(), turn::bind);
+    String ofOlderServers = planOfTurn(16);
+    String ofThisServer = planOfTurn(serverVersion());
 
-    assertThat(plan)
-        .doesNotContain(
-            "Seq Scan on q_", "Seq Scan on key", "Seq Scan on lease", "Seq Scan on fence")
-        // before version 17 that may read all leases of a partition, or all keys of a minute
+    assertThat(ofOlderServers)
         .doesNotContainPattern("\\b(id|hash) = ANY")
-        .contains("Scan using fence_pkey on fence", "Tid Scan on lease", "Tid Scan on key")
-        .containsPattern("(Scan using|Bitmap Index Scan on) q_\\w+_pkey")
-        .containsPattern("(Scan using|Bitmap Index Scan on) lease_pkey")
-        .containsPattern("(Scan using|Bitmap Index Scan on) key_pkey");
+        .contains("Tid Scan on lease", "Tid Scan on key");
+    for (String plan : List.of(ofOlderServers, ofThisServer)) {
+      assertThat(plan)
+          .doesNotContain(
+              "Seq Scan on q_", "Seq Scan on key", "Seq Scan on lease", "Seq Scan on fence")
+          // that would read all leases of a partition, or all keys of a minute
+          .doesNotContainPattern("Filter: .*\\b(id|hash) = ANY")
+          .contains("Scan using fence_pkey on fence")
+          .containsPattern("(Scan using|Bitmap Index Scan on) q_\\w+_pkey")
+          .containsPattern("(Scan using|Bitmap Index Scan on) lease_pkey")
+          .containsPattern("(Scan using|Bitmap Index Scan on) key_pkey");
+    }
     assertThat(explainKeysAfter())
         .doesNotContain("Seq Scan")
         .containsPattern("(Scan using|Bitmap Index Scan on) key_pkey")
         .contains("Index Cond: ((partition = '7'::bigint) AND (ROW(minute, hash) > ROW(");
     assertThat(keysReadToFindOne()).as("keys read to find one").isBetween(1L, 100L);
+  }
+
+  private String planOfTurn(int version) throws SQLException {
+    TurnStatement turn =
+        new TurnStatement(new Tables("querator"), version, everything(next).build());
+    return explain(turn.sql(), turn::bind);
+  }
+
+  private int serverVersion() throws SQLException {
+    try (Connection connection = database.connect()) {
+      return connection.getMetaData().getDatabaseMajorVersion();
+    }
   }
 
   private long keysReadToFindOne() throws SQLException {

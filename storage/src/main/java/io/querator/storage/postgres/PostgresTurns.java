@@ -15,7 +15,9 @@ final class PostgresTurns implements TurnWriter {
 
   @Override
   public Outcome write(Connection connection, Batch batch) throws SQLException {
-    return new TurnStatement(tables, batch).execute(connection);
+    // the driver knows it from the start of the session
+    int version = connection.getMetaData().getDatabaseMajorVersion();
+    return new TurnStatement(tables, version, batch).execute(connection);
   }
 
   @Override

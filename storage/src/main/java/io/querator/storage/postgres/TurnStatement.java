@@ -16,8 +16,8 @@ import java.util.Collections;
 /// - every part that changes data names `f`, and returns rows, so that it does nothing once fenced;
 /// - parts do not see each other's changes and run in no particular order, so a move is a delete
 ///   that feeds an insert;
-/// - stored rows are reached by `= ANY (array)` only, of positions or of [#places], which stays an
-///   index scan however the table grows;
+/// - stored rows are reached by `= ANY (array)` only, see [#keyEndsInAny], which stays an index
+///   scan however the table grows;
 /// - there is no `ON CONFLICT`.
 ///
 /// Parts that a turn does not need are left out, by groups, so that there are at most 64 texts for
@@ -43,10 +43,13 @@ final class TurnStatement {
   private static final String LOW_WATER_ROWS = rows(2);
 
   private final Tables tables;
+  private final int version;
   private final Batch batch;
 
-  TurnStatement(Tables tables, Batch batch) {
+  /// @param version the major one of the server
+  TurnStatement(Tables tables, int version, Batch batch) {
     this.tables = tables;
+    this.version = version;
     this.batch = batch;
   }
 
@@ -56,17 +59,19 @@ final class TurnStatement {
     return String.join(", ", Collections.nCopies(columns, "unnest(?)")) + " FROM f RETURNING 1)";
   }
 
-  /// Where the rows lie whose primary key ends in an element of an array, by one probe for each.
-  /// Before version 17, `= ANY` on a column that is not the first of its index may become a filter
-  /// over all rows that have the earlier ones.
+  /// The condition for rows whose primary key ends in an element of an array. Before version 17, `=
+  /// ANY` on a column that is not the first of its index may become a filter over all rows that
+  /// have the earlier ones. There each row is found by a probe of its own, which costs more.
   ///
   /// @param key conditions for the earlier columns, and the name of the last
-  private static String places(String table, String key) {
-    return "(ARRAY(SELECT (SELECT ctid FROM "
-        + table
-        + " WHERE "
-        + key
-        + " = u.last) FROM unnest(?) AS u (last)))";
+  private String keyEndsInAny(String table, String key) {
+    return version >= 17
+        ? key + " = ANY (?)"
+        : "ctid = ANY (ARRAY(SELECT (SELECT ctid FROM "
+            + table
+            + " WHERE "
+            + key
+            + " = u.last) FROM unnest(?) AS u (last)))";
   }
 
   Outcome execute(Connection connection) throws SQLException {
@@ -114,8 +119,8 @@ final class TurnStatement {
     if (has(Part.ENDED_LEASES)) {
       sql.append(", e AS (DELETE FROM ")
           .append(tables.lease())
-          .append(" USING f WHERE ctid = ANY ")
-          .append(places(tables.lease(), "partition = ? AND id"))
+          .append(" USING f WHERE ")
+          .append(keyEndsInAny(tables.lease(), "partition = ? AND id"))
           .append(" RETURNING 1)");
     }
     if (has(Part.KEYS)) {
@@ -180,8 +185,8 @@ final class TurnStatement {
         .append(KEY_ROWS)
         .append(", g AS (DELETE FROM ")
         .append(tables.key())
-        .append(" USING f WHERE ctid = ANY ")
-        .append(places(tables.key(), "partition = ? AND minute = ? AND hash"))
+        .append(" USING f WHERE ")
+        .append(keyEndsInAny(tables.key(), "partition = ? AND minute = ? AND hash"))
         .append(" RETURNING 1)")
         .append(", w AS (INSERT INTO ")
         .append(tables.lowWater())

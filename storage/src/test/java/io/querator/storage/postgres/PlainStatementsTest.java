@@ -4,8 +4,15 @@ import io.querator.storage.PlainTurns;
 import org.junit.jupiter.api.Test;
 
 class PlainStatementsTest {
+  private static final Tables TABLES = new Tables("querator");
+
   @Test
   void areThoseThatWereRecorded() {
-    PlainTurns.compare("postgres", batch -> new TurnStatement(new Tables("querator"), batch).sql());
+    PlainTurns.compare("postgres", batch -> new TurnStatement(TABLES, 17, batch).sql());
+  }
+
+  @Test
+  void areThoseThatWereRecordedForOlderServers() {
+    PlainTurns.compare("postgres-16", batch -> new TurnStatement(TABLES, 16, batch).sql());
   }
 }
