@@ -241,6 +241,9 @@ final class Line {
 
   /// The positions of the rows that are missing in the window, rising.
   long[] takeReturned() {
+    if (returned.isEmpty()) {
+      return new long[0];
+    }
     long[] taken = returned.stream().mapToLong(Long::longValue).sorted().toArray();
     returned.clear();
     return taken;
