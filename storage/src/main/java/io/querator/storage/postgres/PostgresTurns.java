@@ -9,14 +9,18 @@ import java.sql.SQLException;
 final class PostgresTurns implements TurnWriter {
   private final Tables tables;
 
+  /// Of the server at the first turn. The statements for an older one work on a newer one, too.
+  private volatile int version;
+
   PostgresTurns(Tables tables) {
     this.tables = tables;
   }
 
   @Override
   public Outcome write(Connection connection, Batch batch) throws SQLException {
-    // the driver knows it from the start of the session
-    int version = connection.getMetaData().getDatabaseMajorVersion();
+    if (version == 0) {
+      version = connection.getMetaData().getDatabaseMajorVersion();
+    }
     return new TurnStatement(tables, version, batch).execute(connection);
   }
 
