@@ -44,20 +44,24 @@ public final class Rehearsal {
 
   /// @param arguments the URL of a node that has no queues, and is thrown away afterwards
   public static void main(String[] arguments) throws InterruptedException {
-    Main.run(List.of("--help"));
-    Main.run(List.of("context", "ls"));
+    run(List.of("--help"));
+    run(List.of("context", "ls"));
     for (String format : List.of("table", "json")) {
       for (String command : COMMANDS) {
         List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
         words.addAll(1, List.of("-o", format, "--url", arguments[0]));
         System.setIn(new ByteArrayInputStream("{\"utf8\": \"x\"}\n".getBytes(UTF_8)));
-        int status = Main.run(words);
-        // these two object to a partition that is still being opened
-        if (status != ExitStatus.OK
-            && !(status == ExitStatus.FAILED && command.matches("doctor|check .*"))) {
-          throw new IllegalStateException("failed: " + words);
-        }
+        run(words);
       }
+    }
+  }
+
+  private static void run(List<String> words) throws InterruptedException {
+    int status = Main.run(words);
+    // these two object to a partition that is still being opened
+    if (status != ExitStatus.OK
+        && !(status == ExitStatus.FAILED && words.getFirst().matches("doctor|check"))) {
+      throw new IllegalStateException("failed: " + words);
     }
   }
 }
