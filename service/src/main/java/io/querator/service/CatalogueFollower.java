@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,9 @@ final class CatalogueFollower {
 
   /// Queues found to have changed elsewhere, which are being read.
   private final Map<String, CompletableFuture<Followed>> outdated = new HashMap<>();
+
+  /// What the last change of a queue entails here, for as long as that goes on.
+  private final Map<String, CompletableFuture<?>> entailed = new ConcurrentHashMap<>();
 
   /// Completes when the catalogue has been read for the first time.
   private final CompletableFuture<Boolean> read = new CompletableFuture<>();
@@ -372,7 +376,14 @@ final class CatalogueFollower {
         work.add(change(there, record.get()));
       }
     }
-    return all(work);
+    if (work.isEmpty()) {
+      // a look at all queues may have come upon the change first
+      return entailed.getOrDefault(name, all(work));
+    }
+    CompletableFuture<?> done = all(work);
+    entailed.put(name, done);
+    var _ = done.whenComplete((_, _) -> entailed.remove(name, done));
+    return done;
   }
 
   private CompletableFuture<?> begin(String name, QueueRecord record) {

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 final class GatedCatalogue implements Catalogue {
   private final Catalogue catalogue;
   private volatile Runnable beforeReading = () -> {};
+  private volatile Runnable afterCreating = () -> {};
   private volatile Gate gate = (_, change) -> change.getAsBoolean();
 
   GatedCatalogue(Catalogue catalogue) {
@@ -31,6 +32,11 @@ final class GatedCatalogue implements Catalogue {
     beforeReading = happens;
   }
 
+  /// What happens when a queue has been written, before its writer hears of that.
+  void afterCreating(Runnable happens) {
+    afterCreating = happens;
+  }
+
   @Override
   public List<QueueRecord> queues() {
     return catalogue.queues();
@@ -49,7 +55,9 @@ final class GatedCatalogue implements Catalogue {
 
   @Override
   public boolean create(QueueRecord queue) {
-    return catalogue.create(queue);
+    boolean created = catalogue.create(queue);
+    afterCreating.run();
+    return created;
   }
 
   @Override

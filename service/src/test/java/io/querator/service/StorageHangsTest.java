@@ -79,6 +79,30 @@ class StorageHangsTest {
   }
 
   @Test
+  void createsAQueueOnlyWithItsPartitionsOpenThoughALookAtAllFoundItFirst() {
+    GatedCatalogue gated = new GatedCatalogue(catalogue);
+    try (TestService own = new TestService(storages, gated).started()) {
+      gated.afterCreating(() -> {
+        second.begin();
+        own.node.catchUp().join();
+      });
+
+      CompletableFuture<DefinitionResult> created =
+          CompletableFuture.supplyAsync(
+              () -> own.create("q", TestService.partitions(3)), Thread::startVirtualThread);
+      try {
+        await().until(() -> own.node.queues().find("q") != null);
+        await().during(Duration.ofMillis(300)).failFast(created::isDone).until(() -> true);
+      } finally {
+        second.goOn();
+      }
+
+      assertThat(created.join()).isEqualTo(DefinitionResult.DONE);
+      assertThat(own.find("q").partitions()).allMatch(slot -> slot.health() == Health.SERVING);
+    }
+  }
+
+  @Test
   void producesElsewhereWhileATurnHangs() {
     service.started();
     ServedQueue queue = service.queue(3);
