@@ -30,6 +30,7 @@ final class PivotSearch {
 
   /// A position such that the rows from there on have ids at or after `pivot`, and no others have.
   long firstNotBefore(ItemId pivot) {
+    long high = range.to();
     if (pivot.partition().equals(partition) && range.contains(pivot.position())) {
       // an id that this partition gave, or the one before it
       long from = pivot.positionNotBefore();
@@ -37,26 +38,30 @@ final class PivotSearch {
       if (next != null && ItemId.of(partition, next).second() == pivot.second()) {
         return from;
       }
-    }
-    long low = range.from();
-    long high = range.to();
-    if (pivot.partition().equals(partition) && !range.contains(pivot.position())) {
-      // of the other part: often this one is empty, or begins later
-      ItemHead row = first(low, high);
-      if (row == null || ItemId.of(partition, row).compareTo(pivot) >= 0) {
-        return low;
+      if (next == null && range.contains(from)) {
+        high = from;
       }
     }
+    // often there are no rows, or they begin later
+    ItemHead lowest = first(range.from(), range.to());
+    if (lowest == null || !isBefore(lowest, pivot)) {
+      return range.from();
+    }
+    long low = lowest.position();
     while (low < high) {
       long middle = low + ((high - low) >>> 1);
       ItemHead row = first(middle, high - 1);
-      if (row == null || ItemId.of(partition, row).compareTo(pivot) >= 0) {
-        high = middle;
-      } else {
+      if (row != null && isBefore(row, pivot)) {
         low = row.position() + 1;
+      } else {
+        high = middle;
       }
     }
     return low;
+  }
+
+  private boolean isBefore(ItemHead row, ItemId pivot) {
+    return ItemId.of(partition, row).compareTo(pivot) < 0;
   }
 
   private @Nullable ItemHead first(long from, long to) {
