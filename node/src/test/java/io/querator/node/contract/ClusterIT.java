@@ -61,7 +61,7 @@ class ClusterIT {
   @Order(3)
   void refusesNothingWhenNodesLeaveAndJoin() throws IOException, InterruptedException {
     TestQueue queue = cluster.queue(PARTITIONS);
-    Traffic traffic = new Traffic(cluster.api(), queue, PARTITIONS, TIMEOUT).start(PAIRS);
+    Traffic traffic = new Traffic(cluster.api(), queue, PARTITIONS, TIMEOUT).patient().start(PAIRS);
     try {
       traffic.awaitMore(MANY);
       cluster.start("d");

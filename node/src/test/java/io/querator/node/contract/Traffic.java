@@ -60,7 +60,6 @@ final class Traffic {
   /// After a call that found nobody listening.
   private static final Duration ABSENCE = Duration.ofMillis(100);
 
-  private static final String LEASE_TIMEOUT = "500ms";
   private static final int REFUSED = 454;
   private static final int NOT_LEASED = 400;
 
@@ -70,6 +69,9 @@ final class Traffic {
   private final Duration timeout;
   private final List<CompletableFuture<Void>> callers = new ArrayList<>();
   private final AtomicBoolean stop = new AtomicBoolean();
+
+  /// Of lease calls: short, since [#stop] waits for them.
+  private Duration leaseTimeout = Duration.ofMillis(500);
 
   /// As of [System#nanoTime].
   private volatile long briskUntil = System.nanoTime();
@@ -108,6 +110,13 @@ final class Traffic {
     this.partitions = partitions;
     completedIn = new AtomicLongArray(partitions);
     this.timeout = timeout;
+  }
+
+  /// Gives lease calls as much time as the others, before they are started. Else a commit that
+  /// takes a second or two on a busy disk is enough for an unknown outcome.
+  Traffic patient() {
+    leaseTimeout = timeout;
+    return this;
   }
 
   /// Starts so many producers, of which all but the first repeat under a key until they are
@@ -186,7 +195,7 @@ final class Traffic {
         payloads.add("item " + numbers.incrementAndGet());
       }
       QueueProduceRequest.Builder request =
-          queue.produceRequest(payloads.toArray(String[]::new)).setRequestTimeout(text());
+          queue.produceRequest(payloads.toArray(String[]::new)).setRequestTimeout(text(timeout));
       if (keyed) {
         request.setIdempotencyKey(payloads.getFirst());
       }
@@ -208,7 +217,7 @@ final class Traffic {
     while (!stop.get()) {
       long before = completions.get();
       Result leased =
-          call(Call.QUEUE_LEASE, queue.leaseRequest(7, LEASE_TIMEOUT), Duration.ofMillis(500));
+          call(Call.QUEUE_LEASE, queue.leaseRequest(7, text(leaseTimeout)), leaseTimeout);
       if (leased.outcome() == Outcome.DONE && leased.answer() != null) {
         complete(leased.answer().as(QueueLeaseResponse.getDefaultInstance()), before);
       }
@@ -225,7 +234,7 @@ final class Traffic {
         QueueCompleteRequest.newBuilder()
             .setQueueName(queue.name())
             .setPartition(leased.getPartition())
-            .setRequestTimeout(text())
+            .setRequestTimeout(text(timeout))
             .addAllIds(TestQueue.ids(leased));
     switch (call(Call.QUEUE_COMPLETE, request, timeout).outcome()) {
       case DONE -> {
@@ -239,8 +248,8 @@ final class Traffic {
     }
   }
 
-  private String text() {
-    return timeout.toMillis() + "ms";
+  private static String text(Duration time) {
+    return time.toMillis() + "ms";
   }
 
   private enum Outcome {
