@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node on databases of its user's.
@@ -160,6 +161,7 @@ class NodeStorageIT {
 
   /// Each start finds the second storage, which has two partitions, amiss in another way.
   @Test
+  @Tag("long")
   void saysWhatIsWrongWithAStorageAndLosesNothingOfIt() throws IOException, InterruptedException {
     try (TestPostgresServer server = TestPostgres.ownServer()) {
       String first = storage("first", TestPostgres.database());

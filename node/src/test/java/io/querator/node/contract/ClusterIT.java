@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -175,6 +176,7 @@ class ClusterIT {
   }
 
   @Test
+  @Tag("long")
   @Order(2)
   void findsEverythingAfterAllNodesDiedOrForgotWhoOwnsWhat()
       throws IOException, InterruptedException {

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes as processes, of which one lacks a storage in its configuration.
+@Tag("long")
 class ClusterMissingStorageIT {
   private static final int PARTITIONS = 6;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

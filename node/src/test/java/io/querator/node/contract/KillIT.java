@@ -6,10 +6,12 @@ import io.querator.node.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node that is killed under load again and again, while its database stays up: every item that
 /// was acknowledged is there once, and none that was completed comes back.
+@Tag("long")
 class KillIT {
   private static final int KILLS = Integer.getInteger("querator.kills", 8);
   private static final int PARTITIONS = 3;

@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Schedules go on when the node that runs them dies.
+@Tag("long")
 final class SchedulesClusterIT {
   private static final int PARTITIONS = 3;
   private static final int SCHEDULES = 8;
