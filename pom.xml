@@ -91,7 +91,7 @@
 
     <test.jvm.arguments>-Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED</test.jvm.arguments>
     <!-- Most tests start much and repeat little: the optimizing compiler would take as much of the processors as all else.
-         Without it a JVM has 48 MB for compiled code, which it would have to clear again and again. -->
+         Without that compiler a JVM has 48 MB for compiled code, which it would have to clear again and again. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC</test.jvm.compiler>
   </properties>
 
