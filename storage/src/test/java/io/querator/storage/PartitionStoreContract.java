@@ -65,14 +65,8 @@ public abstract class PartitionStoreContract {
   /// The same stores, when all keys are read.
   @Nested
   final class KeyPages extends KeyPagesContract {
-    @Override
-    PartitionStore store() {
-      return PartitionStoreContract.this.store();
-    }
-
-    @Override
-    PartitionStore another() {
-      return PartitionStoreContract.this.another();
+    KeyPages() {
+      super(PartitionStoreContract.this);
     }
   }
 
@@ -98,9 +92,8 @@ public abstract class PartitionStoreContract {
   /// The same stores, when items have priorities.
   @Nested
   final class Strands extends StrandsContract {
-    @Override
-    PartitionStore store() {
-      return PartitionStoreContract.this.store();
+    Strands() {
+      super(PartitionStoreContract.this);
     }
   }
 }

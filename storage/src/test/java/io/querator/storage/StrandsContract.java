@@ -8,7 +8,6 @@ import static io.querator.storage.Samples.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.storage.OpenResult.Opened;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,20 +16,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// What every [PartitionStore] must do with the rows of [Strand]s.
-abstract class StrandsContract {
-  private static final PageLimit ALL = new PageLimit(1_000, Long.MAX_VALUE);
-
-  abstract PartitionStore store();
-
-  private Opened opened() {
-    PartitionKey key = PartitionKey.random(new SecureRandom());
-    store().create(key);
-    return (Opened) store().open(Map.of(key, Epoch.NONE), Samples.claim(1)).getFirst();
-  }
-
-  private void write(BatchBuilder batch) {
-    assertThat(store().commit(List.of(batch.build())).getFirst())
-        .isInstanceOf(CommitResult.Committed.class);
+abstract class StrandsContract extends ContractPart {
+  StrandsContract(PartitionStoreContract suite) {
+    super(suite);
   }
 
   private static long at(Opened opened, long count) {
@@ -47,7 +35,7 @@ abstract class StrandsContract {
     long[] strands = {Strand.MIN, Strand.MIN + 1, Strand.of(5), Strand.MAX};
     List<StoredItem> rows =
         IntStream.range(0, 12).mapToObj(i -> scheduled(opened, i, strands[i % 4])).toList();
-    write(batch(opened).items(rows));
+    committed(batch(opened).items(rows));
 
     for (int i = 0; i < strands.length; i++) {
       Due start = start(strands[i]);
@@ -74,7 +62,7 @@ abstract class StrandsContract {
         IntStream.range(0, 4 * strands)
             .mapToObj(i -> scheduled(opened, i, Strand.LAST - i % strands))
             .toList();
-    write(batch(opened).items(rows));
+    committed(batch(opened).items(rows));
     List<DueRange> ranges = new ArrayList<>();
     List<List<ItemHead>> expected = new ArrayList<>();
     for (int i = 0; i < strands; i++) {
@@ -98,7 +86,7 @@ abstract class StrandsContract {
     StoredLease lease =
         new StoredLease(numbers[3], "worker", NOW, new long[] {numbers[1]}, new int[] {2});
 
-    write(batch(opened).items(scheduled(opened, 2, Strand.LAST)).leases(note, lease));
+    committed(batch(opened).items(scheduled(opened, 2, Strand.LAST)).leases(note, lease));
 
     assertThat(store().leases(opened)).usingRecursiveComparison().isEqualTo(List.of(note, lease));
   }
@@ -108,7 +96,7 @@ abstract class StrandsContract {
     Opened opened = opened();
     StoredItem plain = scheduled(opened, 1, NOW);
     ItemExtra urgent = ItemExtra.NONE.withPriority(1);
-    write(
+    committed(
         batch(opened)
             .items(
                 new StoredItem(plain.head(), plain.content().with(urgent)),
@@ -116,7 +104,7 @@ abstract class StrandsContract {
                 scheduled(opened, 3, Strand.of(1))));
 
     ItemExtra noted = new ItemExtra(Map.of(), "first id", "", ItemExtra.Death.NONE);
-    write(
+    committed(
         batch(opened)
             .moves(new Move(at(opened, 1), at(opened, 4), NOW, Strand.of(1), 0, null, null, noted))
             .removed(at(opened, 2)));
@@ -132,7 +120,7 @@ abstract class StrandsContract {
   @Test
   void countsStrandsApartFromOtherRows() {
     Opened opened = opened();
-    write(
+    committed(
         batch(opened)
             .items(
                 item(opened, 1),
@@ -160,7 +148,7 @@ abstract class StrandsContract {
     long id = Position.ready(opened.epoch(), 1);
     StoredLease note = new StoredLease(id, "", 0, new long[] {0, id}, new int[] {0, 2});
 
-    write(batch(opened).leases(note));
+    committed(batch(opened).leases(note));
 
     assertThat(store().leases(opened)).usingRecursiveComparison().isEqualTo(List.of(note));
   }
