@@ -1,7 +1,7 @@
 package io.querator.cluster;
 
+import io.querator.storage.Seeds;
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of a whole cluster. `-Dseed=N` repeats one, `-Dquerator.simulations=100000`
@@ -13,20 +13,7 @@ class OwnershipSimulationTest {
 
   @Test
   void keepsItsPromisesWhateverHappens() {
-    Long given = Long.getLong("seed");
-    int histories = given == null ? Integer.getInteger("querator.simulations", HISTORIES) : 1;
-    long first = given == null ? new SplittableRandom().nextLong() : given;
-    LongStream.range(first, first + histories)
-        .parallel()
-        .forEach(OwnershipSimulationTest::simulate);
-  }
-
-  private static void simulate(long seed) {
-    try {
-      run(seed);
-    } catch (AssertionError | RuntimeException e) {
-      throw new AssertionError("seed " + seed + " (repeat with -Dseed=" + seed + ")", e);
-    }
+    Seeds.run(Integer.getInteger("querator.simulations", HISTORIES), OwnershipSimulationTest::run);
   }
 
   private static void run(long seed) {

@@ -370,21 +370,19 @@ final class Model {
 
   /// Whether a command that is sent now must find the item leased.
   boolean isLive(ItemId id) {
-    String name = ids.get(id);
-    LeasedItem lease = lastLease.get(name + "@" + id.partition());
-    return lease != null
-        && lease.id().equals(id)
-        && lease.deadline() > clock.micros()
-        && touches.getOrDefault(name, 0) == 0;
+    return hasTimeLeft(id) && touches.getOrDefault(ids.get(id), 0) == 0;
   }
 
   /// Whether nothing has happened to a lease that was live when `touchesBefore` was taken.
   boolean isStillLive(ItemId id, Map<String, Integer> touchesBefore) {
     String name = ids.get(id);
-    LeasedItem lease = lastLease.get(name + "@" + id.partition());
-    return lease != null
-        && lease.deadline() > clock.micros()
-        && Objects.equals(touches.get(name), touchesBefore.get(name));
+    return hasTimeLeft(id) && Objects.equals(touches.get(name), touchesBefore.get(name));
+  }
+
+  /// An item whose lease ran out is leased again under another id.
+  private boolean hasTimeLeft(ItemId id) {
+    LeasedItem lease = lastLease.get(ids.get(id) + "@" + id.partition());
+    return lease != null && lease.id().equals(id) && lease.deadline() > clock.micros();
   }
 
   boolean isEmpty(PartitionKey key) {

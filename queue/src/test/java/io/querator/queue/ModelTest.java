@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import java.util.function.LongConsumer;
+import io.querator.storage.Seeds;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,12 +35,13 @@ final class ModelTest {
 
   @Test
   void holdsTheInvariantsInRandomHistories() {
-    run(Integer.getInteger("querator.histories", HISTORIES), seed -> new History(seed).run(STEPS));
+    Seeds.run(
+        Integer.getInteger("querator.histories", HISTORIES), seed -> new History(seed).run(STEPS));
   }
 
   @Test
   void holdsTheRulesOfFlowControlInRandomHistories() {
-    run(
+    Seeds.run(
         Integer.getInteger("querator.flow.histories", 100),
         seed -> new FlowHistory(seed).run(STEPS));
   }
@@ -51,13 +52,18 @@ final class ModelTest {
   }
 
   @Test
+  void allowsALeaseToRunOutWhileItsReleaseWaitsInTheMailbox() {
+    new History(1033939).run(STEPS);
+  }
+
+  @Test
   void allowsATenantToWaitWhileMemoryIsFullOfOthersThatAreHeldBack() {
     new FlowHistory(37739337093837L).run(STEPS);
   }
 
   @Test
   void exceedsNoLimitOverSeveralPartitions() {
-    run(
+    Seeds.run(
         Integer.getInteger("querator.limit.histories", 200),
         seed -> new LimitHistory(seed, LimitHistory.Defect.NONE).run(STEPS));
   }
@@ -69,23 +75,5 @@ final class ModelTest {
             LongStream.range(0, HISTORIES)
                 .forEach(seed -> new LimitHistory(seed, defect).run(STEPS)))
         .hasMessageContaining("excess of");
-  }
-
-  private static void run(int histories, LongConsumer history) {
-    String given = System.getProperty("seed");
-    long first = System.nanoTime();
-    LongStream seeds =
-        given == null
-            ? LongStream.range(first, first + histories)
-            : LongStream.of(Long.parseLong(given));
-    seeds
-        .parallel()
-        .forEach(seed -> {
-          try {
-            history.accept(seed);
-          } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError("history failed, run again with -Dseed=" + seed, e);
-          }
-        });
   }
 }
