@@ -38,6 +38,11 @@ public record Member(
         until);
   }
 
+  /// Whether its lease is no longer than one that began now; it is after the setting was lowered.
+  boolean endsWithin(long now, long leaseMillis) {
+    return leaseUntil <= now + leaseMillis;
+  }
+
   /// Whether both are equal apart from their times.
   boolean saysTheSameAs(Member other) {
     return untimed().equals(other.untimed());

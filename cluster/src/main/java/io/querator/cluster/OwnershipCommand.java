@@ -26,7 +26,8 @@ public sealed interface OwnershipCommand {
   ///
   /// @param controller who says so, fresh each time that a node begins to lead
   /// @param elapsedMillis since its last tick; counts as [OwnershipTable#ELAPSED_MAX_MILLIS] at
-  ///   most, so that a controller that was stopped expires nobody
+  ///   most, so that a controller that was stopped expires nobody; for more only where it renews
+  ///   all members of a table at rest
   /// @param leaseMillis for how long a renewal holds
   record Tick(UUID controller, long elapsedMillis, long leaseMillis, List<Renewal> renewals)
       implements OwnershipCommand {

@@ -33,8 +33,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// For one thread at a time.
 public final class OwnershipTable {
-  /// A tick counts for no more than this.
+  /// A tick counts for no more than this, so that a pause of the leader ends nothing.
   public static final long ELAPSED_MAX_MILLIS = 300;
+
+  /// For so much if nothing can end in it: the table [#isAtRest], and it renews every member.
+  static final long REST_MAX_MILLIS = 60_000;
 
   /// An owner that has not let go within this time is passed over; the database fences it.
   static final long RELEASE_MAX_MILLIS = 5_000;
@@ -72,6 +75,9 @@ public final class OwnershipTable {
 
   /// How many of [#partitions] are [State#RELEASING].
   private int releasing;
+
+  /// How many of [#partitions] are [State#SERVING].
+  private int serving;
 
   /// What [#partitions] holds, if it was asked for since that last changed. Not part of the state.
   private @Nullable List<Ownership> listed;
@@ -111,7 +117,8 @@ public final class OwnershipTable {
   }
 
   private void tick(Tick tick) {
-    now += Math.clamp(tick.elapsedMillis(), 0, ELAPSED_MAX_MILLIS);
+    boolean rested = isAtRest() && renewsAll(tick);
+    now += Math.clamp(tick.elapsedMillis(), 0, rested ? REST_MAX_MILLIS : ELAPSED_MAX_MILLIS);
     long until = now + Math.max(0, tick.leaseMillis());
     if (!tick.controller().equals(controller)) {
       controller = tick.controller();
@@ -129,6 +136,15 @@ public final class OwnershipTable {
       List<Ownership> late = partitions.values().stream().filter(this::isLate).toList();
       late.forEach(partition -> put(partition.freed(now)));
     }
+  }
+
+  /// Whether it gives every member a lease that replaces the one before.
+  private boolean renewsAll(Tick tick) {
+    Set<UUID> renewed = new HashSet<>();
+    tick.renewals().forEach(renewal -> renewed.add(renewal.incarnation()));
+    return members.values().stream()
+        .allMatch(
+            one -> renewed.contains(one.incarnation()) && one.endsWithin(now, tick.leaseMillis()));
   }
 
   private boolean isLate(Ownership partition) {
@@ -267,6 +283,7 @@ public final class OwnershipTable {
 
   private void replaced(@Nullable Ownership before, @Nullable Ownership after) {
     releasing += (isReleasing(after) ? 1 : 0) - (isReleasing(before) ? 1 : 0);
+    serving += (isServing(after) ? 1 : 0) - (isServing(before) ? 1 : 0);
     listed = null;
     touched = true;
     // a plan asks where partitions belong, and not how far they have come
@@ -279,6 +296,10 @@ public final class OwnershipTable {
 
   private static boolean isReleasing(@Nullable Ownership partition) {
     return partition != null && partition.state() == State.RELEASING;
+  }
+
+  private static boolean isServing(@Nullable Ownership partition) {
+    return partition != null && partition.state() == State.SERVING;
   }
 
   // Assignment
@@ -382,6 +403,19 @@ public final class OwnershipTable {
       listed = list;
     }
     return list;
+  }
+
+  /// Whether time can change nothing but end leases. How much of it passes then decides nothing, so
+  /// seeds of older versions, for which no tick is longer than [#ELAPSED_MAX_MILLIS], decide alike.
+  public boolean isAtRest() {
+    return generation > 0
+        && serving == partitions.size()
+        && failures.isEmpty()
+        && members.values().stream().allMatch(this::isCalm);
+  }
+
+  private boolean isCalm(Member member) {
+    return member.storageReachable() && now - member.storageSince() >= HandOverPace.CALM_MAX_MILLIS;
   }
 
   /// Everything, as it is now.

@@ -36,6 +36,13 @@ public record Renewal(
     reports = List.copyOf(reports);
   }
 
+  /// Whether it would change nothing in that table but a lease.
+  boolean isKnownTo(OwnershipView view) {
+    return reports.isEmpty()
+        && generation <= view.generation()
+        && view.members().stream().anyMatch(one -> one.saysTheSameAs(one.renewed(this, 0, 0)));
+  }
+
   /// What has become of a partition.
   ///
   /// @param version of the decision that it is about; a report on an older one is ignored

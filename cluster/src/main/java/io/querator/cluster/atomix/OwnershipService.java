@@ -16,7 +16,6 @@ import io.atomix.primitive.service.ServiceExecutor;
 import io.querator.cluster.CommandCodec;
 import io.querator.cluster.OwnershipCommand;
 import io.querator.cluster.OwnershipTable;
-import io.querator.cluster.OwnershipView;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -36,11 +35,11 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
   private static final byte[] NOTHING = {};
   private static final Logger log = LoggerFactory.getLogger(OwnershipService.class);
 
-  private final Consumer<OwnershipView> follower;
+  private final Consumer<OwnershipTable> follower;
   private OwnershipTable table = new OwnershipTable();
   private long viewedAt = System.nanoTime() - REPLAY_VIEW_NANOS;
 
-  private OwnershipService(PrimitiveType<?, ?, ?> type, Consumer<OwnershipView> follower) {
+  private OwnershipService(PrimitiveType<?, ?, ?> type, Consumer<OwnershipTable> follower) {
     super(type);
     this.follower = follower;
   }
@@ -65,7 +64,7 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
     table.apply(commit.index(), command);
     if (isDue(commit)) {
       viewedAt = System.nanoTime();
-      follower.accept(table.view());
+      follower.accept(table);
     }
     return NOTHING;
   }
@@ -87,11 +86,13 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
   public void restore(BackupInput input) {
     byte[] bytes = input.readBytes(input.readInt());
     table = OwnershipTable.decode(bytes);
-    follower.accept(table.view());
+    follower.accept(table);
   }
 
   /// What Atomix knows the service by.
-  record Type(Consumer<OwnershipView> follower)
+  ///
+  /// @param follower may read the table while it is called, and not keep it
+  record Type(Consumer<OwnershipTable> follower)
       implements PrimitiveType<PrimitiveBuilder, PrimitiveConfig, SyncPrimitive> {
     static final String NAME = "ownership";
 

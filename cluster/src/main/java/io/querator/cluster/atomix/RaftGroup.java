@@ -103,6 +103,7 @@ public final class RaftGroup implements AutoCloseable {
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("raft-session").factory());
 
   private volatile OwnershipView view = new OwnershipTable().view();
+  private volatile boolean atRest;
   private volatile @Nullable Leadership leadership;
   private volatile boolean closed;
 
@@ -132,8 +133,10 @@ public final class RaftGroup implements AutoCloseable {
     this.elected = elected;
     messages = new RaftMessages(settings.node(), link);
     type =
-        new OwnershipService.Type(latest -> {
+        new OwnershipService.Type(table -> {
+          OwnershipView latest = table.view();
           view = latest;
+          atRest = table.isAtRest();
           follower.accept(latest);
         });
     server = server();
@@ -341,6 +344,11 @@ public final class RaftGroup implements AutoCloseable {
   /// The table as this seed knows it, perhaps a little behind.
   public OwnershipView view() {
     return view;
+  }
+
+  /// [OwnershipTable#isAtRest] of the table that this seed knows.
+  public boolean isAtRest() {
+    return atRest;
   }
 
   /// Changes the table.

@@ -13,7 +13,7 @@ import io.querator.cluster.RenewalCall;
 import io.querator.cluster.RenewalCall.Answer;
 import io.querator.cluster.atomix.RaftGroup;
 import java.util.Collection;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +38,10 @@ import org.slf4j.event.Level;
 /// One thread leads; renewals come on threads of their own. What they share is guarded by a lock.
 final class Leadership implements AutoCloseable {
   /// How long an answer is withheld when there is nothing to tell.
-  private static final long PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  /// A member that has not been heard of for so long is asked whether its port refuses.
-  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
+  /// Ticks may follow each other at once, and a port may refuse for a moment.
+  private static final long REFUSALS_APART_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long COMMIT_MILLIS = 2_000;
   private static final Logger log = LoggerFactory.getLogger(Leadership.class);
@@ -53,7 +54,6 @@ final class Leadership implements AutoCloseable {
   private final Condition heard = lock.newCondition();
   private final Condition changed = lock.newCondition();
   private final Condition elected = lock.newCondition();
-  private final Map<NodeId, Long> heardAt = new ConcurrentHashMap<>();
   private final Set<NodeId> probed = ConcurrentHashMap.newKeySet();
   private final AtomicLong terms = new AtomicLong();
 
@@ -96,8 +96,9 @@ final class Leadership implements AutoCloseable {
         return new Answer.NotLeader(group.leader().orElse(null));
       }
       controller.heard(call.renewal(), System.nanoTime());
-      heardAt.put(call.renewal().node(), System.nanoTime());
-      heard.signal();
+      if (!controller.rests()) {
+        heard.signal();
+      }
       while (controller != null && !call.isBehind(group.view())) {
         long wait = deadline - System.nanoTime();
         if (wait <= 0) {
@@ -124,6 +125,7 @@ final class Leadership implements AutoCloseable {
     lock.lock();
     try {
       changed.signalAll();
+      heard.signal(); // a rest may be over
     } finally {
       lock.unlock();
     }
@@ -175,7 +177,6 @@ final class Leadership implements AutoCloseable {
     UUID id = UUID.randomUUID();
     lock.lock();
     try {
-      heardAt.clear();
       controller = new Controller(id, settings.lease().toMillis(), System.nanoTime());
     } finally {
       lock.unlock();
@@ -229,15 +230,12 @@ final class Leadership implements AutoCloseable {
   private OwnershipCommand nextTick() {
     lock.lock();
     try {
-      Controller leading = controller;
-      if (leading == null) {
-        throw new IllegalStateException("ticks without leading");
-      }
-      long wait = leading.waitNanos(System.nanoTime());
-      while (wait > 0 && !catalogueChanged && !closed) {
+      Controller leading = leading();
+      long wait = waitNanos(leading);
+      while (wait > 0 && !catalogueChanged && !closed && group.leads()) {
         // whoever is heard may have news, which are due earlier
         heard.awaitNanos(wait);
-        wait = leading.waitNanos(System.nanoTime());
+        wait = waitNanos(leading);
       }
       defining |= catalogueChanged;
       catalogueChanged = false;
@@ -248,6 +246,16 @@ final class Leadership implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// For the leading thread, under the lock.
+  private Controller leading() {
+    return Objects.requireNonNull(controller, "controller");
+  }
+
+  private long waitNanos(Controller leading) {
+    leading.follow(group.view(), group.isAtRest() && !defining);
+    return leading.waitNanos(System.nanoTime());
   }
 
   /// A table that is new counts its decisions above every one that a database holds.
@@ -278,15 +286,19 @@ final class Leadership implements AutoCloseable {
     }
   }
 
+  /// Asks of each member that is silent whether its port refuses.
   private void probe(OwnershipView view) {
-    long now = System.nanoTime();
-    for (Member member : view.members()) {
-      // one that was never heard of by this leader has time from its first step on
-      long last = heardAt.computeIfAbsent(member.id(), _ -> now);
-      boolean silent = now - last > SILENCE_NANOS && !member.id().equals(settings.node());
-      if (silent && probed.add(member.id())) {
-        Thread.ofVirtual().name("cluster-probe").start(() -> probe(member));
+    lock.lock();
+    try {
+      for (Member member : view.members()) {
+        NodeId node = member.id();
+        boolean silent = leading().isSilent(node, System.nanoTime());
+        if (silent && !node.equals(settings.node()) && probed.add(node)) {
+          Thread.ofVirtual().name("cluster-probe").start(() -> probe(member));
+        }
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -308,6 +320,8 @@ final class Leadership implements AutoCloseable {
       if (evict.isPresent()) {
         log.atWarn().addKeyValue("node", member.id()).log("nobody listens there, evicting");
         submit(evict.get());
+      } else {
+        LockSupport.parkNanos(REFUSALS_APART_NANOS);
       }
     } finally {
       probed.remove(member.id());

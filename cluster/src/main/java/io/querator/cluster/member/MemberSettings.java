@@ -37,7 +37,7 @@ public record MemberSettings(
   private static final Duration LEASE_MIN = Duration.ofMillis(500);
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 
-  /// Of the election time-out. Ticks come on top, each of which is a sign of life, too.
+  /// Of the election time-out.
   private static final int HEARTBEAT_PERCENT = 32;
 
   public MemberSettings {

@@ -1,5 +1,6 @@
 package io.querator.cluster.member;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,11 +47,15 @@ class ClusterMemberIT {
   private static final Set<NodeId> SEEDS =
       Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
   private static final int PARTITIONS = 12;
+  private static final String PEER = "where-peers-call";
 
   private final Map<NodeId, Path> directories = new TreeMap<>();
   private final Map<NodeId, ClusterMember> members = new ConcurrentHashMap<>();
   private final Map<NodeId, TestHost> hosts = new ConcurrentHashMap<>();
   private final Database database = new Database();
+
+  /// When a tick was last sent to a seed.
+  private volatile long renewalsWrittenAt;
 
   /// Epochs and claims, as the fence keeps them.
   private static final class Database {
@@ -172,7 +177,7 @@ class ClusterMemberIT {
                 node,
                 incarnation,
                 "api",
-                "peer",
+                PEER,
                 SEEDS,
                 directory,
                 MemberSettings.LEASE,
@@ -192,6 +197,9 @@ class ClusterMemberIT {
       ClusterMember member = members.get(to);
       if (member == null || !members.containsKey(from)) {
         throw new PeerException(Kind.REFUSED, to + " is not there", null);
+      }
+      if (subject.endsWith("append") && new String(message, ISO_8859_1).contains(PEER)) {
+        renewalsWrittenAt = System.nanoTime();
       }
       return member.answer(from, subject, message);
     };
@@ -252,6 +260,19 @@ class ClusterMemberIT {
 
     awaitServedBy(members.keySet());
     assertThat(view().members()).extracting(Member::id).doesNotContain(dead);
+  }
+
+  @Test
+  void aClusterAtRestStopsTickingAndStillNoticesADeath() {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> System.nanoTime() - renewalsWrittenAt > MemberSettings.LEASE.toNanos());
+    assertThat(view().members()).hasSameSizeAs(SEEDS);
+    NodeId leader = leader();
+
+    stop(SEEDS.stream().filter(node -> !node.equals(leader)).findAny().orElseThrow());
+
+    awaitServedBy(members.keySet());
   }
 
   @Test
