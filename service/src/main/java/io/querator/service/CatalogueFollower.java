@@ -119,7 +119,7 @@ final class CatalogueFollower {
   }
 
   private void checkEvery(Duration interval) {
-    thread.runAfter(interval, () -> checkAll().thenRun(() -> checkEvery(interval)));
+    thread.runOnBeat(interval, () -> checkAll().thenRun(() -> checkEvery(interval)));
   }
 
   /// Completes when all queues are known.

@@ -107,7 +107,7 @@ final class ClusterAssignment implements OwnershipHost {
   /// Before anything else is called.
   void join(ClusterMember joined) {
     member = joined;
-    thread.runAfter(EPOCH_CHECK, this::checkEpochs);
+    thread.runOnBeat(EPOCH_CHECK, this::checkEpochs);
   }
 
   private ClusterMember member() {
@@ -395,7 +395,7 @@ final class ClusterAssignment implements OwnershipHost {
           });
       mine.forEach((storage, held) -> thread.runInBackground(() -> checkEpochs(storage, held)));
     }
-    thread.runAfter(EPOCH_CHECK, this::checkEpochs);
+    thread.runOnBeat(EPOCH_CHECK, this::checkEpochs);
   }
 
   private void checkEpochs(Storage storage, List<Held> held) {

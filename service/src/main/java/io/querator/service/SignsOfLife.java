@@ -72,7 +72,7 @@ final class SignsOfLife {
       } catch (StorageException e) {
         silent(storage, e);
       }
-      thread.runAfter(INTERVAL, () -> probe(storage));
+      thread.runOnBeat(INTERVAL, () -> probe(storage));
     });
   }
 
