@@ -134,7 +134,7 @@ final class Connection implements ConnectionContext {
   ///
   /// Closing at once would reset the connection, and the client might never see the answer.
   void linger() {
-    long end = watchdog.tick() + ConnectionWatchdog.LINGER_TICKS;
+    long end = watchdog.lingerUntil();
     do {
       enter(ConnectionPhase.LINGERING);
     } while (next() != null && watchdog.tick() < end);

@@ -3,6 +3,8 @@ package io.querator.node.http;
 import static java.util.Comparator.comparingLong;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -18,22 +20,27 @@ import org.slf4j.LoggerFactory;
 /// clock. A time in which the whole process stands still is one tick: no client is to blame for it.
 final class ConnectionWatchdog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionWatchdog.class);
-  private static final long TICK_MILLIS = 100;
+
+  /// Between these, a tick is a tenth of the shortest limit of the settings: each wakes a thread.
+  private static final long TICK_MIN_MILLIS = 100;
+
+  private static final long TICK_MAX_MILLIS = 500;
 
   /// How long an idle connection may stay when nearly all are taken.
   private static final Duration IDLE_WHEN_CROWDED = Duration.ofSeconds(5);
 
   /// How long a connection is kept after its last answer.
-  static final long LINGER_TICKS = 20;
+  private static final Duration LINGER = Duration.ofSeconds(2);
 
-  /// How long a client may be silent meanwhile.
-  private static final long LINGER_SILENT_TICKS = 3;
+  /// How long a client may be silent meanwhile; as all limits, it holds for up to two ticks more.
+  private static final Duration LINGER_SILENT = Duration.ofMillis(300);
 
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("http-watchdog").factory());
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final int crowded;
+  private final long tickMillis;
   private final long idleTicks;
   private final long idleTicksWhenCrowded;
   private final long requestTicks;
@@ -42,6 +49,10 @@ final class ConnectionWatchdog implements AutoCloseable {
 
   ConnectionWatchdog(HttpSettings settings) {
     crowded = settings.connectionsMax() - settings.connectionsMax() / 10;
+    Duration shortest =
+        Collections.min(
+            List.of(settings.idleTimeout(), settings.requestTimeout(), settings.writeTimeout()));
+    tickMillis = Math.clamp(shortest.toMillis() / 10, TICK_MIN_MILLIS, TICK_MAX_MILLIS);
     idleTicks = ticks(settings.idleTimeout());
     idleTicksWhenCrowded = Math.min(idleTicks, ticks(IDLE_WHEN_CROWDED));
     requestTicks = ticks(settings.requestTimeout());
@@ -50,8 +61,7 @@ final class ConnectionWatchdog implements AutoCloseable {
 
   void start() {
     // not at a fixed rate, which makes up for missed ticks
-    var _ =
-        timer.scheduleWithFixedDelay(this::look, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::look, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -67,6 +77,11 @@ final class ConnectionWatchdog implements AutoCloseable {
   /// Now, in ticks since the start.
   long tick() {
     return tick;
+  }
+
+  /// The tick until which a connection may linger that begins now.
+  long lingerUntil() {
+    return tick + ticks(LINGER);
   }
 
   int connections() {
@@ -126,14 +141,14 @@ final class ConnectionWatchdog implements AutoCloseable {
       case RECEIVING -> requestTicks;
       case HANDLING -> Long.MAX_VALUE;
       case SENDING -> writeTicks;
-      case LINGERING -> LINGER_SILENT_TICKS;
+      case LINGERING -> ticks(LINGER_SILENT);
     };
   }
 
   /// @param stay what it was doing when it was looked at
   private record Idle(Connection connection, Connection.Stay stay) {}
 
-  private static long ticks(Duration duration) {
-    return Math.max(1, duration.toMillis() / TICK_MILLIS);
+  private long ticks(Duration duration) {
+    return Math.max(1, Math.ceilDiv(duration.toMillis(), tickMillis));
   }
 }
