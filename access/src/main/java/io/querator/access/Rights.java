@@ -97,9 +97,18 @@ public final class Rights {
 
   /// Whether there could be a queue of that name for which he has the permission.
   public boolean maySomewhere(Permission permission, String queue) {
-    return isFor(queue)
-        && (isGiven(permission, Limits.SYSTEM_NAMESPACE)
-            || places().stream().anyMatch(place -> isGiven(permission, place)));
+    if (!isFor(queue)) {
+      return false;
+    }
+    if (isGiven(permission, Limits.SYSTEM_NAMESPACE)) {
+      return true;
+    }
+    for (String place : places()) {
+      if (isGiven(permission, place)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isGiven(Permission permission, String namespace) {
@@ -128,7 +137,9 @@ public final class Rights {
   /// Where he may have rights that he does not have everywhere.
   private Set<String> places() {
     Set<String> places = new TreeSet<>();
-    book.bindingsOf(user).stream().map(Binding::namespace).forEach(places::add);
+    for (Binding binding : book.bindingsOf(user)) {
+      places.add(binding.namespace());
+    }
     if (key != null && !key.scope().isEmpty()) {
       places.addAll(List.of(key.scope(), Limits.SYSTEM_NAMESPACE));
     }

@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 record Authority(String host, int port) {
   private static final Pattern TEXT = Pattern.compile("(\\[[^]]*]|[^:\\[]*)(?::([0-9]{0,5}))?");
 
-  /// No name ends in a number: browsers take whatever does for an address.
-  private static final Pattern IPV4 = Pattern.compile("(?:.*\\.)?[0-9]+");
-
   /// Nearly each request names the host of the one before. Any thread replaces it.
   private static volatile @Nullable Parsed last;
 
@@ -43,7 +40,18 @@ record Authority(String host, int port) {
   }
 
   boolean isAddress() {
-    return host.indexOf(':') >= 0 || IPV4.matcher(host).matches();
+    return host.indexOf(':') >= 0 || endsInNumber();
+  }
+
+  /// No name does: browsers take whatever does for an address.
+  private boolean endsInNumber() {
+    int start = host.lastIndexOf('.') + 1;
+    for (int i = start; i < host.length(); i++) {
+      if (host.charAt(i) < '0' || host.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return start < host.length();
   }
 
   /// @param ofScheme the port where none is named

@@ -1,5 +1,6 @@
 package io.querator.node.http;
 
+import io.helidon.common.mapper.MapperManager;
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.http.DirectHandler;
 import io.helidon.webserver.ErrorHandling;
@@ -39,6 +40,10 @@ final class Endpoint implements AutoCloseable {
           ExtendedSocketOptions.TCP_KEEPINTERVAL, 10,
           ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
 
+  static {
+    fixMappers();
+  }
+
   private final InetSocketAddress address;
   private final WebServer server;
   private final ConnectionWatchdog watchdog;
@@ -64,8 +69,7 @@ final class Endpoint implements AutoCloseable {
             .host(address.getHostString())
             .port(address.getPort())
             .backlog(BACKLOG)
-            .maxTcpConnections(connectionsMax)
-            .maxConcurrentRequests(connectionsMax) // a connection has one at a time
+            .maxTcpConnections(connectionsMax) // and so many requests: each has one at a time
             .idleConnectionTimeout(HELIDON_IDLE_TIMEOUT)
             .idleConnectionPeriod(HELIDON_IDLE_TIMEOUT)
             .shutdownGracePeriod(settings.drainTimeout())
@@ -77,6 +81,12 @@ final class Endpoint implements AutoCloseable {
             .errorHandling(ErrorHandling.builder().includeEntity(true).build())
             .directHandlers(directHandlers())
             .build();
+  }
+
+  /// Else Helidon looks them up in its registry, under a lock, to read each `Content-Length`.
+  @SuppressWarnings("removal") // its headers still ask this class
+  private static void fixMappers() {
+    MapperManager.global(MapperManager.builder().useBuiltIn(true).build());
   }
 
   /// Accepts connections when this returns.

@@ -175,6 +175,8 @@ class SiteRulesIT {
     "Evil.Example.:2319,          evil.example",
     "localhost.evil.example:2319, localhost.evil.example",
     "127.0.0.1.evil.example,      127.0.0.1.evil.example",
+    "evil.e1,                     evil.e1",
+    "evil.1e,                     evil.1e",
     "notlocal.mylocal,            notlocal.mylocal",
     "home.arpa,                   home.arpa"
   })
