@@ -8,7 +8,6 @@ import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.RedriveItem;
 import io.querator.queue.Command.RequestKey;
 import io.querator.queue.Command.RetryItem;
-import io.querator.queue.Model.Event;
 import io.querator.storage.Batch;
 import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
@@ -65,6 +64,7 @@ final class History {
   private final MemoryBudget memory;
   private final PartitionContext context;
   private final Model model;
+  private final KeyModel keys = new KeyModel();
   private final List<Call<?>> calls = new ArrayList<>();
   private final Map<Waiter, Long> waiters = new LinkedHashMap<>();
   private QueueSettings settings;
@@ -384,17 +384,19 @@ final class History {
         background();
       }
       boolean allExpired = clock.micros() - began > EXPIRE.toNanos() / 1_000;
-      if (allExpired && model.isEmpty(SOURCE) && model.isEmpty(DEAD)) {
+      if (allExpired && model.rows().isEmpty(SOURCE) && model.rows().isEmpty(DEAD)) {
         break;
       }
     }
-    assertThat(model.isEmpty(SOURCE)).as("the source is empty: " + model).isTrue();
-    assertThat(model.isEmpty(DEAD)).as("the dead queue is empty: " + model).isTrue();
+    assertThat(model.rows().isEmpty(SOURCE)).as("the source is empty: " + model).isTrue();
+    assertThat(model.rows().isEmpty(DEAD)).as("the dead queue is empty: " + model).isTrue();
     for (Side side : List.of(source, dead)) {
       PartitionStats stats = side.loop.stats();
       assertThat(stats.exact()).as("exact in the end").isTrue();
       assertThat(stats.total()).isZero();
-      assertThat(model.strayReleases(side.key)).as("releases of items that are gone").isEmpty();
+      assertThat(model.rows().strayReleases(side.key))
+          .as("releases of items that are gone")
+          .isEmpty();
     }
     assertThat(leases.used()).as("places in the lease budget").isZero();
     assertThat(memory.usedBytes()).as("bytes in the window budget").isZero();
@@ -437,7 +439,7 @@ final class History {
   private ItemContent content(String payload, boolean poison) {
     byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
     return new ItemContent("kind", poison ? POISON : reference, "", bytes)
-        .with(ItemExtra.NONE.withPriority(Model.priority(payload)));
+        .with(ItemExtra.NONE.withPriority(Rows.priority(payload)));
   }
 
   private String payload() {
@@ -480,9 +482,13 @@ final class History {
             new RequestKey(KeyHash.of('i', key), request)),
         outcome -> {
           if (outcome instanceof Outcome.Done<Produced>(Produced produced)) {
-            model.keyed(key, request, produced, name, clock.micros());
+            keys.answered(key, request, produced, clock.micros());
+            if (produced.result() == Produced.Result.ADDED) {
+              model.event(new Event.Added(SOURCE, List.of(name)), false);
+            }
           } else if (outcome instanceof Outcome.Unknown) {
-            model.keyedUnknown(key, request, name);
+            keys.unknown(key, request, clock.micros());
+            model.event(new Event.Added(SOURCE, List.of(name)), true);
           }
         });
   }
@@ -686,7 +692,7 @@ final class History {
   }
 
   private void deleteSome() {
-    List<ItemId> ids = model.storedIds(SOURCE, random, 3);
+    List<ItemId> ids = model.rows().storedIds(SOURCE, random, 3);
     List<String> names = model.names(ids);
     model.touch(names);
     submit(
@@ -694,14 +700,14 @@ final class History {
         new Command.Delete(ids),
         outcome -> {
           if (outcome instanceof Outcome.Done) {
-            model.deleted(ids);
+            model.rows().deleted(ids);
           }
           told(outcome, new Event.Deleted(SOURCE, names));
         });
   }
 
   private void redriveSome() {
-    List<ItemId> ids = model.storedIds(SOURCE, random, 4).stream().distinct().toList();
+    List<ItemId> ids = model.rows().storedIds(SOURCE, random, 4).stream().distinct().toList();
     String to = random.nextInt(4) == 0 ? NOWHERE : DEAD_QUEUE;
     submit(
         source,
@@ -766,7 +772,7 @@ final class History {
     @Override
     public Delivery redrive(String queue, List<DeadItem> items) {
       if (queue.equals(NOWHERE)) {
-        items.forEach(item -> model.redrivenNowhere(Model.name(item.content())));
+        items.forEach(item -> model.redrivenNowhere(Rows.name(item.content())));
         return Delivery.NO_SUCH_QUEUE;
       }
       return deliver(items);
@@ -775,7 +781,7 @@ final class History {
     private Delivery deliver(List<DeadItem> items) {
       Submission<Boolean> submission =
           new Submission<>(new Command.TakeDead(items), clock.micros() + DEADLINE_MICROS);
-      List<String> names = items.stream().map(item -> Model.name(item.content())).toList();
+      List<String> names = items.stream().map(item -> Rows.name(item.content())).toList();
       @Nullable Outcome<Boolean> outcome = null;
       model.deliveringDead(names);
       if (!dead.loop.isClosed() && dead.mailbox.offer(submission)) {

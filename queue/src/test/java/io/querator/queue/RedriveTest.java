@@ -37,7 +37,7 @@ final class RedriveTest {
   }
 
   private List<String> arrived(String queue) {
-    return sentTo(queue).stream().map(item -> Model.name(item.content())).toList();
+    return sentTo(queue).stream().map(item -> Rows.name(item.content())).toList();
   }
 
   @Test
@@ -152,7 +152,7 @@ final class RedriveTest {
     small.settle();
 
     assertThat(small.redriven.get("orders"))
-        .extracting(item -> Model.name(item.content()))
+        .extracting(item -> Rows.name(item.content()))
         .containsExactlyInAnyOrderElementsOf(payloads);
     assertThat(small.loop.stats().scheduled()).isZero();
   }
