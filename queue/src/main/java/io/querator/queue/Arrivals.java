@@ -89,7 +89,7 @@ final class Arrivals {
   }
 
   private int minute() {
-    return Lookup.minute(moves.now);
+    return moves.memory.keyMinute(moves.now);
   }
 
   private boolean isScheduled(NewItem item) {

@@ -59,7 +59,7 @@ final class KeyedPlaces {
     return item.enqueueAt() != Command.AT_ONCE;
   }
 
-  /// By the database's clock, while minutes are counted by the node's.
+  /// Far from the minute where a clock was set, or an older version went by the node's.
   private static long second(long placedAt, int minute) {
     return Math.floorDiv(placedAt, MICROS_PER_SECOND) - (long) minute * SECONDS_PER_MINUTE;
   }

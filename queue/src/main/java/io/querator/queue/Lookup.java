@@ -25,14 +25,6 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
   static final int KEY_MINUTES = 15;
 
   private static final int HEADS_MAX = 10_000;
-  private static final long MICROS_PER_MINUTE = 60_000_000;
-
-  /// The minute by which keys are stored.
-  ///
-  /// @param micros since 1970
-  static int minute(long micros) {
-    return (int) (micros / MICROS_PER_MINUTE);
-  }
 
   /// Reads what `commands` need, blocking.
   ///
@@ -57,7 +49,7 @@ record Lookup(boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemH
     Map<KeyHash, KeyEntry> keys =
         hashes.isEmpty()
             ? Map.of()
-            : store.keys(memory.opened(), hashes, minute(now) - KEY_MINUTES);
+            : store.keys(memory.opened(), hashes, memory.keyMinute(now) - KEY_MINUTES);
     return new Lookup(!hashes.isEmpty(), keys, heads(positions, store, memory));
   }
 

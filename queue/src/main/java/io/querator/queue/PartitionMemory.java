@@ -10,6 +10,7 @@ import io.querator.storage.QueueDefinition.Flow;
 import io.querator.storage.StoredItem;
 import io.querator.storage.StoredLease;
 import io.querator.storage.Strand;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// All that a loop remembers of its partition. Owned by the partition loop.
@@ -126,6 +127,12 @@ final class PartitionMemory {
   long placedAt(long now) {
     lastPlacedAt = Math.max(lastPlacedAt, now + clockOffset);
     return lastPlacedAt;
+  }
+
+  /// The minute since 1970 under which a key is stored at `now`. By the database's clock, too: else
+  /// an owner whose clock is ahead would take the keys of the one before for old.
+  int keyMinute(long now) {
+    return (int) TimeUnit.MICROSECONDS.toMinutes(now + clockOffset);
   }
 
   /// A row was read, which no later one is said to be placed before.

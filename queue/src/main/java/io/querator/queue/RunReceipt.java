@@ -47,6 +47,7 @@ public final class RunReceipt {
     KeyHash told = new KeyHash(run.id().second(), run.skipped() ? 1 : 0);
     long serial = run.id().serial();
     moves.changes.addKey(new KeyEntry(item.key(), KeyEntry.KEPT, told, serial, 1));
-    moves.changes.addKey(new KeyEntry(item.lateKey(), Lookup.minute(moves.now), told, serial, 1));
+    moves.changes.addKey(
+        new KeyEntry(item.lateKey(), moves.memory.keyMinute(moves.now), told, serial, 1));
   }
 }

@@ -169,7 +169,7 @@ final class TurnRows {
 
   /// Those of `hashes` that are stored.
   Collection<KeyEntry> keys(Set<KeyHash> hashes, long now) {
-    return keysFrom(Lookup.minute(now), hashes).values();
+    return keysFrom(memory.keyMinute(now), hashes).values();
   }
 
   /// Those of `hashes` that are stored with `minute` or a later one.

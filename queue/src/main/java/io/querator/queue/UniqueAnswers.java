@@ -22,7 +22,7 @@ record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
   /// @param scheduled how many of the items are due later
   void write(Produced answer, int scheduled) {
     List<ItemId> ids = answer.ids();
-    int minute = Lookup.minute(moves.now);
+    int minute = moves.memory.keyMinute(moves.now);
     int places =
         KeyedPlaces.count(produce.newItems(), minute, moves.memory.placedAt(moves.now), scheduled);
     KeyEntry entry =

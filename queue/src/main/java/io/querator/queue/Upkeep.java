@@ -53,7 +53,7 @@ final class Upkeep {
     if (hasKeys && now - prunedAt > PRUNE_MICROS) {
       prunedAt = now;
       Opened at = memory.opened();
-      int before = Lookup.minute(now) - Lookup.KEY_MINUTES - 1;
+      int before = memory.keyMinute(now) - Lookup.KEY_MINUTES - 1;
       context.background().execute(() -> store.pruneKeys(at, before));
     }
   }
