@@ -87,7 +87,7 @@ final class Drains {
   private boolean mayBeAskedForKeys(ServedQueue queue, PartitionSlot slot) {
     Instant forgotten = clock.instant().minus(Limits.IDEMPOTENCY_KEY_RETENTION);
     return !slot.keyedAt().isBefore(forgotten)
-        && !queue.record().repartitionedAt().isBefore(forgotten);
+        && !queue.view().repartitionedAt().isBefore(forgotten);
   }
 
   private static boolean isDrained(PartitionSlot slot) {

@@ -189,9 +189,9 @@ public final class ProduceCalls {
   }
 
   private boolean mayHaveMoved(View now) {
-    Instant since = now.record().repartitionedAt();
-    boolean ever = !since.equals(now.record().createdAt());
-    return ever && clock.instant().isBefore(since.plus(Limits.IDEMPOTENCY_KEY_RETENTION));
+    boolean ever = !now.record().repartitionedAt().equals(now.record().createdAt());
+    Instant until = now.repartitionedAt().plus(Limits.IDEMPOTENCY_KEY_RETENTION);
+    return ever && clock.instant().isBefore(until);
   }
 
   /// What an old home knows of the request; null if nothing.

@@ -63,12 +63,37 @@ public final class ServedQueue {
   /// One moment's definition and the slots of its partitions, in the order of their index.
   ///
   /// @param relocating whether some partition is to lie elsewhere
+  /// @param repartitionedAt as in the record, or when this node learnt of that if it is later: the
+  ///   clock of the node that wrote it may be behind
   record View(
-      QueueRecord record, QueueSettings settings, List<PartitionSlot> slots, boolean relocating) {
+      QueueRecord record,
+      QueueSettings settings,
+      List<PartitionSlot> slots,
+      boolean relocating,
+      Instant repartitionedAt) {
     static View of(QueueRecord record, QueueSettings settings, List<PartitionSlot> slots) {
+      return of(record, settings, slots, record.repartitionedAt());
+    }
+
+    /// What follows this one at `now`.
+    View next(QueueRecord changed, QueueSettings settings, List<PartitionSlot> slots, Instant now) {
+      Instant written = changed.repartitionedAt();
+      Instant latest = written.isAfter(now) ? written : now;
+      return of(
+          changed,
+          settings,
+          slots,
+          written.equals(record.repartitionedAt()) ? repartitionedAt : latest);
+    }
+
+    private static View of(
+        QueueRecord record,
+        QueueSettings settings,
+        List<PartitionSlot> slots,
+        Instant repartitionedAt) {
       boolean relocating =
           record.partitions().stream().anyMatch(partition -> partition.relocation() != null);
-      return new View(record, settings, List.copyOf(slots), relocating);
+      return new View(record, settings, List.copyOf(slots), relocating, repartitionedAt);
     }
   }
 
@@ -415,7 +440,7 @@ public final class ServedQueue {
     }
     slots.sort(Comparator.comparingInt(PartitionSlot::index));
     QueueSettings settings = settingsOf(record);
-    view = View.of(record, settings, slots);
+    view = before.next(record, settings, slots, clock.instant());
     boolean configured = !settings.equals(before.settings());
     return new Change(added, List.copyOf(existing.values()), moved, configured);
   }

@@ -18,6 +18,7 @@ import io.querator.queue.PartitionLimits;
 import io.querator.queue.Produced;
 import io.querator.queue.Waiter;
 import io.querator.storage.Micros;
+import io.querator.storage.QueueRecord;
 import io.querator.storage.memory.MemoryCatalogue;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,6 +145,34 @@ class ServedQueueTest {
             .as("key %d with %d partitions", i, partitions)
             .isEqualTo(new Done<>(Produced.REPEATED));
       }
+    }
+  }
+
+  @Test
+  void asksOldHomesThoughTheNodeThatChangedTheCountHasASlowClock() {
+    ServedQueue queue = service.queue(2);
+    int keys = 60;
+    for (int i = 0; i < keys; i++) {
+      assertThat(keyed(queue, i)).isEqualTo(new Done<>(Produced.ADDED));
+    }
+    service.repartition(queue, 5);
+    QueueRecord raised = queue.record();
+
+    var _ =
+        queue.follow(
+            new QueueRecord(
+                raised.name(),
+                raised.version(),
+                raised.namespace(),
+                raised.createdAt(),
+                raised.updatedAt(),
+                raised.definition(),
+                raised.partitions(),
+                raised.previousPartitions(),
+                raised.repartitionedAt().minus(Duration.ofHours(1))));
+
+    for (int i = 0; i < keys; i++) {
+      assertThat(keyed(queue, i)).as("key %d", i).isEqualTo(new Done<>(Produced.REPEATED));
     }
   }
 
