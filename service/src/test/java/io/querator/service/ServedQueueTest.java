@@ -27,10 +27,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,12 +91,14 @@ class ServedQueueTest {
     String[] many = new String[20];
     Arrays.fill(many, "new");
     service.produceInto(queue, 0, many);
-    List<Integer> partitions = new ArrayList<>();
-    for (int i = 0; i < 9; i++) {
-      partitions.add(service.lease(queue, 1).partition());
-    }
+    PartitionChoice choice = new PartitionChoice(() -> 0, new TenantDraw(new SplittableRandom(1)));
 
-    assertThat(partitions).containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 0);
+    assertThat(Stream.generate(() -> choice.forLease(queue.partitions())).limit(9))
+        .extracting(PartitionSlot::index)
+        .containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 0);
+    // A call asks the others too if the chosen one is slow, so which one gets the old item varies.
+    assertThat(Stream.generate(() -> payload(service.lease(queue, 1).items().getFirst())).limit(9))
+        .containsOnlyOnce("old");
   }
 
   @Test
