@@ -95,7 +95,8 @@ public final class Rights {
     return key == null || key.isFor(queue);
   }
 
-  /// Whether there could be a queue of that name for which he has the permission.
+  /// Whether there could be a queue of that name for which he has the permission. Without streams,
+  /// since every call about a queue asks.
   public boolean maySomewhere(Permission permission, String queue) {
     if (!isFor(queue)) {
       return false;

@@ -38,7 +38,7 @@ public record Member(
         until);
   }
 
-  /// Whether its lease is no longer than one that began now; it is after the setting was lowered.
+  /// Whether its lease ends no later than one that began now. Not so after the setting was lowered.
   boolean endsWithin(long now, long leaseMillis) {
     return leaseUntil <= now + leaseMillis;
   }
