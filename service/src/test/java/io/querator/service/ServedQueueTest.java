@@ -88,7 +88,7 @@ class ServedQueueTest {
     service.produceInto(queue, 1, "old");
     long gap = Micros.of(Instant.now()) + 50_000;
     Awaitility.await().until(() -> Micros.of(Instant.now()) > gap);
-    String[] many = new String[20];
+    String[] many = new String[100];
     Arrays.fill(many, "new");
     service.produceInto(queue, 0, many);
     PartitionChoice choice = new PartitionChoice(() -> 0, new TenantDraw(new SplittableRandom(1)));
@@ -96,8 +96,8 @@ class ServedQueueTest {
     assertThat(Stream.generate(() -> choice.forLease(queue.partitions())).limit(9))
         .extracting(PartitionSlot::index)
         .containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 0);
-    // A call asks the others too if the chosen one is slow, so which one gets the old item varies.
-    assertThat(Stream.generate(() -> payload(service.lease(queue, 1).items().getFirst())).limit(9))
+    // A call asks the others too if the chosen one is slow, so any of ten may get the old item.
+    assertThat(Stream.generate(() -> payload(service.lease(queue, 1).items().getFirst())).limit(80))
         .containsOnlyOnce("old");
   }
 
