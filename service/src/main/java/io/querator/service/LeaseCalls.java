@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// thing only, seldom when it waits for long: a new node to register its client with.
 final class LeaseCalls {
   /// How long the partition that was chosen is waited for before the others are asked.
-  private static final long FIRST_MICROS = 10_000;
+  static final long FIRST_MICROS = 10_000;
 
   /// The same in a queue with priorities or tenants, where it is not the turn of the others.
   private static final long FIRST_RANKED_MICROS = 250_000;

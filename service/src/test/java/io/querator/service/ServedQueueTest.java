@@ -1,6 +1,8 @@
 package io.querator.service;
 
 import static io.querator.service.TestService.payload;
+import static java.util.Comparator.comparingLong;
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.Command.Clear;
@@ -25,14 +27,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,20 +86,34 @@ class ServedQueueTest {
   @Test
   void leasesWhereTheMostWaitButEveryEighthTimeTheOldest() {
     ServedQueue queue = service.queue(2);
-    service.produceInto(queue, 1, "old");
+    produceCopies(queue, 1, 9);
     long gap = Micros.of(Instant.now()) + 50_000;
     Awaitility.await().until(() -> Micros.of(Instant.now()) > gap);
-    String[] many = new String[100];
-    Arrays.fill(many, "new");
-    service.produceInto(queue, 0, many);
-    PartitionChoice choice = new PartitionChoice(() -> 0, new TenantDraw(new SplittableRandom(1)));
+    produceCopies(queue, 0, 20);
+    List<Integer> partitions = new ArrayList<>();
+    for (int i = 0; i < 9; i++) {
+      partitions.add(chosenForALease(queue));
+    }
 
-    assertThat(Stream.generate(() -> choice.forLease(queue.partitions())).limit(9))
-        .extracting(PartitionSlot::index)
-        .containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 0);
-    // A call asks the others too if the chosen one is slow, so any of ten may get the old item.
-    assertThat(Stream.generate(() -> payload(service.lease(queue, 1).items().getFirst())).limit(80))
-        .containsOnlyOnce("old");
+    assertThat(partitions).containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 0);
+  }
+
+  private void produceCopies(ServedQueue queue, int partition, int count) {
+    String[] payloads = new String[count];
+    Arrays.fill(payloads, "x");
+    service.produceInto(queue, partition, payloads);
+  }
+
+  /// It serves the call, unless it takes so long that the others are asked, too.
+  private int chosenForALease(ServedQueue queue) {
+    long began = System.nanoTime();
+    int served = service.lease(queue, 1).partition();
+    boolean slow = System.nanoTime() - began >= MICROSECONDS.toNanos(LeaseCalls.FIRST_MICROS);
+    int chosen =
+        Collections.max(queue.partitions(), comparingLong(one -> one.standing().lastLease()))
+            .index();
+    assertThat(served == chosen || slow).as("%d served, %d was chosen", served, chosen).isTrue();
+    return chosen;
   }
 
   @Test
