@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -153,27 +154,19 @@ class ServedQueueTest {
   @Test
   void keepsAKeyedRequestAtOneHomeAcrossRepartitions() {
     ServedQueue queue = service.queue(2);
-    int keys = 60;
-    for (int i = 0; i < keys; i++) {
-      assertThat(keyed(queue, i)).isEqualTo(new Done<>(Produced.ADDED));
-    }
+    assertThat(keyed(queue)).containsOnly(new Done<>(Produced.ADDED));
     for (int partitions : new int[] {5, 3, 6, 1}) {
       service.repartition(queue, partitions);
-      for (int i = 0; i < keys; i++) {
-        assertThat(keyed(queue, i))
-            .as("key %d with %d partitions", i, partitions)
-            .isEqualTo(new Done<>(Produced.REPEATED));
-      }
+      assertThat(keyed(queue))
+          .as("with %d partitions", partitions)
+          .containsOnly(new Done<>(Produced.REPEATED));
     }
   }
 
   @Test
   void asksOldHomesThoughTheNodeThatChangedTheCountHasASlowClock() {
     ServedQueue queue = service.queue(2);
-    int keys = 60;
-    for (int i = 0; i < keys; i++) {
-      assertThat(keyed(queue, i)).isEqualTo(new Done<>(Produced.ADDED));
-    }
+    assertThat(keyed(queue)).containsOnly(new Done<>(Produced.ADDED));
     service.repartition(queue, 5);
     QueueRecord raised = queue.record();
 
@@ -190,15 +183,15 @@ class ServedQueueTest {
                 raised.previousPartitions(),
                 raised.repartitionedAt().minus(Duration.ofHours(1))));
 
-    for (int i = 0; i < keys; i++) {
-      assertThat(keyed(queue, i)).as("key %d", i).isEqualTo(new Done<>(Produced.REPEATED));
-    }
+    assertThat(keyed(queue)).containsOnly(new Done<>(Produced.REPEATED));
   }
 
-  private Outcome<Produced> keyed(ServedQueue queue, int number) {
-    return queue
-        .produce(TestService.items(TestService.key("key-" + number), "x"), service.soon())
-        .outcome();
+  /// Produces with the same sixty keys each time.
+  private List<Outcome<Produced>> keyed(ServedQueue queue) {
+    return IntStream.range(0, 60)
+        .mapToObj(number -> TestService.items(TestService.key("key-" + number), "x"))
+        .map(produce -> queue.produce(produce, service.soon()).outcome())
+        .toList();
   }
 
   @Test
