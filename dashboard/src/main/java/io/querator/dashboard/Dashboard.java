@@ -77,8 +77,9 @@ public final class Dashboard {
           "css", "text/css; charset=utf-8",
           "svg", "image/svg+xml");
 
-  /// A line that only defines a type for the type checker. Browsers get an empty line instead.
-  private static final Pattern TYPEDEF = Pattern.compile("(?m)^/\\*\\* @typedef .*\\*/$");
+  /// A comment that has its lines to itself.
+  private static final Pattern COMMENT =
+      Pattern.compile("(?m)^ *+(?://.*+|/\\*(?:[^*]++|\\*(?!/))*+\\*/)$");
 
   private final Asset index;
   private final Map<String, Asset> assets;
@@ -110,10 +111,10 @@ public final class Dashboard {
   public static Dashboard load(boolean hidePayloads) {
     Map<String, Asset> assets = new TreeMap<>();
     for (String name : OWN) {
-      assets.put(name, read(name, name));
+      assets.put(name, asset(name, withoutComments(read(name))));
     }
-    LIBRARIES.forEach((name, path) -> assets.put(name, read(name, WEBJARS + path)));
-    Asset index = read(INDEX, INDEX);
+    LIBRARIES.forEach((name, path) -> assets.put(name, asset(name, read(WEBJARS + path))));
+    Asset index = asset(INDEX, read(INDEX));
     return new Dashboard(hidePayloads ? hidingPayloads(index) : index, Map.copyOf(assets));
   }
 
@@ -141,14 +142,25 @@ public final class Dashboard {
     return assets.keySet();
   }
 
-  private static Asset read(String name, String resource) {
+  /// Replaces comments with empty lines, so that line numbers in a browser still match the source.
+  private static String withoutComments(String source) {
+    return COMMENT.matcher(source).replaceAll(comment -> comment.group().replaceAll(".+", ""));
+  }
+
+  private static Asset asset(String name, String text) {
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+    if (type == null) {
+      throw new IllegalStateException(name + " has no known content type");
+    }
+    return Asset.of(type, text.getBytes(UTF_8));
+  }
+
+  private static String read(String resource) {
     try (InputStream in = Dashboard.class.getResourceAsStream(resource)) {
-      if (in == null || type == null) {
-        throw new IllegalStateException(resource + " is not among the classes, or has no type");
+      if (in == null) {
+        throw new IllegalStateException(resource + " is not on the class path");
       }
-      String text = new String(in.readAllBytes(), UTF_8);
-      return Asset.of(type, TYPEDEF.matcher(text).replaceAll("").getBytes(UTF_8));
+      return new String(in.readAllBytes(), UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException("reading " + resource, e);
     }

@@ -9,6 +9,7 @@ import io.querator.node.http.RequestHeaders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -63,6 +64,19 @@ class DashboardPageTest {
       }
     }
     assertThat(bytes).isLessThan(BYTES_MAX);
+  }
+
+  @Test
+  void leavesOutCommentsButKeepsLineNumbers() throws IOException {
+    List<String> served = new String(get("/ui/app.js").body(), UTF_8).lines().toList();
+
+    try (InputStream in = Dashboard.class.getResourceAsStream("app.js")) {
+      List<String> source = new String(in.readAllBytes(), UTF_8).lines().toList();
+      assertThat(served).hasSameSizeAs(source).noneMatch(line -> line.startsWith("/*"));
+      assertThat(served.indexOf("function draw() {"))
+          .isPositive()
+          .isEqualTo(source.indexOf("function draw() {"));
+    }
   }
 
   @Test
