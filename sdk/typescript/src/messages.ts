@@ -35,6 +35,17 @@ export interface QueueProduceItem {
   replace?: boolean;
   max_delay?: string;
   unique_key?: string;
+  attributes?: ItemAttribute[];
+  trace_header?: string;
+  deduplication_id?: string;
+  unique_scope?: string;
+}
+
+export interface ItemAttribute {
+  name: string;
+  type: string;
+  text?: string;
+  bytes?: string;
 }
 
 export interface QueueLeaseRequest {
@@ -42,6 +53,8 @@ export interface QueueLeaseRequest {
   batch_size?: number;
   client_id?: string;
   request_timeout?: string;
+  lease_timeout?: string;
+  no_wait?: boolean;
 }
 
 export interface QueueLeaseResponse {
@@ -70,6 +83,14 @@ export interface QueueLeaseItem {
   tenant?: string;
   group?: string;
   unique_key?: string;
+  attributes?: ItemAttribute[];
+  trace_header?: string;
+  deduplication_id?: string;
+  message_id?: string;
+  first_leased_at?: string;
+  produced_at?: string;
+  dead_from?: string;
+  dead_attempts?: number;
 }
 
 export interface QueueCompleteRequest {
@@ -78,6 +99,7 @@ export interface QueueCompleteRequest {
   request_timeout?: string;
   ids?: string[];
   partial?: boolean;
+  follow?: boolean;
 }
 
 export interface QueueRetryRequest {
@@ -101,6 +123,8 @@ export interface QueueExtendRequest {
   ids?: string[];
   lease_timeout?: string;
   request_timeout?: string;
+  exact?: boolean;
+  follow?: boolean;
 }
 
 export interface QueueExtendResponse {
@@ -112,6 +136,8 @@ export interface QueueExtendedItem {
   lease_deadline?: string;
   lease_left?: string;
   lost?: boolean;
+  current_id?: string;
+  waiting?: boolean;
 }
 
 export interface QueueReleaseRequest {
@@ -195,6 +221,7 @@ export interface Redrive {
   kept?: RedriveKept;
   error_match?: string;
   ids?: string[];
+  waiting_at_start?: number;
 }
 
 export interface RedrivesListRequest {
@@ -486,6 +513,8 @@ export interface QueuesPutRequest {
   count_retries?: boolean;
   flow?: QueueFlow;
   create_only?: boolean;
+  drop_expired?: boolean;
+  tags?: StringMap;
 }
 
 export interface QueuesPutResponse {
@@ -510,6 +539,14 @@ export interface QueueInfo {
   count_retries?: boolean;
   paused?: QueuePaused;
   flow?: QueueFlow;
+  drop_expired?: boolean;
+  tags?: StringMap;
+  sqs?: StringMap;
+  allow_dead_queue_chain?: boolean;
+}
+
+export interface StringMap {
+  entries?: Record<string, string>;
 }
 
 export interface QueueFlow {
@@ -742,6 +779,12 @@ export interface StorageItem {
   unique_key?: string;
   retry_at?: string;
   dead_attempts?: number;
+  attributes?: ItemAttribute[];
+  trace_header?: string;
+  deduplication_id?: string;
+  message_id?: string;
+  first_leased_at?: string;
+  produced_at?: string;
 }
 
 export interface Quota {

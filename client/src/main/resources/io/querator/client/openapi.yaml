@@ -3700,6 +3700,67 @@ components:
           x-protobuf-name: uniqueKey
           x-protobuf-number: 180
           x-protobuf-type: string
+        attributes:
+          description: 'Typed metadata that is delivered with the item (SQS: message attributes). The names, types and values together may have 1 MiB.'
+          type: array
+          items: {$ref: '#/components/schemas/ItemAttribute'}
+          maxItems: 10
+          x-protobuf-name: attributes
+          x-protobuf-number: 260
+          x-protobuf-type: repeated querator.ItemAttribute
+        trace_header:
+          description: 'An AWS X-Ray trace header that is delivered with the item (SQS: `AWSTraceHeader`).'
+          type: string
+          x-max-bytes: 4096
+          x-protobuf-name: traceHeader
+          x-protobuf-number: 261
+          x-protobuf-type: string
+        deduplication_id:
+          description: The `MessageDeduplicationId` that SQS consumers see. It is only stored; `unique_key` is what deduplicates.
+          type: string
+          maxLength: 500
+          x-protobuf-name: deduplicationId
+          x-protobuf-number: 262
+          x-protobuf-type: string
+        unique_scope:
+          description: 'Which items `unique_key` is compared with: those of the same tenant and `group` (the default), or those of the same tenant in the whole `partition`. The scope `partition` requires a duration in `unique`, and excludes `replace`.'
+          type: string
+          x-protobuf-name: uniqueScope
+          x-protobuf-number: 263
+          x-protobuf-type: string
+    ItemAttribute:
+      description: A named and typed value that is stored with an item.
+      type: object
+      x-protobuf-message: querator.ItemAttribute
+      additionalProperties: false
+      properties:
+        name:
+          description: Case-sensitive, and unique within the item.
+          type: string
+          maxLength: 256
+          x-protobuf-name: name
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        type:
+          description: '`String`, `Number` or `Binary`, optionally followed by a dot and a label, as in `Number.float`.'
+          type: string
+          maxLength: 256
+          x-protobuf-name: type
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        text:
+          description: The value of a `String` or `Number`.
+          type: string
+          x-protobuf-name: text
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        bytes:
+          description: The value of a `Binary`.
+          type: string
+          contentEncoding: base64
+          x-protobuf-name: bytes
+          x-protobuf-number: 4
+          x-protobuf-type: bytes
     QueueLeaseRequest:
       type: object
       x-protobuf-message: querator.QueueLeaseRequest
@@ -3733,6 +3794,19 @@ components:
           x-protobuf-name: requestTimeout
           x-protobuf-number: 4
           x-protobuf-type: string
+        lease_timeout:
+          description: The duration of this lease, instead of the queue's `lease_timeout`. From 0s to 24h. Such a lease ends exactly at its deadline, and its items can be completed later with `follow`.
+          type: string
+          format: go-duration
+          x-protobuf-name: leaseTimeout
+          x-protobuf-number: 260
+          x-protobuf-type: string
+        no_wait:
+          description: Do not wait for new items (short polling). The call still finds every item that was available when it arrived. `request_timeout` then only limits the wait for slow partitions, and defaults to `5s`.
+          type: boolean
+          x-protobuf-name: noWait
+          x-protobuf-number: 261
+          x-protobuf-type: bool
     QueueLeaseResponse:
       type: object
       x-protobuf-message: querator.QueueLeaseResponse
@@ -3889,6 +3963,59 @@ components:
           x-protobuf-name: uniqueKey
           x-protobuf-number: 180
           x-protobuf-type: string
+        attributes:
+          description: The values that the producer set.
+          type: array
+          items: {$ref: '#/components/schemas/ItemAttribute'}
+          maxItems: 10
+          x-protobuf-name: attributes
+          x-protobuf-number: 260
+          x-protobuf-type: repeated querator.ItemAttribute
+        trace_header:
+          description: The value that the producer set.
+          type: string
+          x-protobuf-name: traceHeader
+          x-protobuf-number: 261
+          x-protobuf-type: string
+        deduplication_id:
+          description: The value that the producer set.
+          type: string
+          x-protobuf-name: deduplicationId
+          x-protobuf-number: 262
+          x-protobuf-type: string
+        message_id:
+          description: The item's `MessageId` in the SQS API, which is derived from `origin`. Present if the item has attributes or the queue has `sqs` settings.
+          type: string
+          x-protobuf-name: messageId
+          x-protobuf-number: 264
+          x-protobuf-type: string
+        first_leased_at:
+          description: When the item was first leased with a `lease_timeout`, which may be this lease. A redrive resets it.
+          type: string
+          format: date-time
+          x-protobuf-name: firstLeasedAt
+          x-protobuf-number: 265
+          x-protobuf-type: google.protobuf.Timestamp
+        produced_at:
+          description: In a dead-letter queue, the `created_at` that the item had before it was first dead-lettered.
+          type: string
+          format: date-time
+          x-protobuf-name: producedAt
+          x-protobuf-number: 266
+          x-protobuf-type: google.protobuf.Timestamp
+        dead_from:
+          description: In a dead-letter queue, the item's source queue.
+          type: string
+          x-protobuf-name: deadFrom
+          x-protobuf-number: 267
+          x-protobuf-type: string
+        dead_attempts:
+          description: In a dead-letter queue, how many attempts the item had in its source queue.
+          type: integer
+          format: int32
+          x-protobuf-name: deadAttempts
+          x-protobuf-number: 268
+          x-protobuf-type: int32
     QueueCompleteRequest:
       type: object
       x-protobuf-message: querator.QueueCompleteRequest
@@ -3927,6 +4054,12 @@ components:
           type: boolean
           x-protobuf-name: partial
           x-protobuf-number: 100
+          x-protobuf-type: bool
+        follow:
+          description: Also complete items whose lease has ended and that now wait or are leased under another id. This is best effort, and meant for items that were leased with a `lease_timeout`.
+          type: boolean
+          x-protobuf-name: follow
+          x-protobuf-number: 260
           x-protobuf-type: bool
     QueueRetryRequest:
       type: object
@@ -4024,7 +4157,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: repeated string
         lease_timeout:
-          description: The new duration of the lease, counted from now. From 1s to 24h. Defaults to the queue's `lease_timeout`.
+          description: The new duration of the lease, counted from now. From 1s to 24h, or with `exact` from 0s. Defaults to the queue's `lease_timeout`.
           type: string
           format: go-duration
           x-protobuf-name: leaseTimeout
@@ -4037,6 +4170,18 @@ components:
           x-protobuf-name: requestTimeout
           x-protobuf-number: 5
           x-protobuf-type: string
+        exact:
+          description: The lease ends exactly after `lease_timeout`, even if that shortens it. With `0s`, it expires at once.
+          type: boolean
+          x-protobuf-name: exact
+          x-protobuf-number: 260
+          x-protobuf-type: bool
+        follow:
+          description: Also find items whose lease has ended, as in queue.complete. If such an item is leased again, that lease is changed.
+          type: boolean
+          x-protobuf-name: follow
+          x-protobuf-number: 261
+          x-protobuf-type: bool
     QueueExtendResponse:
       type: object
       x-protobuf-message: querator.QueueExtendResponse
@@ -4079,6 +4224,19 @@ components:
           type: boolean
           x-protobuf-name: lost
           x-protobuf-number: 4
+          x-protobuf-type: bool
+        current_id:
+          description: With `follow`, the item's current id, if it differs from `id`.
+          type: string
+          format: ksuid
+          x-protobuf-name: currentId
+          x-protobuf-number: 260
+          x-protobuf-type: string
+        waiting:
+          description: With `follow`, the item exists but is not leased, so nothing was changed.
+          type: boolean
+          x-protobuf-name: waiting
+          x-protobuf-number: 261
           x-protobuf-type: bool
     QueueReleaseRequest:
       type: object
@@ -4485,6 +4643,13 @@ components:
           x-protobuf-name: ids
           x-protobuf-number: 191
           x-protobuf-type: repeated string
+        waiting_at_start:
+          description: How many items were waiting in the dead-letter queue when the redrive started, whether or not they match it.
+          type: integer
+          format: int32
+          x-protobuf-name: waitingAtStart
+          x-protobuf-number: 260
+          x-protobuf-type: int32
     RedrivesListRequest:
       type: object
       x-protobuf-message: querator.RedrivesListRequest
@@ -5807,6 +5972,18 @@ components:
           x-protobuf-name: createOnly
           x-protobuf-number: 17
           x-protobuf-type: bool
+        drop_expired:
+          description: Defaults to false.
+          type: boolean
+          x-protobuf-name: dropExpired
+          x-protobuf-number: 260
+          x-protobuf-type: bool
+        tags:
+          description: Replaces all tags.
+          $ref: '#/components/schemas/StringMap'
+          x-protobuf-name: tags
+          x-protobuf-number: 261
+          x-protobuf-type: querator.StringMap
     QueuesPutResponse:
       type: object
       x-protobuf-message: querator.QueuesPutResponse
@@ -5945,6 +6122,42 @@ components:
           x-protobuf-name: flow
           x-protobuf-number: 120
           x-protobuf-type: querator.QueueFlow
+        drop_expired:
+          description: If true, expired items are deleted instead of being dead-lettered. If it is absent in an update, it stays unchanged.
+          type: boolean
+          x-protobuf-name: dropExpired
+          x-protobuf-number: 260
+          x-protobuf-type: bool
+        tags:
+          description: Up to 50 tags for your own use. A key has 1 to 128 characters, and a value up to 256. In an update, this replaces all tags. If it is absent, they stay unchanged.
+          $ref: '#/components/schemas/StringMap'
+          x-protobuf-name: tags
+          x-protobuf-number: 261
+          x-protobuf-type: querator.StringMap
+        sqs:
+          description: The SQS queue attributes that have no native setting, up to 64 KiB. The SQS API maintains them. In an update, this replaces all of them. If it is absent, they stay unchanged.
+          $ref: '#/components/schemas/StringMap'
+          x-protobuf-name: sqs
+          x-protobuf-number: 262
+          x-protobuf-type: querator.StringMap
+        allow_dead_queue_chain:
+          description: Only in requests. Accept a `dead_queue` that has a dead-letter queue of its own.
+          type: boolean
+          x-protobuf-name: allowDeadQueueChain
+          x-protobuf-number: 263
+          x-protobuf-type: bool
+    StringMap:
+      description: A map in a message of its own, so that a request can distinguish an empty map from an absent one.
+      type: object
+      x-protobuf-message: querator.StringMap
+      additionalProperties: false
+      properties:
+        entries:
+          type: object
+          additionalProperties: {type: string}
+          x-protobuf-name: entries
+          x-protobuf-number: 1
+          x-protobuf-type: map<string, string>
     QueueFlow:
       description: 'Flow control: concurrency limits, rate limits and fair shares. An update that includes this object replaces all of it; an update without it changes none of it.'
       type: object
@@ -6765,7 +6978,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: string
         texts:
-          description: Each text must be a substring of the payload, or the item's current or first id. At most 10 texts of 256 bytes each.
+          description: Each text must be a substring of the payload, or the item's current id, first id or `message_id`. At most 10 texts of 256 bytes each.
           type: array
           items: {type: string}
           x-protobuf-name: texts
@@ -6867,7 +7080,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: int32
         item:
-          description: The item, without its payload and headers.
+          description: The item, without its payload, headers and attributes.
           $ref: '#/components/schemas/StorageItem'
           x-protobuf-name: item
           x-protobuf-number: 2
@@ -7067,6 +7280,46 @@ components:
           x-protobuf-name: deadAttempts
           x-protobuf-number: 191
           x-protobuf-type: int32
+        attributes:
+          description: The values that the producer set. An import can set them.
+          type: array
+          items: {$ref: '#/components/schemas/ItemAttribute'}
+          maxItems: 10
+          x-protobuf-name: attributes
+          x-protobuf-number: 260
+          x-protobuf-type: repeated querator.ItemAttribute
+        trace_header:
+          description: The value that the producer set. An import can set it.
+          type: string
+          x-protobuf-name: traceHeader
+          x-protobuf-number: 261
+          x-protobuf-type: string
+        deduplication_id:
+          description: The value that the producer set. An import can set it.
+          type: string
+          x-protobuf-name: deduplicationId
+          x-protobuf-number: 262
+          x-protobuf-type: string
+        message_id:
+          description: The item's `MessageId` in the SQS API, which is derived from `origin`.
+          type: string
+          x-protobuf-name: messageId
+          x-protobuf-number: 264
+          x-protobuf-type: string
+        first_leased_at:
+          description: When the item was first leased with a `lease_timeout`. Absent until that lease has ended. A redrive resets it.
+          type: string
+          format: date-time
+          x-protobuf-name: firstLeasedAt
+          x-protobuf-number: 265
+          x-protobuf-type: google.protobuf.Timestamp
+        produced_at:
+          description: In a dead-letter queue, the `created_at` that the item had before it was first dead-lettered.
+          type: string
+          format: date-time
+          x-protobuf-name: producedAt
+          x-protobuf-number: 266
+          x-protobuf-type: google.protobuf.Timestamp
     Quota:
       description: The limits of a namespace; 0 means no limit. Calls that exceed a limit are rejected. Nodes exchange their usage once a second, so a limit can be exceeded by one second's traffic.
       type: object
