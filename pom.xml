@@ -53,6 +53,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <atomix.version>3.1.12</atomix.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <awaitility.version>4.3.0</awaitility.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
