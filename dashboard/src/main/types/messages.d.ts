@@ -875,6 +875,7 @@ export interface APIKeyCreateResponse {
   id?: string;
   key?: string;
   prefix?: string;
+  aws_access_key_id?: string;
 }
 
 export interface APIKeysListRequest {

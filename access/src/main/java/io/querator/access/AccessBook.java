@@ -36,7 +36,10 @@ public final class AccessBook {
 
   private final ConcurrentMap<String, ApiKey> keysByHash = new ConcurrentHashMap<>();
 
-  /// Hashes of keys that were deleted lately.
+  /// By [KeyText#locator].
+  private final ConcurrentMap<String, ApiKey> keysByLocator = new ConcurrentHashMap<>();
+
+  /// The locators of keys that were deleted recently.
   private final Set<String> deletedKeys = ConcurrentHashMap.newKeySet();
 
   /// By `<namespace>:<name>`: neither has a colon.
@@ -99,9 +102,19 @@ public final class AccessBook {
     return keysByHash.get(hash);
   }
 
+  /// @param locator see [KeyText#locator]
+  public @Nullable ApiKey keyByLocator(String locator) {
+    return keysByLocator.get(locator);
+  }
+
   /// Whether a key is known to have been deleted, so that nobody need ask the storage for it.
   public boolean isDeletedKey(String hash) {
-    return deletedKeys.contains(hash);
+    return isDeletedLocator(KeyText.locator(hash));
+  }
+
+  /// Like [#isDeletedKey], for the key's [KeyText#locator].
+  public boolean isDeletedLocator(String locator) {
+    return deletedKeys.contains(locator);
   }
 
   // Roles and bindings
@@ -168,7 +181,9 @@ public final class AccessBook {
       case ApiKey key -> {
         keys.put(key.id(), key);
         keysByHash.put(key.hash(), key);
-        deletedKeys.remove(key.hash());
+        String locator = KeyText.locator(key.hash());
+        keysByLocator.put(locator, key);
+        deletedKeys.remove(locator);
       }
       case Role role -> {
         roles.put(role.id(), role);
@@ -192,7 +207,9 @@ public final class AccessBook {
           if (deletedKeys.size() >= DELETED_KEYS_MAX) {
             deletedKeys.clear();
           }
-          deletedKeys.add(key.hash());
+          String locator = KeyText.locator(key.hash());
+          deletedKeys.add(locator);
+          keysByLocator.remove(locator);
           keysByHash.remove(key.hash());
         }
       }

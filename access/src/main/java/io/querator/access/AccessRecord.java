@@ -64,6 +64,12 @@ public sealed interface AccessRecord {
     boolean isFor(String queue) {
       return queues.isEmpty() || queues.stream().anyMatch(pattern -> pattern.matches(queue));
     }
+
+    /// Leaves out the hash, which decrypts the key's AWS access key id.
+    @Override
+    public String toString() {
+      return "ApiKey[id=" + id + ", prefix=" + prefix + "]";
+    }
   }
 
   record Role(

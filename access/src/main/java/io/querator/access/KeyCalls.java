@@ -8,6 +8,7 @@ import static io.querator.access.RequestChecks.invalid;
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.access.AccessRecord.FirstStart;
 import io.querator.access.AccessRecord.Namespace;
+import io.querator.client.AwsAccessKeyId;
 import io.querator.client.GoDuration;
 import io.querator.client.InvalidDurationException;
 import io.querator.client.Limits;
@@ -66,6 +67,7 @@ final class KeyCalls {
             .setId(key.id())
             .setKey(text)
             .setPrefix(key.prefix())
+            .setAwsAccessKeyId(AwsAccessKeyId.of(text).text())
             .build());
   }
 

@@ -1,9 +1,11 @@
 package io.querator.access;
 
+import io.querator.client.AwsAccessKeyId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
@@ -18,6 +20,7 @@ public final class KeyText {
   static final String DEFAULT_TAG = "live";
 
   private static final Pattern FORM = Pattern.compile("qtr-[0-9a-z]{1,16}-[0-9A-Za-z]{43,}");
+  private static final Pattern AWS_ACCESS_KEY_ID = Pattern.compile("QTR[A-Z2-7]{40,}");
   private static final int RANDOM_BYTES = 32;
 
   /// As many as 32 bytes take.
@@ -53,13 +56,24 @@ public final class KeyText {
     }
   }
 
+  /// Returns the [AwsAccessKeyId#locator] of the key that has this [#hash].
+  public static String locator(String hash) {
+    return AwsAccessKeyId.locatorOf(Base64.getUrlDecoder().decode(hash));
+  }
+
+  /// Returns the key that an AWS access key id contains, if that key has this [#hash].
+  public static Optional<String> decrypt(AwsAccessKeyId id, String hash) {
+    return id.decrypt(Base64.getUrlDecoder().decode(hash));
+  }
+
   /// By which people tell keys apart.
   public static String prefix(String key) {
     return key.substring(0, key.lastIndexOf('-') + 1 + PREFIX_ENTROPY);
   }
 
-  /// The text with each key in it cut to its [#prefix].
+  /// Returns the text with each key cut to its [#prefix], and without AWS access key ids.
   public static String withoutKeys(String text) {
-    return FORM.matcher(text).replaceAll(key -> prefix(key.group()) + "...");
+    String withoutIds = AWS_ACCESS_KEY_ID.matcher(text).replaceAll("QTR...");
+    return FORM.matcher(withoutIds).replaceAll(key -> prefix(key.group()) + "...");
   }
 }

@@ -2,6 +2,7 @@ package io.querator.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.client.AwsAccessKeyId;
 import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,15 @@ class KeyTextTest {
   void keepsTheHashAlone() {
     assertThat(KeyText.hash("qtr-live-" + ENTROPY))
         .isEqualTo("4urNndXypUFAy_do899Q2ylrwlThFeoLl2HUIp_K34k");
+  }
+
+  @Test
+  void removesKeysAndAwsAccessKeyIdsFromText() {
+    String key = "qtr-live-" + ENTROPY;
+    String id = AwsAccessKeyId.of(key).text();
+
+    assertThat(KeyText.withoutKeys("a " + key + " b " + id + "/20260101 QTR2026"))
+        .isEqualTo("a qtr-live-01234567... b QTR.../20260101 QTR2026");
   }
 
   @ParameterizedTest

@@ -9,6 +9,8 @@ import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
+import io.querator.client.ApiKey;
+import io.querator.client.AwsAccessKeyId;
 import io.querator.client.GoDuration;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.APIKeyCreateResponse;
@@ -17,6 +19,7 @@ import io.querator.client.message.APIKeysDeleteRequest;
 import io.querator.client.message.APIKeysListRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,6 +39,9 @@ import picocli.CommandLine.Parameters;
 final class KeysCommand extends NodeCommand {
   private static final List<String> CONSUME =
       List.of("queue.lease", "queue.complete", "queue.retry");
+
+  /// The longest access key id that AWS allows.
+  private static final int AWS_ID_LENGTH_MAX = 128;
 
   private static final List<Column<APIKeyMetadata>> COLUMNS =
       List.of(
@@ -96,8 +102,13 @@ final class KeysCommand extends NodeCommand {
               paramLabel = "TIME",
               description = "when the key expires, such as 30d; default: never")
           @Nullable Duration expiresIn) {
-    if ((produce == null) == (consume == null)) {
-      throw new UsageException("a key is either for --produce or for --consume");
+    if (produce == null && consume == null) {
+      throw new UsageException("a key needs --produce, --consume, or both");
+    }
+    if (produce != null && consume != null && !Set.copyOf(produce).equals(Set.copyOf(consume))) {
+      throw new UsageException(
+          "--produce and --consume must name the same queues, because all permissions of a key "
+              + "apply to all its queues");
     }
     APIKeyCreateResponse made =
         client()
@@ -105,7 +116,8 @@ final class KeysCommand extends NodeCommand {
                 APIKeyCreateRequest.newBuilder()
                     .setName(name)
                     .addAllQueues(produce == null ? consume : produce)
-                    .addAllPermissions(produce == null ? CONSUME : List.of("queue.produce"))
+                    .addAllPermissions(produce == null ? List.of() : List.of("queue.produce"))
+                    .addAllPermissions(consume == null ? List.of() : CONSUME)
                     .setExpiresIn(expiresIn == null ? "" : GoDuration.format(expiresIn))
                     .build());
     if (output().isJson()) {
@@ -114,6 +126,49 @@ final class KeysCommand extends NodeCommand {
       output().line(made.getKey());
       output().note("its id is " + made.getId() + "; the key is not shown again");
     }
+  }
+
+  @Command(
+      description = {
+        "print the AWS credentials of a key, for SQS clients",
+        "%nThe credentials are computed from the key, without calling a node."
+      },
+      footer = {"%nExample:", "  eval \"$(querator keys aws)\""})
+  void aws(
+      @Parameters(
+              paramLabel = "KEY",
+              arity = "0..1",
+              description = "the API key; default: the key that the other commands use")
+          @Nullable String given) {
+    String key = given == null ? currentKey() : given;
+    String id;
+    try {
+      id = AwsAccessKeyId.of(key).text();
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
+    // Both values have only letters, digits and hyphens, so a shell needs no quotes.
+    output()
+        .report(
+            "export AWS_ACCESS_KEY_ID=" + id + "\nexport AWS_SECRET_ACCESS_KEY=" + key,
+            Json.object().put("aws_access_key_id", id).put("aws_secret_access_key", key));
+    if (id.length() > AWS_ID_LENGTH_MAX) {
+      output()
+          .note(
+              "some clients reject access key ids of more than "
+                  + AWS_ID_LENGTH_MAX
+                  + " characters; keys from querator keys create have shorter ids");
+    }
+  }
+
+  private String currentKey() {
+    ApiKey key = connection().context().key();
+    if (key == null) {
+      throw new UsageException(
+          "there is no API key; give one, or set QUERATOR_API_KEY. A node that needs no keys "
+              + "accepts any AWS credentials");
+    }
+    return key.text();
   }
 
   @Command(aliases = "rm", description = "delete a key, so that all nodes reject it")

@@ -7678,6 +7678,12 @@ components:
           x-protobuf-name: prefix
           x-protobuf-number: 3
           x-protobuf-type: string
+        aws_access_key_id:
+          description: The access key id that AWS SDKs need for the SQS protocol. Their secret access key is `key`.
+          type: string
+          x-protobuf-name: awsAccessKeyId
+          x-protobuf-number: 260
+          x-protobuf-type: string
     APIKeysListRequest:
       type: object
       x-protobuf-message: querator.APIKeysListRequest

@@ -25,6 +25,7 @@ class ArchitectureTest {
               "com.google.protobuf..",
               "org.jspecify.annotations..",
               "java..",
+              "javax.crypto..",
               "javax.net.ssl..");
 
   @ArchTest

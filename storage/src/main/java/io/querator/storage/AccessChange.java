@@ -31,4 +31,10 @@ public record AccessChange(
         && id.equals(other.id)
         && changedAt.equals(other.changedAt);
   }
+
+  /// Leaves out the record, which can contain the hash of an API key.
+  @Override
+  public String toString() {
+    return "AccessChange[revision=" + revision + ", kind=" + kind + ", id=" + id + "]";
+  }
 }

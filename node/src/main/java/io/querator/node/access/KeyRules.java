@@ -1,5 +1,7 @@
 package io.querator.node.access;
 
+import java.util.Optional;
+
 /// What this node is set to about API keys.
 public interface KeyRules {
   /// Of a node that lets everybody do everything.
@@ -16,6 +18,11 @@ public interface KeyRules {
         }
 
         @Override
+        public Optional<String> adminHash(String locator) {
+          return Optional.empty();
+        }
+
+        @Override
         public boolean scopedReachSystem() {
           return false;
         }
@@ -28,6 +35,11 @@ public interface KeyRules {
   ///
   /// @param hash see [io.querator.access.KeyText#hash]
   boolean isAdmin(String hash);
+
+  /// Returns the hash of the configured admin key that has this locator.
+  ///
+  /// @param locator see [io.querator.access.KeyText#locator]
+  Optional<String> adminHash(String locator);
 
   /// Whether a key that is scoped to a namespace works in `_system`, too.
   boolean scopedReachSystem();

@@ -1,6 +1,7 @@
 package io.querator.node.access;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toMap;
 
 import io.querator.access.KeyText;
 import io.querator.node.config.AccessSettings;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +41,14 @@ public final class SettingKeys implements KeyRules {
 
   private final AtomicReference<Reading> lastReading;
 
-  /// Hashes of the admin keys.
-  private volatile Set<String> admins;
+  private volatile Admins admins;
+
+  /// The hashes of the admin keys, as a set and by their [KeyText#locator].
+  private record Admins(Set<String> hashes, Map<String, String> byLocator) {
+    Admins(Set<String> hashes) {
+      this(hashes, hashes.stream().collect(toMap(KeyText::locator, hash -> hash, (a, _) -> a)));
+    }
+  }
 
   /// One call reads the file. Those that come meanwhile wait for it: after a quiet time, the keys
   /// in memory may be of any age.
@@ -55,7 +64,7 @@ public final class SettingKeys implements KeyRules {
             new Reading(clock.instant(), CompletableFuture.completedFuture(true)));
     file = settings.adminKeyFile();
     Secret key = settings.adminKey();
-    admins = file != null ? read(file) : key == null ? Set.of() : hashes(key.reveal());
+    admins = new Admins(file != null ? read(file) : key == null ? Set.of() : hashes(key.reveal()));
   }
 
   private static Set<String> read(Path file) throws IOException {
@@ -89,10 +98,19 @@ public final class SettingKeys implements KeyRules {
 
   @Override
   public boolean isAdmin(String hash) {
+    return freshAdmins().hashes().contains(hash);
+  }
+
+  @Override
+  public Optional<String> adminHash(String locator) {
+    return Optional.ofNullable(freshAdmins().byLocator().get(locator));
+  }
+
+  private Admins freshAdmins() {
     if (file != null) {
       awaitFresh(file);
     }
-    return admins.contains(hash);
+    return admins;
   }
 
   private void awaitFresh(Path changing) {
@@ -115,7 +133,7 @@ public final class SettingKeys implements KeyRules {
       Set<String> found = read(changing);
       // one that hung may have been overtaken
       if (requireNonNull(lastReading.get()).begunAt().equals(begunAt)) {
-        admins = found;
+        admins = new Admins(found);
       }
     } catch (IOException | IllegalArgumentException e) {
       log.atError()

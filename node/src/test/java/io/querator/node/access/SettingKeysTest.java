@@ -41,7 +41,10 @@ class SettingKeysTest {
   }
 
   private static boolean takes(SettingKeys keys, String key) {
-    return keys.isAdmin(KeyText.hash(key));
+    String hash = KeyText.hash(key);
+    boolean byLocator = keys.adminHash(KeyText.locator(hash)).filter(hash::equals).isPresent();
+    assertThat(keys.isAdmin(hash)).isEqualTo(byLocator);
+    return byLocator;
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.querator.node.api;
 
 import io.querator.access.KeyText;
 import io.querator.node.access.KeyRules;
+import java.util.Optional;
 
 /// Keys are needed, and this one may do everything.
 final class AdminKey implements KeyRules {
@@ -15,6 +16,11 @@ final class AdminKey implements KeyRules {
   @Override
   public boolean isAdmin(String hash) {
     return hash.equals(KeyText.hash(TEXT));
+  }
+
+  @Override
+  public Optional<String> adminHash(String locator) {
+    return Optional.of(KeyText.hash(TEXT)).filter(hash -> KeyText.locator(hash).equals(locator));
   }
 
   @Override

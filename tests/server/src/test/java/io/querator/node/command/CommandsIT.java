@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.cli.shell.Json;
+import io.querator.client.AwsAccessKeyId;
 import io.querator.node.command.User.Ended;
 import io.querator.node.command.User.Running;
 import io.querator.node.contract.TestServer;
@@ -469,6 +470,40 @@ final class CommandsIT {
     assertThat(consumer.ok("doctor").out()).contains("the key expires", "cluster\tunknown");
     user.ok("keys delete", key.path("id").asText());
     consumer.run("doctor").with(4);
+  }
+
+  @Test
+  void createsAKeyThatProducesAndConsumesTheSameQueues() {
+    user.ok("queues create two-way");
+    String key = user.ok("keys create both --produce two-way --consume two-way").out();
+    User both = user.with("QUERATOR_API_KEY", key);
+
+    both.ok("produce two-way a");
+
+    assertThat(both.ok("work two-way -n 1 -o json -- cat").each("output")).containsExactly("a");
+    assertThat(user.run("keys create k --produce a --consume b").with(2).err())
+        .contains("must name the same queues");
+    assertThat(user.run("keys create k").with(2).err()).contains("--produce, --consume, or both");
+  }
+
+  @Test
+  void printsTheAwsCredentialsOfAKey() {
+    JsonNode made = user.ok("keys create sqs --produce none -o json").json();
+    String key = made.path("key").asText();
+    String id = made.path("aws_access_key_id").asText();
+
+    assertThat(id).isEqualTo(AwsAccessKeyId.of(key).text());
+    assertThat(user.ok("keys aws", key).out().lines())
+        .containsExactly("export AWS_ACCESS_KEY_ID=" + id, "export AWS_SECRET_ACCESS_KEY=" + key);
+    JsonNode current = user.with("QUERATOR_API_KEY", key).ok("keys aws -o json").json();
+    assertThat(current.path("aws_access_key_id").asText()).isEqualTo(id);
+    assertThat(current.path("aws_secret_access_key").asText()).isEqualTo(key);
+    assertThat(user.ok("keys aws", "qtr-admin-" + "0".repeat(58)).err()).isEmpty();
+    assertThat(user.ok("keys aws", "qtr-admin-" + "0".repeat(59)).err())
+        .contains("more than 128 characters");
+    assertThat(user.run("keys aws", key + ";date").with(2).err()).contains("not an API key");
+    assertThat(user.with("QUERATOR_API_KEY", "").run("keys aws").with(2).err())
+        .contains("there is no API key");
   }
 
   @Test
