@@ -1,5 +1,6 @@
 package io.querator.api;
 
+import io.querator.client.SqsFields;
 import com.google.protobuf.Message;
 import io.querator.api.field.FlowFields;
 import io.querator.api.queue.RetryRules;
@@ -61,6 +62,7 @@ public final class FeatureGate {
         Release.V0_1, "partitions cannot be moved", Call.PARTITIONS_MOVE, Call.STORAGES_DRAIN);
     gate.addVersion02();
     gate.addVersion03();
+    gate.addSqsFields();
     for (Call<QueueInfo, ?> call : List.of(Call.QUEUES_CREATE, Call.QUEUES_UPDATE)) {
       gate.addQueueSettings(call, service.queues());
     }
@@ -177,6 +179,22 @@ public final class FeatureGate {
         uniqueKey,
         Call.STORAGE_ITEMS_IMPORT,
         any(StorageItemsImportRequest::getItemsList, item -> !item.getUniqueKey().isEmpty()));
+  }
+
+  private void addSqsFields() {
+    String attributes = "attributes, trace_header, deduplication_id and unique_scope";
+    addSqsFields(attributes, Call.QUEUE_PRODUCE, Call.STORAGE_ITEMS_IMPORT, Call.SCHEDULES_PUT);
+    addSqsFields("lease_timeout and no_wait", Call.QUEUE_LEASE);
+    addSqsFields("follow", Call.QUEUE_COMPLETE);
+    addSqsFields("exact and follow", Call.QUEUE_EXTEND);
+    addSqsFields(
+        "drop_expired, tags and sqs", Call.QUEUES_CREATE, Call.QUEUES_UPDATE, Call.QUEUES_PUT);
+  }
+
+  private void addSqsFields(String fields, Call<?, ?>... calls) {
+    for (Call<?, ?> call : calls) {
+      add(Release.V0_3, fields + " cannot be used", call, request -> SqsFields.usedBy(request).isPresent());
+    }
   }
 
   /// Settings that a queue already has are not refused, because programs send them again at each

@@ -25,6 +25,10 @@ public final class NewFields {
 
   /// Returns the name of such a field, if the request uses one.
   static Optional<String> usedBy(Message request) {
+    Optional<String> forSqs = SqsFields.usedBy(request);
+    if (forSqs.isPresent()) {
+      return forSqs;
+    }
     if (request instanceof QueueProduceRequest produce) {
       return used(
           "unique_key", produce.getItemsList().stream().anyMatch(i -> !i.getUniqueKey().isEmpty()));

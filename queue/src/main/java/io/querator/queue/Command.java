@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.memory.Trail;
 import io.querator.queue.cron.CronRequest;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
@@ -126,9 +127,14 @@ public sealed interface Command<R> {
   ///
   /// @param partial whether to complete the other items if some are not leased; if false, nothing
   ///   changes in that case
-  record Complete(List<ItemId> ids, boolean partial) implements Command<List<ItemId>> {
+  /// @param follow whether to also complete the items that the [Trail] finds under a later id
+  record Complete(List<ItemId> ids, boolean partial, boolean follow) implements Command<List<ItemId>> {
     public Complete {
       ids = List.copyOf(ids);
+    }
+
+    public Complete(List<ItemId> ids, boolean partial) {
+      this(ids, partial, false);
     }
 
     /// Creates a command that completes all items or none.
@@ -201,16 +207,23 @@ public sealed interface Command<R> {
 
   /// Extends leases. Returns one result for each of `ids`, in order.
   ///
-  /// @param leaseMicros the new duration from now, or 0 for the queue's lease timeout. A lease is
-  ///   never shortened, and is not extended beyond its item's expiry time
-  record Extend(List<ItemId> ids, long leaseMicros) implements Command<List<Extended>> {
+  /// @param leaseMicros the new duration from now. Unless `exact` is set, 0 means the queue's lease
+  ///   timeout. A lease is not extended beyond its item's expiry time
+  /// @param exact whether a lease may be shortened. It then ends without a grace period
+  /// @param follow whether to look up the ids that are not leased in the [Trail]
+  record Extend(List<ItemId> ids, long leaseMicros, boolean exact, boolean follow) implements Command<List<Extended>> {
     public Extend {
       ids = List.copyOf(ids);
     }
 
+    /// Creates a command that never shortens a lease.
+    public Extend(List<ItemId> ids, long leaseMicros) {
+      this(ids, leaseMicros, false, false);
+    }
+
     @Override
     public boolean gathers() {
-      return true;
+      return !exact;
     }
 
     @Override
@@ -221,12 +234,27 @@ public sealed interface Command<R> {
 
   /// The result of extending the lease of one item.
   ///
-  /// @param deadline the new deadline, or [#LOST] if the item is no longer leased
-  record Extended(ItemId id, long deadline) {
+  /// @param deadline the new deadline, [#LOST] if the item is no longer leased under this id, or
+  ///   [#WAITING] if it was followed and is not leased
+  /// @param currentId differs from `id` if the item was followed
+  record Extended(ItemId id, long deadline, ItemId currentId) {
     private static final long LOST = Long.MIN_VALUE;
+    private static final long WAITING = LOST + 1;
 
     public Extended {
       requireNonNull(id, "id");
+    }
+
+    public Extended(ItemId id, long deadline) {
+      this(id, deadline, id);
+    }
+
+    public static Extended waiting(ItemId id, ItemId currentId) {
+      return new Extended(id, WAITING, currentId);
+    }
+
+    public boolean isWaiting() {
+      return deadline == WAITING;
     }
 
     public static Extended lost(ItemId id) {

@@ -148,6 +148,12 @@ public final class Partition {
     return loop.firstDue();
   }
 
+  /// When the next lease expires or the next delay ends, or [Long#MAX_VALUE]. A time in the past
+  /// means that [#stats], if read afterwards, may not show that item as waiting yet.
+  public long nextReturn() {
+    return loop.nextReturn();
+  }
+
   /// Counts the scheduled items in memory that are due by `until`. Memory holds about the first
   /// [PartitionLimits#scheduledItems] of them.
   ///

@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.memory.Trail;
 import io.querator.queue.cron.RunTargets;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
@@ -24,6 +25,7 @@ public record PartitionContext(
     PartitionLimits limits,
     LeaseBudget leases,
     MemoryBudget memory,
+    Trail trail,
     Executor background,
     TransferTargets transfers,
     TurnObserver observer,
@@ -47,6 +49,7 @@ public record PartitionContext(
         limits,
         leases,
         memory,
+        new Trail(),
         background,
         transfers,
         observer,
@@ -79,6 +82,7 @@ public record PartitionContext(
         limits,
         leases,
         memory,
+        trail,
         reads,
         transfers,
         observer,
@@ -100,6 +104,7 @@ public record PartitionContext(
         limits,
         leases,
         memory,
+        trail,
         background,
         transfers,
         other,

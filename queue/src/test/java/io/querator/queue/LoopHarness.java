@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.memory.Trail;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.Produce;
 import io.querator.queue.cron.RunTargets;
@@ -135,6 +136,7 @@ public final class LoopHarness {
             limits,
             leases,
             memory,
+new Trail(),
             background::add,
             new ScriptedTargets(this),
             new LossObserver(() -> lossesReported++),

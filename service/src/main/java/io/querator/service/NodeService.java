@@ -1,5 +1,6 @@
 package io.querator.service;
 
+import io.querator.queue.memory.Trail;
 import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.Release;
@@ -179,6 +180,7 @@ public final class NodeService implements AutoCloseable {
             settings.partition(),
             leases,
             memory,
+new Trail(),
             new BackgroundThreads(WARM_UP_THREADS),
             transfers,
             observer,

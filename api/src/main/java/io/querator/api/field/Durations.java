@@ -44,4 +44,15 @@ public final class Durations {
     }
     return given;
   }
+
+  /// Parses the `lease_timeout` of a lease or extend request, which must be from `min` to 24 hours.
+  public static Duration leaseTimeout(String text, Duration min) {
+    Duration given = parse("lease timeout", text, "30s, 8m or 1h");
+    if (given.compareTo(min) < 0 || given.compareTo(Limits.EXTEND_MAX) > 0) {
+      throw Refusals.invalid(
+          "lease timeout is invalid; must be between '%s' and '24h' but '%s' was requested"
+              .formatted(GoDuration.format(min), GoDuration.format(given)));
+    }
+    return given;
+  }
 }

@@ -8,7 +8,6 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Timestamps;
-import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendResponse;
@@ -30,9 +29,9 @@ public record ExtendHandler(
     PartitionSlot slot = QueueLookup.partition(queue, request.getPartition());
     Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
     Batches.check("ids", "max_extend_batch_size", context.listed());
-    Duration lease = leaseTimeout(request.getLeaseTimeout());
+    Duration lease = leaseTimeout(request, queue);
     var ids = new RefusedIds.Request(queue, slot, "extended", deadlines.of(context, timeout));
-    Extend command = new Extend(refusedIds.parse(ids, request.getIdsList()), Micros.of(lease));
+    Extend command = new Extend(refusedIds.parse(ids, request.getIdsList()), Micros.of(lease), request.getExact(), request.getFollow());
     QueueExtendResponse.Builder answer = QueueExtendResponse.newBuilder();
     for (Extended item : Refusals.value(slot.index(), queue.call(slot, command, ids.deadline()))) {
       answer.addItems(message(item));
@@ -45,24 +44,24 @@ public record ExtendHandler(
     if (item.isLost()) {
       return message.setLost(true).build();
     }
+    if (!item.currentId().equals(item.id())) {
+      message.setCurrentId(item.currentId().toString());
+    }
+    if (item.isWaiting()) {
+      return message.setWaiting(true).build();
+    }
     return message
         .setLeaseDeadline(Timestamps.of(item.deadline()))
         .setLeaseLeft(messages.left(item.deadline()))
         .build();
   }
 
-  /// Parses and validates the new lease timeout. Returns zero if the request has none.
-  private static Duration leaseTimeout(String text) {
+  /// Parses and validates the new lease timeout: see [Extend#leaseMicros].
+  private static Duration leaseTimeout(QueueExtendRequest request, ServedQueue queue) {
+    String text = request.getLeaseTimeout();
     if (text.isEmpty()) {
-      return Duration.ZERO;
+      return request.getExact() ? queue.record().definition().leaseTimeout() : Duration.ZERO;
     }
-    Duration given = Durations.parse("lease timeout", text, "30s, 8m or 1h");
-    if (given.compareTo(Limits.EXTEND_MIN) < 0 || given.compareTo(Limits.EXTEND_MAX) > 0) {
-      throw Refusals.invalid(
-          "lease timeout is invalid; must be between '1s' and '24h' but '"
-              + GoDuration.format(given)
-              + "' was requested");
-    }
-    return given;
+    return Durations.leaseTimeout(text, request.getExact() ? Duration.ZERO : Limits.EXTEND_MIN);
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.api.work;
 
+import io.querator.api.field.Durations;
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.api.CallHandler;
 import io.querator.api.Disconnect;
@@ -38,11 +39,27 @@ public record LeaseHandler(
     Duration timeout = RequestTimeout.parse(request.getRequestTimeout());
     checkClientId(request.getClientId());
     checkBatchSize(request.getBatchSize());
+    if (request.getNoWait() && timeout.isZero()) {
+      timeout = ShortPoll.TIMEOUT_DEFAULT;
+    }
     RequestTimeout.checkGiven(timeout);
     RequestTimeout.checkAtMostMax(timeout);
     RequestTimeout.checkAboveMin(timeout);
-    Waiter waiter = new Waiter(request.getClientId(), request.getBatchSize());
-    return lease(queue, waiter, LeaseWait.until(deadlines.of(context, timeout)), context);
+    Duration leaseTimeout =
+        request.getLeaseTimeout().isEmpty()
+            ? null
+            : Durations.leaseTimeout(request.getLeaseTimeout(), Duration.ZERO);
+    Waiter waiter = new Waiter(request.getClientId(), request.getBatchSize(), leaseTimeout);
+    long deadline = deadlines.of(context, timeout);
+    if (!request.getNoWait()) {
+      return lease(queue, waiter, LeaseWait.until(deadline), context);
+    }
+    ShortPoll poll = new ShortPoll(queues.service().stats(), queue);
+    try {
+      return lease(queue, waiter, poll.until(deadline), context);
+    } catch (ReplyException e) {
+      throw poll.explain(e);
+    }
   }
 
   /// Waits for items.

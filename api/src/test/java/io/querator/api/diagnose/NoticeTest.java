@@ -56,7 +56,7 @@ class NoticeTest {
             0,
             0,
             NOW - oldest,
-            flow);
+            flow, false);
     QueueStats stats =
         new QueueStats(
             "queue",

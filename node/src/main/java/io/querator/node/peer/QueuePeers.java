@@ -193,16 +193,18 @@ public final class QueuePeers implements Peers, AutoCloseable {
   @Override
   public LeaseAnswer lease(Target target, Waiter waiter, long deadline) {
     long number = leases.incrementAndGet();
-    Wire.Lease message =
+    Wire.Lease.Builder message =
         Wire.Lease.newBuilder()
             .setPartition(QueueCodec.message(target))
             .setClient(waiter.clientId())
             .setBatchSize(waiter.batchSize())
-            .setNumber(number)
-            .build();
+            .setNumber(number);
+    if (waiter.leaseTimeout() != null) {
+      message.setLeaseTimeout(Micros.of(waiter.leaseTimeout()));
+    }
     try {
       return QueueCodec.lease(
-          link.ask(target.owner(), QueueSubject.LEASE, message, patience(deadline)));
+          link.ask(target.owner(), QueueSubject.LEASE, message.build(), patience(deadline)));
     } catch (PeerException e) {
       if (e.kind() != PeerException.Kind.UNKNOWN) {
         return new LeaseAnswer.Ended(Reason.MOVED);

@@ -56,6 +56,7 @@ final class StatsCodec {
         .setRetryingScheduled(stats.retrying().scheduled())
         .setRetryingInGroups(stats.retrying().inGroups())
         .setDueSoon(stats.dueSoon())
+.setReturning(stats.returning())
         .build();
   }
 
@@ -117,7 +118,7 @@ final class StatsCodec {
         since(message.getOldest(), now),
         message.hasOldestFree()
             ? new PartitionReport.Flow(since(message.getOldestFree(), now), message.getHeldBack())
-            : null);
+            : null, message.getReturning());
   }
 
   private static long since(long age, long now) {

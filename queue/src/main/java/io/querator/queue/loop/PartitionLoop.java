@@ -12,7 +12,6 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.LeaseAssigner;
-import io.querator.queue.turn.Timeouts;
 import io.querator.queue.turn.Turn;
 import io.querator.queue.turn.TurnBuilder;
 import io.querator.queue.turn.TurnChanges;
@@ -44,8 +43,6 @@ import org.slf4j.LoggerFactory;
 /// Memory is changed before the commit and is never rolled back. If the commit fails, the loop
 /// reloads the memory from the store, and runs the same commands again if that is safe.
 public final class PartitionLoop {
-  /// How long after a lease's deadline the loop wakes up: just after the grace period has ended.
-  private static final long LEASE_TIMER_MICROS = Timeouts.LEASE_GRACE_MICROS + 5_000;
 
   /// How often the loop tries to commit the same commands before the partition counts as failing.
   private static final int ATTEMPTS_MAX = 5;
@@ -119,6 +116,11 @@ public final class PartitionLoop {
     return publisher.firstDue();
   }
 
+  /// See `Partition.nextReturn`. Thread-safe.
+  public long nextReturn() {
+    return publisher.nextReturn();
+  }
+
   /// Counts the cached scheduled items that are due by `until`. Thread-safe.
   public int countDue(long until) {
     return publisher.countDue(until);
@@ -173,10 +175,7 @@ public final class PartitionLoop {
       return Long.MIN_VALUE;
     }
     long next = Math.min(memory.backlogs.expiresNotBefore(), memory.delayed.firstDue());
-    long deadline = memory.leases.firstDeadline();
-    if (deadline != Long.MAX_VALUE) {
-      next = Math.min(next, deadline + LEASE_TIMER_MICROS);
-    }
+    next = Math.min(next, memory.leases.nextStep());
     next = Math.min(next, memory.endedLeases.due());
     if (memory.hasFlow()) {
       next = Math.min(next, memory.flow().nextStep());

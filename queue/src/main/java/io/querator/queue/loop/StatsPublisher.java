@@ -22,6 +22,7 @@ final class StatsPublisher {
   private volatile PartitionStats stats = PartitionStats.of(Status.OPENING);
   private volatile @Nullable DelayedItems delayed;
   private volatile boolean usesBatches;
+  private volatile long nextReturn = Long.MAX_VALUE;
   private volatile OptionalLong freeSince = OptionalLong.empty();
 
   StatsPublisher(PartitionKey key, WaitingRoom room, Mailbox mailbox) {
@@ -40,6 +41,10 @@ final class StatsPublisher {
 
   boolean usesBatches() {
     return usesBatches;
+  }
+
+  long nextReturn() {
+    return nextReturn;
   }
 
   long firstDue() {
@@ -66,6 +71,11 @@ final class StatsPublisher {
       freeSince = OptionalLong.empty();
     }
     stats = memory == null ? PartitionStats.of(status) : stats(status, memory, totals, paused);
+    // Written after the statistics, so that a reader of both cannot miss an item that has returned.
+    nextReturn =
+        memory == null
+            ? Long.MAX_VALUE
+            : Math.min(memory.leases.firstExpiry(), memory.delayed.firstDue());
     room.sawPriority(stats.priority());
     room.sawFlow(stats.flow());
     room.changed();

@@ -16,6 +16,9 @@ public final class Lease {
   /// The value of [#since] for a lease that was loaded from the store, which has no start time.
   public static final long BEFORE_MEMORY = Long.MIN_VALUE;
 
+  /// A lease stays valid for this long after its deadline, to allow for network latency.
+  private static final long GRACE_MICROS = 25_000;
+
   public final long id;
   public final String client;
 
@@ -24,6 +27,10 @@ public final class Lease {
 
   /// Microseconds since 1970 by the loop's clock.
   public final long deadline;
+
+  /// Whether the client has chosen the deadline. Such a lease has no grace period, and its expiry
+  /// does not isolate the next attempt. This is not stored, so a loaded lease is never exact.
+  public final boolean exact;
 
   private final long[] positions;
   private final long[] placedAt;
@@ -42,8 +49,9 @@ public final class Lease {
 
   /// @param given the items, with attempt counts that include this lease. They must be sorted by
   ///   position unless one of them is in a subqueue
-  public Lease(long id, String client, long since, long deadline, List<ItemHead> given) {
+  public Lease(long id, String client, long since, long deadline, boolean exact, List<ItemHead> given) {
     this.id = id;
+    this.exact = exact;
     this.client = client;
     this.since = since;
     this.deadline = deadline;
@@ -80,6 +88,11 @@ public final class Lease {
       }
     }
     return false;
+  }
+
+  /// Returns when the lease's items return to the queue.
+  public long expiresAt() {
+    return exact ? deadline : deadline + GRACE_MICROS;
   }
 
   long[] positions() {

@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseTable {
   private static final int MICROS_PER_MILLI = 1_000;
 
+  /// The loop wakes up this long after a lease's grace period has ended.
+  private static final long TIMER_DELAY_MICROS = 5_000;
+
   private final LeaseBudget budget;
   private final Consumers consumers;
   private final long baseMillis;
   private final Map<Long, Lease> byPosition = new HashMap<>();
   private final TreeSet<Lease> byDeadline =
-      new TreeSet<>(Comparator.<Lease>comparingLong(l -> l.deadline).thenComparingLong(l -> l.id));
+      new TreeSet<>(Comparator.comparingLong(Lease::expiresAt).thenComparingLong(l -> l.id));
   private long deadlineSumMillis;
   private long createdSumMillis;
 
@@ -144,17 +147,24 @@ public final class LeaseTable {
     return first;
   }
 
-  /// Returns the earliest deadline, or [Long#MAX_VALUE].
-  public long firstDeadline() {
-    return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadline;
+  /// Returns when the next lease expires, or [Long#MAX_VALUE].
+  public long firstExpiry() {
+    return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().expiresAt();
   }
 
-  /// Returns the items of the leases that end by `deadline`, sorted by position, without removing
+  /// Returns when the loop must wake up to expire leases, or [Long#MAX_VALUE].
+  public long nextStep() {
+    return byDeadline.isEmpty() || byDeadline.first().exact
+        ? firstExpiry()
+        : firstExpiry() + TIMER_DELAY_MICROS;
+  }
+
+  /// Returns the items of the leases that expire by `now`, sorted by position, without removing
   /// them. A lease is never split, so the result may have more than `max` items.
-  public List<ItemHead> expired(long deadline, int max) {
+  public List<ItemHead> expired(long now, int max) {
     List<ItemHead> items = new ArrayList<>();
     for (Lease lease : byDeadline) {
-      if (lease.deadline > deadline || items.size() >= max) {
+      if (lease.expiresAt() > now || items.size() >= max) {
         break;
       }
       items.addAll(held(lease));

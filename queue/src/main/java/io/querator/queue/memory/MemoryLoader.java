@@ -115,7 +115,7 @@ public final class MemoryLoader {
               lease.id(),
               lease.client(),
               Lease.BEFORE_MEMORY,
-              lease.deadline() - memory.clockOffset,
+              lease.deadline() - memory.clockOffset, false,
               held));
     }
     memory.undelivered.loaded(memory.leases.leases());

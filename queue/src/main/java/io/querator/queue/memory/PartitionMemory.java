@@ -52,6 +52,9 @@ public final class PartitionMemory {
   public final EndedLeases endedLeases = new EndedLeases();
   public final LayoutRecord layout = new LayoutRecord();
 
+  /// Whether the partition records its moves in the [Trail].
+  public boolean keepsTrail;
+
   private final PartitionKey key;
 
   private final MemoryBudget budget;

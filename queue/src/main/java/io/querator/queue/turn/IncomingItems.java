@@ -239,7 +239,7 @@ public final class IncomingItems {
     }
     byDeadline.forEach((deadline, heads) -> {
       memory.leases.budget().force(heads.size());
-      moves.beginLease(new Lease(memory.nextLease(), "", moves.now, deadline, heads));
+      moves.beginLease(new Lease(memory.nextLease(), "", moves.now, deadline, false, heads));
       if (memory.hasFlow()) {
         heads.forEach(memory.flow()::leased);
       }

@@ -1,5 +1,6 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.memory.Trail;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
@@ -49,6 +50,8 @@ public final class ItemMoves {
   /// The time of the turn, in microseconds since 1970.
   public final long now;
 
+  final TurnTrail trail;
+
   private @Nullable Map<DropReason, Integer> dropped;
 
   private final PartitionStore store;
@@ -73,7 +76,9 @@ public final class ItemMoves {
       PartitionMemory memory,
       QueueSettings settings,
       ItemTotals totals,
+      Trail trail,
       long now) {
+    this.trail = new TurnTrail(trail, memory);
     this.store = store;
     this.memory = memory;
     this.settings = settings;
@@ -137,8 +142,10 @@ public final class ItemMoves {
     if (memory.isCleared(head) || isBeyondItsWindow(head)) {
       memory.touchRange();
     }
+    Lease lease = memory.leases.get(head.position());
+    trail.leaseEnded(head, lease);
     if (memory.hasFlow()) {
-      memory.flow().ended(head, memory.leases.get(head.position()).since);
+      memory.flow().ended(head, lease.since);
     }
     return memory.leases.release(head.position());
   }
@@ -172,10 +179,13 @@ public final class ItemMoves {
   }
 
   /// Requeues an item whose lease has expired, and isolates its next attempt if the queue's rule
-  /// says so.
+  /// says so. A client that chooses the deadline lets leases expire on purpose, so that is no sign
+  /// of a crash.
   void requeueAfterExpiredLease(ItemHead head) {
     int next = head.attempts() + 1;
-    Failure failure = new Failure("", settings.isolates(next) ? next : 0);
+    Lease lease = trail.endedLease(head);
+    boolean isolated = settings.isolates(next) && (lease == null || !lease.exact);
+    Failure failure = new Failure("", isolated ? next : 0);
     requeue(head, head.attempts(), Command.AT_ONCE, failure);
   }
 
@@ -210,7 +220,9 @@ public final class ItemMoves {
     long to = memory.nextPosition(dueAt);
     Move move = move(head, to, dueAt, head.attempts(), null, expireAt, newExtra(head, failure));
     changes.move(move);
-    return head.after(move);
+    ItemHead moved = head.after(move);
+    trail.moved(head, moved);
+    return moved;
   }
 
   /// Adds a row that was moved to the tail to its subqueue or priority backlog.
@@ -243,6 +255,7 @@ public final class ItemMoves {
     ItemExtra newExtra = newExtra(head, failure);
     Move move = move(head, memory.nextNotReady(), dueAt, attempts, null, null, newExtra);
     changes.move(move);
+    trail.moved(head, head.after(move));
     memory.delayed.add(head.after(move));
     memory.counts.remove(head);
     memory.counts.addScheduled(head.after(move));

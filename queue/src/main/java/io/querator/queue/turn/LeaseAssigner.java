@@ -1,5 +1,7 @@
 package io.querator.queue.turn;
 
+import io.querator.storage.Micros;
+import java.time.Duration;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Reason;
@@ -177,7 +179,8 @@ public final class LeaseAssigner {
       turn.onRelease(() -> room.release(List.of(assignment.waiter)));
       return;
     }
-    long deadline = turn.leaseDeadline(now);
+    Duration timeout = assignment.waiter.leaseTimeout();
+    long deadline = timeout == null ? turn.leaseDeadline(now) : now + Micros.of(timeout);
     List<ItemHead> heads = new ArrayList<>(assignment.items.size());
     List<LeasedItem> answer = new ArrayList<>(assignment.items.size());
     for (StoredItem item : assignment.items) {
@@ -187,7 +190,7 @@ public final class LeaseAssigner {
       ItemContent content = item.released(memory.releases.of(item.position())).content();
       answer.add(new LeasedItem(id, head.attempts(), deadline, head.createdAt(), content));
     }
-    Lease lease = new Lease(memory.nextLease(), assignment.waiter.clientId, now, deadline, heads);
+    Lease lease = new Lease(memory.nextLease(), assignment.waiter.clientId, now, deadline, timeout != null, heads);
     turn.beginLease(lease);
     memory.undelivered.begun(lease);
     turn.totals().leased += heads.size();

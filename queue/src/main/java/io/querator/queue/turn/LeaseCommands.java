@@ -85,7 +85,8 @@ final class LeaseCommands {
     return retries.stream().map(RetryItem::id).toList();
   }
 
-  private List<ItemId> lost(List<ItemId> ids) {
+  /// Returns those of `ids` that are not leased.
+  List<ItemId> lost(List<ItemId> ids) {
     return ids.stream().filter(id -> find(id) == null).toList();
   }
 
@@ -147,16 +148,16 @@ final class LeaseCommands {
   }
 
   /// Adds a lease on `heads` with the client and start time of `lease`, and the given `deadline`.
-  private void addLease(Lease lease, long deadline, List<ItemHead> heads) {
+  private void addLease(Lease lease, long deadline, boolean exact, List<ItemHead> heads) {
     if (!heads.isEmpty()) {
-      moves.beginLease(new Lease(memory.nextLease(), lease.client, lease.since, deadline, heads));
+      moves.beginLease(new Lease(memory.nextLease(), lease.client, lease.since, deadline, exact, heads));
     }
   }
 
   /// Adds leases on `rest` with the client and deadline of `lease`.
   private void keep(Lease lease, List<ItemHead> rest) {
     for (int from = 0; from < rest.size(); from += REST_MAX) {
-      addLease(lease, lease.deadline, rest.subList(from, Math.min(rest.size(), from + REST_MAX)));
+      addLease(lease, lease.deadline, lease.exact, rest.subList(from, Math.min(rest.size(), from + REST_MAX)));
     }
   }
 
@@ -191,7 +192,8 @@ final class LeaseCommands {
   // Extending leases
 
   List<Extended> extend(Command.Extend extend) {
-    long micros = extend.leaseMicros() == 0 ? moves.settings.leaseMicros() : extend.leaseMicros();
+    boolean byQueue = extend.leaseMicros() == 0 && !extend.exact();
+    long micros = byQueue ? moves.settings.leaseMicros() : extend.leaseMicros();
     Set<Long> wanted = new HashSet<>();
     Set<Lease> leases = new LinkedHashSet<>();
     for (ItemId id : extend.ids()) {
@@ -199,7 +201,7 @@ final class LeaseCommands {
         leases.add(memory.leases.get(id.position()));
       }
     }
-    leases.forEach(lease -> extend(lease, wanted, moves.now + micros));
+    leases.forEach(lease -> extend(lease, wanted, moves.now + micros, extend.exact()));
     return extend.ids().stream()
         .map(id -> find(id) == null ? Extended.lost(id) : extended(id))
         .toList();
@@ -212,14 +214,17 @@ final class LeaseCommands {
   /// Replaces `lease` with a lease that ends at `until`. Items that are not `wanted` keep the old
   /// deadline. Items that expire before `until` go into a separate lease, which ends when the first
   /// of them expires.
-  private void extend(Lease lease, Set<Long> wanted, long until) {
+  ///
+  /// @param exact whether `until` also applies if it is before the old deadline
+  private void extend(Lease lease, Set<Long> wanted, long until, boolean exact) {
+    boolean shortens = exact && until <= lease.deadline;
     List<ItemHead> whole = new ArrayList<>();
     List<ItemHead> cut = new ArrayList<>();
     List<ItemHead> rest = new ArrayList<>();
     long cutAt = Long.MAX_VALUE;
     for (ItemHead head : memory.leases.held(lease)) {
-      long end = Math.min(until, moves.expiry(head));
-      if (end <= lease.deadline || !wanted.contains(head.position())) {
+      long end = shortens ? until : Math.min(until, moves.expiry(head));
+      if ((end <= lease.deadline && !shortens) || !wanted.contains(head.position())) {
         rest.add(head);
       } else if (end < until) {
         cut.add(head);
@@ -232,8 +237,8 @@ final class LeaseCommands {
       return;
     }
     end(lease);
-    addLease(lease, until, whole);
-    addLease(lease, cutAt, cut);
+    addLease(lease, until, exact || lease.exact, whole);
+    addLease(lease, cutAt, exact || lease.exact, cut);
     keep(lease, rest);
   }
 

@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 /// The time-driven part of a turn: expires leases, dead-letters expired items, makes due items
 /// available, and deletes cleared rows. Owned by the partition loop; lives for one turn.
 public final class Timeouts {
-  /// A lease stays valid for this long after its deadline, to allow for network latency.
-  public static final long LEASE_GRACE_MICROS = 25_000;
 
   private final ItemMoves moves;
   private final PartitionMemory memory;
@@ -62,12 +60,11 @@ public final class Timeouts {
     return Math.max(0, rowsMax - moves.changes.rows());
   }
 
-  private void expireLeases() {
-    long ended = moves.now - LEASE_GRACE_MICROS;
-    if (memory.leases.firstDeadline() > ended || rowsLeft() == 0) {
+  void expireLeases() {
+    if (memory.leases.firstExpiry() > moves.now || rowsLeft() == 0) {
       return;
     }
-    List<ItemHead> lapsed = memory.leases.expired(ended, rowsLeft());
+    List<ItemHead> lapsed = memory.leases.expired(moves.now, rowsLeft());
     Set<Long> notBegun = memory.hasFlow() ? memory.flow().groups.followers(lapsed) : Set.of();
     for (ItemHead head : lapsed) {
       moves.totals.leasesExpired++;

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// an item can be produced and leased in the same turn. Responses are held back until [#release],
 /// after the commit. If the commit fails, the loop discards the memory.
 ///
-/// Commands query the store only in a partition with flow control, through [TurnRows].
+/// Commands query the store through [TurnRows], and only in a partition with flow control or to
+/// follow an item that has moved.
 public final class Turn {
   /// The most rows whose `extra` is read in one query. Each may have several kilobytes.
   private static final int EXTRAS_MAX = 1_000;
@@ -69,7 +70,7 @@ public final class Turn {
     this.store = store;
     this.context = context;
     memory.beginTurn(settings, now);
-    moves = new ItemMoves(store, memory, settings, totals, now);
+    moves = new ItemMoves(store, memory, settings, totals, context.trail(), now);
     time = new Timeouts(moves, rowsMax);
     incoming = new IncomingItems(moves, prefetch.keys());
     leased = new LeaseCommands(moves, context.random(), replies);
@@ -124,6 +125,7 @@ public final class Turn {
 
   /// Sends all responses. Must be called only after the commit.
   public void release() {
+    moves.trail.commit();
     replies.forEach(Runnable::run);
   }
 
@@ -221,10 +223,11 @@ public final class Turn {
           case Command.FindAffinityKeys question ->
               new AffinityGuard(moves, incoming).find(question);
           case Command.FindKey(var key) -> Optional.ofNullable(incoming.known(key));
+          case Command.Complete complete when complete.follow() -> late().complete(complete);
           case Command.Complete complete -> leased.complete(complete);
           case Command.Retry retry -> leased.retry(retry);
           case Command.Release release -> leased.release(release);
-          case Command.Extend extend -> leased.extend(extend);
+          case Command.Extend extend -> extend(extend);
           case Command.Next next -> leased.next(next);
           case Command.GiveBack lease -> leased.giveBack(lease);
           case Command.Describe describe -> leased.describe(describe);
@@ -245,6 +248,18 @@ public final class Turn {
           // The loop and its maintenance execute these.
           case Command.Configure _, Command.WakeDead _, Command.Reload _ -> true;
         };
+  }
+
+  private List<Command.Extended> extend(Command.Extend extend) {
+    List<Command.Extended> results = extend.follow() ? late().extend(extend) : leased.extend(extend);
+    if (extend.exact()) {
+      time.expireLeases(); // A lease that was shortened to zero ends in this turn.
+    }
+    return results;
+  }
+
+  private LateCommands late() {
+    return new LateCommands(moves, leased, removals);
   }
 
   public void lowWater(LowWater mark) {

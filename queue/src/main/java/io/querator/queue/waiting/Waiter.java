@@ -2,6 +2,7 @@ package io.querator.queue.waiting;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import io.querator.storage.PartitionKey;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Waiter {
   public final String clientId;
   public final int batchSize;
+  private final @Nullable Duration leaseTimeout;
   public final CompletableFuture<LeaseAnswer> answer = new CompletableFuture<>();
 
   /// Guarded by the room's lock.
@@ -35,8 +37,15 @@ public final class Waiter {
     DONE
   }
 
-  /// @param batchSize the most items that the request wants, at least 1
+  /// Creates a request for a lease that lasts for the queue's lease timeout.
   public Waiter(String clientId, int batchSize) {
+    this(clientId, batchSize, null);
+  }
+
+  /// @param batchSize the most items that the request wants, at least 1
+  /// @param leaseTimeout see [#leaseTimeout()]
+  public Waiter(String clientId, int batchSize, @Nullable Duration leaseTimeout) {
+    this.leaseTimeout = leaseTimeout;
     this.clientId = requireNonNull(clientId, "clientId");
     if (batchSize < 1) {
       throw new IllegalArgumentException("batch size < 1: " + batchSize);
@@ -56,6 +65,11 @@ public final class Waiter {
   /// Returns the most items that the request wants.
   public int batchSize() {
     return batchSize;
+  }
+
+  /// Returns the exact duration of the lease, or null for the queue's lease timeout.
+  public @Nullable Duration leaseTimeout() {
+    return leaseTimeout;
   }
 
   /// Returns the future of the request's result. Callers must not complete it themselves.

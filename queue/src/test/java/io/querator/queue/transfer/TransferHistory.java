@@ -2,6 +2,7 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.memory.Trail;
 import io.querator.queue.Command;
 import io.querator.queue.DatabaseClocks;
 import io.querator.queue.ItemId;
@@ -102,6 +103,7 @@ final class TransferHistory {
             limits(),
             new LeaseBudget(100_000),
             new MemoryBudget(1 << 28),
+new Trail(),
             background::add,
             network,
             TurnObserver.NONE,

@@ -124,6 +124,7 @@ public final class PartitionSlot {
   }
 
   private @Nullable PartitionReport stats(Partition partition, long now, boolean stalled) {
+    boolean returning = partition.nextReturn() <= now; // Must be read before the statistics.
     PartitionStats stats = partition.stats();
     boolean schedules = stats.scheduled() > 0;
     OptionalLong free = partition.freeSince();
@@ -144,7 +145,7 @@ public final class PartitionSlot {
               stats.headSince(),
               free.isEmpty()
                   ? null
-                  : new PartitionReport.Flow(free.getAsLong(), !stats.hasReady()));
+                  : new PartitionReport.Flow(free.getAsLong(), !stats.hasReady()), returning);
       case FAILING -> PartitionReport.notServed(index());
       case OPENING, CLOSED -> null;
     };

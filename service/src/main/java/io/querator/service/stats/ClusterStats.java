@@ -1,5 +1,6 @@
 package io.querator.service.stats;
 
+import java.util.HashSet;
 import io.querator.cluster.NodeId;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.service.ServedQueue;
@@ -120,19 +121,33 @@ public final class ClusterStats {
         .reduce(QueueActivity.here(queue, reach), QueueActivity::and);
   }
 
-  /// The indexes of the partitions that have an item which can be leased now. Owners publish their
-  /// counts before they acknowledge a change, so no acknowledged item is overlooked. Only the
-  /// owners are asked, once each, so a partition that is changing owners is left out.
-  public Set<Integer> deliverable(ServedQueue queue) {
+  /// Where a lease request can get items now. Both sets have the indexes of partitions.
+  ///
+  /// @param deliverable the partitions that have an item which can be leased
+  /// @param unknown the partitions that are failing or changing owners, or did not answer
+  public record Supply(Set<Integer> deliverable, Set<Integer> unknown) {
+    public static final Supply NONE = new Supply(Set.of(), Set.of());
+  }
+
+  /// Asks the owners of a queue's partitions, once each, whether they have items. Owners publish
+  /// their counts before they acknowledge a change, so no acknowledged item is overlooked.
+  public Supply supply(ServedQueue queue) {
     if (queue.record().definition().pause().lease()) {
-      return Set.of();
+      return Supply.NONE;
     }
-    return gather(queue, router.ownersOf(queue.partitions())).stats().partitions().stream()
-        .filter(partition -> partition.served() && !partition.stalled() && !partition.isHeldBack())
-        .filter(
-            partition -> partition.waiting() > 0 || partition.headSince() != PartitionReport.NEVER)
-        .map(PartitionReport::index)
-        .collect(Collectors.toSet());
+    Set<Integer> deliverable = new HashSet<>();
+    Set<Integer> unknown = new HashSet<>();
+    queue.partitions().forEach(slot -> unknown.add(slot.index()));
+    for (PartitionReport partition :
+        gather(queue, router.ownersOf(queue.partitions())).stats().partitions()) {
+      if (partition.served() && !partition.stalled()) {
+        unknown.remove(partition.index());
+        if (partition.canDeliver()) {
+          deliverable.add(partition.index());
+        }
+      }
+    }
+    return new Supply(deliverable, unknown);
   }
 
   /// Returns whether a partition that is not failing is absent from all reports, which means that

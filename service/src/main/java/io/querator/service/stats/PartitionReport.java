@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param nextDue when the next scheduled item becomes ready, or [#NEVER] if there is none
 /// @param headSince when the first ready item began to wait, or [#NEVER] if there is none
 /// @param flow null unless the partition has priorities, tenants, groups or limits
+/// @param returning whether a lease has expired or a delay has ended, and the counts do not show
+///   that yet
 public record PartitionReport(
     int index,
     long epoch,
@@ -33,7 +35,8 @@ public record PartitionReport(
     int dueSoon,
     long nextDue,
     long headSince,
-    @Nullable Flow flow) {
+    @Nullable Flow flow,
+    boolean returning) {
   /// One minute. This is long enough for an autoscaler that polls every 30 s to start workers
   /// before the items are due.
   public static final long SOON_MICROS = 60_000_000;
@@ -46,7 +49,7 @@ public record PartitionReport(
 
   public static PartitionReport notServed(int index) {
     return new PartitionReport(
-        index, 0, false, true, false, 0, 0, 0, RetryCounts.NONE, 0, NEVER, NEVER, null);
+        index, 0, false, true, false, 0, 0, 0, RetryCounts.NONE, 0, NEVER, NEVER, null, false);
   }
 
   /// Returns whether the counts include all of the partition's items.
@@ -57,6 +60,11 @@ public record PartitionReport(
   /// See [Flow#freeSince].
   long freeSince() {
     return flow == null ? headSince : flow.freeSince();
+  }
+
+  /// Whether the partition has an item that can be leased now or after its next turn.
+  boolean canDeliver() {
+    return returning || (!isHeldBack() && (waiting > 0 || headSince != NEVER));
   }
 
   boolean isHeldBack() {

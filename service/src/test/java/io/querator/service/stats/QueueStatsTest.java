@@ -55,7 +55,7 @@ class QueueStatsTest {
         0,
         PartitionReport.NEVER,
         NOW - waiting * 1_000_000,
-        null);
+        null, false);
   }
 
   private static QueueStats stats(Set<Long> consumers, PartitionReport... partitions) {
@@ -122,7 +122,7 @@ class QueueStatsTest {
       queue.partitions().get(2).ownedBy(OTHER, false);
 
       Set<Integer> deliverable =
-          new ClusterStats(peers, service.node.clock(), Set::of).deliverable(queue);
+          new ClusterStats(peers, service.node.clock(), Set::of).supply(queue).deliverable();
 
       assertThat(deliverable).containsExactlyInAnyOrder(0, 1);
       assertThat(asked).containsExactly(OTHER);

@@ -1,0 +1,50 @@
+package io.querator.api.work;
+
+import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
+import io.querator.client.RefusalCode;
+import io.querator.queue.Outcome.Reason;
+import io.querator.service.ServedQueue;
+import io.querator.service.lease.LeaseWait;
+import io.querator.service.stats.ClusterStats;
+import io.querator.service.stats.ClusterStats.Supply;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+
+/// One lease request with `no_wait`. It waits only for the partitions that have items, and reports
+/// an empty queue only if every partition has confirmed that. Used by the request's thread.
+final class ShortPoll {
+  /// How long the request may wait for slow partitions if it gives no timeout.
+  static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
+
+  private final ClusterStats stats;
+  private final ServedQueue queue;
+  private Supply last = Supply.NONE;
+
+  ShortPoll(ClusterStats stats, ServedQueue queue) {
+    this.stats = stats;
+    this.queue = queue;
+  }
+
+  /// @param deadline microseconds since 1970
+  LeaseWait until(long deadline) {
+    return new LeaseWait(0, deadline, this::deliverable);
+  }
+
+  private Set<Integer> deliverable() {
+    last = stats.supply(queue);
+    return last.deliverable();
+  }
+
+  /// Returns the error to report for a request that has ended with `refusal`.
+  ReplyException explain(ReplyException refusal) {
+    if (!refusal.why().equals(Optional.of(RefusalCode.NO_ITEMS)) || last.equals(Supply.NONE)) {
+      return refusal;
+    }
+    return last.unknown().isEmpty()
+        ? Refusals.notExecuted(Collections.min(last.deliverable()), Reason.TIMEOUT)
+        : Refusals.notExecuted(Collections.min(last.unknown()), Reason.FAILING);
+  }
+}

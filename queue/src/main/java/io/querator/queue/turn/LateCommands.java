@@ -1,0 +1,102 @@
+package io.querator.queue.turn;
+
+import io.querator.queue.Command;
+import io.querator.queue.Command.Extended;
+import io.querator.queue.ItemId;
+import io.querator.queue.memory.Lease;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.memory.Trail;
+import io.querator.storage.item.ItemHead;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Executes a complete or extend with `follow`, whose items may have moved since they were leased.
+/// It finds them through the [Trail], and reads only their own rows. Owned by the partition loop;
+/// lives for one command.
+final class LateCommands {
+  private final ItemMoves moves;
+  private final PartitionMemory memory;
+  private final LeaseCommands leases;
+  private final RemovalCommands removals;
+
+  /// By the ids of the command, the current ids of the followed items that are leased.
+  private final Map<ItemId, ItemId> leasedAgain = new HashMap<>();
+
+  /// By the ids of the command, the rows of the followed items that are waiting or delayed.
+  private final Map<ItemId, ItemHead> waiting = new HashMap<>();
+
+  LateCommands(ItemMoves moves, LeaseCommands leases, RemovalCommands removals) {
+    this.moves = moves;
+    this.memory = moves.memory;
+    this.leases = leases;
+    this.removals = removals;
+  }
+
+  List<ItemId> complete(Command.Complete complete) {
+    follow(complete.ids());
+    List<ItemId> lost =
+        leases.lost(complete.ids()).stream()
+            .filter(id -> !leasedAgain.containsKey(id) && !waiting.containsKey(id))
+            .toList();
+    if (lost.isEmpty() || complete.partial()) {
+      leases.complete(new Command.Complete(current(complete.ids()), true));
+      waiting.values().stream().distinct().forEach(this::completeWaiting);
+    }
+    return lost;
+  }
+
+  private void completeWaiting(ItemHead head) {
+    removals.deleteUnleased(head);
+    moves.totals.completed++;
+  }
+
+  List<Extended> extend(Command.Extend extend) {
+    follow(extend.ids());
+    List<Extended> current =
+        leases.extend(
+            new Command.Extend(current(extend.ids()), extend.leaseMicros(), extend.exact(), false));
+    List<Extended> results = new ArrayList<>(current.size());
+    for (int i = 0; i < current.size(); i++) {
+      ItemId id = extend.ids().get(i);
+      ItemHead head = waiting.get(id);
+      results.add(
+          head == null
+              ? new Extended(id, current.get(i).deadline(), current.get(i).id())
+              : Extended.waiting(id, ItemId.of(memory.key(), head)));
+    }
+    return results;
+  }
+
+  private List<ItemId> current(List<ItemId> ids) {
+    return ids.stream().map(id -> leasedAgain.getOrDefault(id, id)).toList();
+  }
+
+  /// Looks up those of `ids` that are not leased. Blocks if one of them has to be read.
+  private void follow(List<ItemId> ids) {
+    Map<ItemId, Long> unleased = new HashMap<>();
+    for (ItemId id : leases.lost(ids)) {
+      long position = id.partition().equals(memory.key()) ? moves.trail.follow(id) : id.position();
+      if (position == id.position()) {
+        continue;
+      }
+      Lease lease = memory.leases.find(position);
+      if (lease == null) {
+        unleased.put(id, position);
+      } else {
+        leasedAgain.put(id, ItemId.of(memory.key(), lease.head(position)));
+      }
+    }
+    if (!unleased.isEmpty()) {
+      Map<Long, ItemHead> heads = moves.rows().heads(unleased.values());
+      unleased.forEach(
+          (id, position) -> {
+            ItemHead head = heads.get(position);
+            if (head != null && moves.rows().waits(head)) {
+              waiting.put(id, head);
+            }
+          });
+    }
+  }
+}
