@@ -69,6 +69,26 @@ public final class Limits {
   /// The names and values of an item's headers together.
   public static final int ITEM_HEADERS_BYTES_MAX = 4096;
 
+  public static final int ITEM_ATTRIBUTES_MAX = 10;
+
+  /// The names, types and values of an item's attributes together.
+  public static final int ITEM_ATTRIBUTES_BYTES_MAX = 1 << 20;
+
+  /// The name or the type of an attribute, in Unicode code points.
+  public static final int ATTRIBUTE_NAME_CHARACTERS_MAX = 256;
+
+  public static final int ITEM_TRACE_HEADER_BYTES_MAX = 4096;
+
+  public static final int QUEUE_TAGS_MAX = 50;
+
+  /// The key and the value of a tag, in Unicode code points.
+  public static final int TAG_KEY_CHARACTERS_MAX = 128;
+
+  public static final int TAG_VALUE_CHARACTERS_MAX = 256;
+
+  /// The keys and values of a queue's `sqs` settings together.
+  public static final int QUEUE_SQS_BYTES_MAX = 65_536;
+
   /// What is kept of the text that says why an item failed.
   public static final int ITEM_ERROR_BYTES_MAX = 2000;
 

@@ -49,7 +49,8 @@ public final class SqsFields {
     return request instanceof Schedule schedule ? usedByItem(schedule.getItem()) : Optional.empty();
   }
 
-  private static Optional<String> usedByItem(QueueProduceItem item) {
+  /// Returns the name of such a field, if the item uses one.
+  public static Optional<String> usedByItem(QueueProduceItem item) {
     return item.getUniqueScope().isEmpty()
         ? attributes(item.getAttributesCount(), item.getTraceHeader(), item.getDeduplicationId())
         : Optional.of("unique_scope");

@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
 /// @param retries the back-off for retries that do not give a time
 /// @param paused whether leasing is paused, in which case lease requests wait
 /// @param pauses the paused periods, which do not count towards expiry
+/// @param dropsExpired whether expired items are deleted even if there is a dead-letter queue
 public record QueueSettings(
     String queue,
     Duration leaseTimeout,
@@ -29,7 +30,7 @@ public record QueueSettings(
     boolean paused,
     Flow flow,
     PauseHistory pauses,
-    LimitScope scope) {
+    LimitScope scope, boolean dropsExpired) {
   /// The back-off factor for a queue that sets a retry delay but no factor.
   private static final double FACTOR = 2;
 
@@ -60,7 +61,7 @@ public record QueueSettings(
         paused,
         flow,
         PauseHistory.NONE,
-        LimitScope.ALONE);
+        LimitScope.ALONE, false);
   }
 
   public QueueSettings {

@@ -261,7 +261,7 @@ final class History {
         paused,
         new Flow(PATIENCE),
         pauses,
-        LimitScope.ALONE);
+        LimitScope.ALONE, false);
   }
 
   private long latestExpiry(ItemHead head) {

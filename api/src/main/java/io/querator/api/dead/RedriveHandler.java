@@ -1,5 +1,6 @@
 package io.querator.api.dead;
 
+import io.querator.service.stats.PartitionReport;
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
@@ -60,11 +61,13 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
   public QueueRedriveResponse handle(QueueRedriveRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getDeadQueue(), context.access());
     checkTargets(request, queue, context.access());
-    Redrive redrive = redrive(request);
+    Redrive requested = redrive(request);
     if (request.getDryRun()) {
       context.access().markDryRun();
       return RedriveMessages.sum(partition.readEach(queue, request, context));
     }
+    long waiting = service.stats().of(queue).partitions().stream().mapToLong(PartitionReport::waiting).sum();
+    Redrive redrive = requested.withWaitingAtStart(Math.clamp(waiting, 0, Integer.MAX_VALUE));
     var _ =
         Refusals.changed(
             queue.name(),

@@ -3,6 +3,7 @@ package io.querator.api.item;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.querator.client.MessageId;
 import io.querator.api.Refusals;
 import io.querator.api.field.Durations;
 import io.querator.api.work.ItemFlows;
@@ -148,7 +149,10 @@ record ItemQuery(
 
   private boolean hasTexts(ListedItem listed) {
     String payload = new String(listed.item().content().payload(), ISO_8859_1);
-    List<String> ids = List.of(listed.id().toString(), listed.item().extra().origin());
+    String id = listed.id().toString();
+    String noted = listed.item().extra().origin();
+    String origin = noted.isEmpty() ? id : noted;
+    List<String> ids = List.of(id, origin, MessageId.of(origin));
     return texts.stream().allMatch(text -> payload.contains(text) || ids.contains(text));
   }
 }

@@ -16,11 +16,11 @@ import java.util.List;
 public final class StorageItems {
   private StorageItems() {}
 
-  /// Converts an item to a search result, which has no payload and no headers.
+  /// Converts an item to a search result, which has no payload, headers or attributes.
   public static FoundItem found(int partition, ListedItem item) {
     return FoundItem.newBuilder()
         .setPartition(partition)
-        .setItem(of(item).toBuilder().clearPayload().clearHeaders())
+        .setItem(of(item).toBuilder().clearPayload().clearHeaders().clearAttributes())
         .setPayloadBytes(item.item().content().payload().length)
         .setClientId(item.lease() == null ? "" : item.lease().client())
         .build();

@@ -1,5 +1,6 @@
 package io.querator.api.queue;
 
+import io.querator.storage.catalog.QueueOptions;
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
@@ -32,7 +33,7 @@ public record CreateQueueHandler(
   public Reply handle(QueueInfo info, RequestContext context) {
     String name = info.getQueueName();
     String namespace = checkName(info, context.access());
-    checks.deadQueue(name, namespace, info.getDeadQueue(), "", context.access());
+    checks.deadQueue(info, namespace, "", context.access());
     QueueDefinition definition = definition(info, context.access());
     quotas.checkQueues(namespace, 1);
     return Refusals.changed(name, create(name, namespace, definition), "");
@@ -71,7 +72,7 @@ public record CreateQueueHandler(
             RetryRules.of(info, RetryRule.NONE),
             Pause.NONE,
             null,
-            FlowFields.flow(info, Flow.NONE));
+            FlowFields.flow(info, Flow.NONE)).withOptions(OptionFields.of(info, QueueOptions.NONE));
     checks.definition(definition);
     return definition;
   }

@@ -80,7 +80,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     if (!request.hasDeadQueue()) {
       checkSameNamespace(queue.getDeadQueue(), namespace);
     }
-    boolean missing = checks.isDeadQueueMissing(name, namespace, queue.getDeadQueue(), "", access);
+    boolean missing = checks.isDeadQueueMissing(queue, namespace, "", access);
     QueueDefinition definition = creates.definition(queue, access);
     creates.quotas().checkQueues(namespace, missing ? 2 : 1);
     boolean createdDeadQueue = missing && createDeadQueue(queue, access);
@@ -155,8 +155,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     QueueInfo queue = declaration.existingQueue(kept.build());
     QueueDefinition after = updates.checked(before, queue).withPauses(before.pauses());
     boolean missing =
-        checks.isDeadQueueMissing(
-            name, stored.namespace(), after.deadQueue(), before.deadQueue(), access);
+        checks.isDeadQueueMissing(queue, stored.namespace(), before.deadQueue(), access);
     if (after.equals(before) && !missing) {
       return Optional.empty();
     }

@@ -103,21 +103,20 @@ public record QueueChecks(NodeService service) {
     }
   }
 
-  /// Checks the dead-letter queue that is given for the queue `name`, if any.
+  /// Checks the dead-letter queue that `queue` names, if any.
   ///
   /// @param before the queue's current dead-letter queue
-  void deadQueue(
-      String name, String namespace, String deadQueue, String before, CallAccess access) {
-    if (isDeadQueueMissing(name, namespace, deadQueue, before, access)) {
+  void deadQueue(QueueInfo queue, String namespace, String before, CallAccess access) {
+    if (isDeadQueueMissing(queue, namespace, before, access)) {
       throw Refusals.invalid(
           RefusalCode.NO_DEAD_QUEUE,
-          "dead_queue does not exist; '" + deadQueue + "' was not found, create it first");
+          "dead_queue does not exist; '" + queue.getDeadQueue() + "' was not found, create it first");
     }
   }
 
   /// As [#deadQueue], but a dead-letter queue that does not exist is not an error.
-  boolean isDeadQueueMissing(
-      String name, String namespace, String deadQueue, String before, CallAccess access) {
+  boolean isDeadQueueMissing(QueueInfo queue, String namespace, String before, CallAccess access) {
+    String deadQueue = queue.getDeadQueue();
     if (deadQueue.isEmpty()) {
       return false;
     }
@@ -131,7 +130,7 @@ public record QueueChecks(NodeService service) {
         access.checkName(Permission.QUEUE_PRODUCE, deadQueue);
       }
     }
-    if (deadQueue.equals(name)) {
+    if (deadQueue.equals(queue.getQueueName())) {
       throw Refusals.invalid("dead_queue cannot reference itself");
     }
     ServedQueue dead = new QueueLookup(service).known(deadQueue);
@@ -139,7 +138,7 @@ public record QueueChecks(NodeService service) {
     if (dead == null || deadQueue.equals(before)) {
       return dead == null;
     }
-    if (!dead.record().definition().deadQueue().isEmpty()) {
+    if (!dead.record().definition().deadQueue().isEmpty() && !queue.getAllowDeadQueueChain()) {
       throw Refusals.invalidField(
           "dead_queue is invalid; '" + deadQueue + "' already has its own dead_queue configured",
           "dead_queue",

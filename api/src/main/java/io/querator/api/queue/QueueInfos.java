@@ -34,6 +34,7 @@ public final class QueueInfos {
     }
     RetryRules.write(definition.retries(), info);
     FlowFields.write(definition.flow(), info);
+    OptionFields.write(definition.options(), info);
     Pause pause = definition.pause();
     if (!pause.equals(Pause.NONE)) {
       info.setPaused(paused(pause));

@@ -24,7 +24,7 @@ public record UpdateQueueHandler(
     QueueChecks.syntax(info);
     QueueRecord queue = queues.existing(name, context.access()).record();
     String before = queue.definition().deadQueue();
-    checks.deadQueue(name, queue.namespace(), info.getDeadQueue(), before, context.access());
+    checks.deadQueue(info, queue.namespace(), before, context.access());
     DefinitionResult result =
         service
             .definitions()
@@ -47,7 +47,7 @@ public record UpdateQueueHandler(
             RetryRules.of(info, before.retries()),
             before.pause(),
             before.redrive(),
-            FlowFields.flow(info, before.flow()));
+            FlowFields.flow(info, before.flow())).withOptions(OptionFields.of(info, before.options()));
     checks.definition(after);
     return after;
   }

@@ -1,5 +1,8 @@
 package io.querator.api.work;
 
+import io.querator.client.message.ItemAttribute;
+import java.util.Comparator;
+import io.querator.client.SqsFields;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.client.Limits;
@@ -93,9 +96,22 @@ final class IdempotencyKey {
     if (!item.getUniqueKey().isEmpty()) {
       add(digest, ('\0' + item.getUniqueKey()).getBytes(StandardCharsets.UTF_8));
     }
+    addAttributes(digest, item);
     new TreeMap<>(item.getHeadersMap())
         .forEach(
             (name, value) -> add(digest, (name + '\0' + value).getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static void addAttributes(MessageDigest digest, QueueProduceItem item) {
+    if (SqsFields.usedByItem(item).isEmpty()) {
+      return;
+    }
+    String texts =
+        String.join("\0", "\0", item.getTraceHeader(), item.getDeduplicationId(), item.getUniqueScope());
+    add(digest, texts.getBytes(StandardCharsets.UTF_8));
+    item.getAttributesList().stream()
+        .sorted(Comparator.comparing(ItemAttribute::getName))
+        .forEach(attribute -> add(digest, attribute.toByteArray()));
   }
 
   private static void add(MessageDigest digest, byte[] bytes) {

@@ -1,5 +1,8 @@
 package io.querator.api.work;
 
+import io.querator.client.MessageId;
+import io.querator.storage.item.FirstTimes;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.api.field.Timestamps;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueProduceItem;
@@ -14,12 +17,13 @@ public final class ItemFields {
 
   /// Validates and reads an item of a produce or of a schedule. [ItemHeaders] adds its headers.
   static ItemExtra of(QueueProduceItem item) {
-    return ItemExtra.NONE.with(ItemFlows.of(item));
+    return ItemExtra.NONE.with(ItemFlows.of(item)).with(AttributeFields.of(item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
   }
 
   /// Validates and reads an item of an import.
   public static ItemExtra of(StorageItem item) {
-    return ItemExtra.NONE.with(ItemFlows.of(item));
+    ItemHeaders.checkExported(item.getHeadersMap());
+    return ItemExtra.NONE.withHeaders(item.getHeadersMap()).with(ItemFlows.of(item)).with(AttributeFields.of(item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
   }
 
   /// Fills in a leased item whose id and attempts are already set.
@@ -31,7 +35,10 @@ public final class ItemFields {
         .setGroup(extra.flow().group())
         .setUniqueKey(extra.flow().uniqueKey())
         .setReleases(extra.releases())
+        .setDeadFrom(extra.death().from())
+        .setDeadAttempts(extra.death().attempts())
         .setIsolated(extra.isolatedAttempt() == item.getAttempts());
+    copyAttributes(extra, item);
     if (extra.priority() != Subqueue.PRIORITY_NORMAL) {
       item.setPriority(extra.priority());
     }
@@ -49,6 +56,7 @@ public final class ItemFields {
         .setDeadFrom(extra.death().from())
         .setDeadAttempts(extra.death().attempts())
         .setDeadReason(extra.death().reason());
+    copyAttributes(extra, item.setMessageId(MessageId.of(item.getOrigin())));
     if (extra.death().at() != 0) {
       item.setDeadAt(Timestamps.of(extra.death().at()));
     }
@@ -61,9 +69,44 @@ public final class ItemFields {
   public static void copy(ItemExtra extra, QueueProduceItem.Builder item) {
     item.putAllHeaders(extra.headers())
         .setTenant(extra.flow().tenant())
-        .setGroup(extra.flow().group());
+        .setGroup(extra.flow().group())
+        .addAllAttributes(AttributeFields.messages(extra.attributes()))
+        .setTraceHeader(extra.attributes().traceHeader())
+        .setDeduplicationId(extra.attributes().deduplicationId());
     if (extra.priority() != Subqueue.PRIORITY_NORMAL) {
       item.setPriority(extra.priority());
+    }
+  }
+
+  private static void copyAttributes(ItemExtra extra, QueueLeaseItem.Builder item) {
+    ItemAttributes attributes = extra.attributes();
+    if (!attributes.equals(ItemAttributes.NONE)) {
+      item.addAllAttributes(AttributeFields.messages(attributes))
+          .setTraceHeader(attributes.traceHeader())
+          .setDeduplicationId(attributes.deduplicationId());
+    }
+    FirstTimes times = extra.firstTimes();
+    if (times.leasedAt() != 0) {
+      item.setFirstLeasedAt(Timestamps.of(times.leasedAt()));
+    }
+    if (times.producedAt() != 0) {
+      item.setProducedAt(Timestamps.of(times.producedAt()));
+    }
+  }
+
+  private static void copyAttributes(ItemExtra extra, StorageItem.Builder item) {
+    ItemAttributes attributes = extra.attributes();
+    if (!attributes.equals(ItemAttributes.NONE)) {
+      item.addAllAttributes(AttributeFields.messages(attributes))
+          .setTraceHeader(attributes.traceHeader())
+          .setDeduplicationId(attributes.deduplicationId());
+    }
+    FirstTimes times = extra.firstTimes();
+    if (times.leasedAt() != 0) {
+      item.setFirstLeasedAt(Timestamps.of(times.leasedAt()));
+    }
+    if (times.producedAt() != 0) {
+      item.setProducedAt(Timestamps.of(times.producedAt()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.api.work;
 
+import java.util.Set;
 import io.querator.api.Refusals;
 import io.querator.api.field.Durations;
 import io.querator.api.field.FlowFields;
@@ -19,9 +20,26 @@ public final class ItemFlows {
 
   private ItemFlows() {}
 
+  /// A unique key with the scope `partition` belongs to the item's [Unique] rule, not to its flow.
   public static ItemFlow of(QueueProduceItem item) {
     int priority = FlowFields.priority(item.hasPriority(), item.getPriority());
-    return checked(new ItemFlow(priority, item.getTenant(), item.getGroup(), item.getUniqueKey()));
+    ItemFlow flow = checked(new ItemFlow(priority, item.getTenant(), item.getGroup(), item.getUniqueKey()));
+    return hasPartitionScope(item) ? new ItemFlow(priority, flow.tenant(), flow.group()) : flow;
+  }
+
+  private static boolean hasPartitionScope(QueueProduceItem item) {
+    return switch (item.getUniqueScope()) {
+      case "", "group" -> false;
+      case "partition" -> {
+        boolean hasPeriod = !Set.of("", "waiting", "done", "off").contains(item.getUnique());
+        if (item.getUniqueKey().isEmpty() || !hasPeriod || item.getReplace()) {
+          throw Refusals.invalid(
+              "unique_scope is invalid; 'partition' needs a unique_key and a duration in 'unique', and no 'replace'");
+        }
+        yield true;
+      }
+      default -> throw Refusals.invalid("unique_scope is invalid; must be 'group' or 'partition'");
+    };
   }
 
   public static ItemFlow of(StorageItem item) {
@@ -82,7 +100,7 @@ public final class ItemFlows {
     return switch (text) {
       case "", "waiting", "off" -> new Unique(Unique.While.WAITING, 0, replace, maxDelayMicros);
       case "done" -> new Unique(Unique.While.NOT_DONE, 0, replace, maxDelayMicros);
-      default -> new Unique(Unique.While.WITHIN, windowMicros(text), replace, maxDelayMicros);
+      default -> new Unique(Unique.While.WITHIN, windowMicros(text), replace, maxDelayMicros, hasPartitionScope(item) ? item.getUniqueKey() : "");
     };
   }
 

@@ -65,4 +65,15 @@ public final class ItemHeaders {
       throw Refusals.invalid("headers is invalid; cannot be greater than '4096' bytes");
     }
   }
+
+  /// Validates the headers of an imported item. A produce may have added a [TraceParent] to headers
+  /// that were already at their limit, so that header is checked separately.
+  static void checkExported(Map<String, String> headers) {
+    Map<String, String> others = new HashMap<>(headers);
+    String trace = others.remove(TraceParent.NAME);
+    check(others);
+    if (trace != null) {
+      check(Map.of(TraceParent.NAME, trace));
+    }
+  }
 }

@@ -86,7 +86,7 @@ public record LeaseHandler(
         // The caller is authorized again, but the lease has already been cancelled.
         throw Refusals.noLease(Reason.TIMEOUT);
       }
-      return answer(queue, result, context);
+      return answer(queue, waiter, result, context);
     }
   }
 
@@ -96,11 +96,11 @@ public record LeaseHandler(
     return key == null || key.expiresAt() == null ? Long.MAX_VALUE : Micros.of(key.expiresAt());
   }
 
-  private QueueLeaseResponse answer(ServedQueue queue, LeaseResult result, RequestContext context) {
+  private QueueLeaseResponse answer(ServedQueue queue, Waiter waiter, LeaseResult result, RequestContext context) {
     return switch (result) {
       case LeaseResult.Answered(LeaseAnswer.Leased leased) -> {
         context.disconnect().onUnanswered(() -> queue.giveBack(GiveBack.of(leased)));
-        yield messages.of(queue.name(), leased, context);
+        yield messages.of(queue, waiter, leased, context);
       }
       case LeaseResult.Answered(LeaseAnswer.Ended(var reason)) -> throw Refusals.noLease(reason);
       case LeaseResult.Answered(LeaseAnswer.Unknown()) -> throw Refusals.perhapsDone();

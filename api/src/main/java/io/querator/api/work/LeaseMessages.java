@@ -1,5 +1,8 @@
 package io.querator.api.work;
 
+import io.querator.client.MessageId;
+import io.querator.queue.waiting.Waiter;
+import io.querator.service.ServedQueue;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.querator.api.RequestContext;
@@ -15,9 +18,10 @@ import java.time.InstantSource;
 
 /// Converts leases to API messages.
 public record LeaseMessages(InstantSource clock) {
-  QueueLeaseResponse of(String queue, LeaseAnswer.Leased leased, RequestContext context) {
+  QueueLeaseResponse of(ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
+    boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
-        QueueLeaseResponse.newBuilder().setQueueName(queue).setPartition(leased.partition());
+        QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
     IdTexts ids = new IdTexts();
     Times times = null;
     for (LeasedItem item : leased.items()) {
@@ -34,6 +38,12 @@ public record LeaseMessages(InstantSource clock) {
       if (context.optionalFields()) {
         ItemFields.copy(item.extra(), message);
         message.setLeaseLeft(times.left());
+        if (usesSqs || message.getAttributesCount() > 0) {
+          message.setMessageId(MessageId.of(message.getOrigin()));
+        }
+        if (request.leaseTimeout() != null && !message.hasFirstLeasedAt()) {
+          message.setFirstLeasedAt(Timestamps.of(item.deadline() - Micros.of(request.leaseTimeout())));
+        }
         if (item.createdAt() != 0) {
           message.setCreatedAt(times.createdAt());
         }

@@ -164,7 +164,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
         List<ItemId> lost = Refusals.value(slot.index(), outcome);
         QueueLeaseResponse answer =
             lease instanceof LeaseAnswer.Leased leased
-                ? leases.messages().of(queue.name(), leased, context)
+                ? leases.messages().of(queue, waiter, leased, context)
                 : QueueLeaseResponse.newBuilder()
                     .setQueueName(queue.name())
                     .setPartition(slot.index())

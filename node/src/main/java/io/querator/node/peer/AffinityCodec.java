@@ -105,7 +105,7 @@ final class AffinityCodec {
               .setDuringValue(WHILE.of(unique.during()))
               .setWindow(unique.windowMicros())
               .setReplace(unique.replace())
-              .setMaxDelay(unique.maxDelayMicros()));
+              .setMaxDelay(unique.maxDelayMicros()).setPartitionKey(unique.partitionKey()));
     }
     return message.build();
   }
@@ -212,7 +212,7 @@ final class AffinityCodec {
         WHILE.constant(message.getDuringValue(), Unique.While.WAITING),
         message.getWindow(),
         message.getReplace(),
-        message.getMaxDelay());
+        message.getMaxDelay(), message.getPartitionKey());
   }
 
   private static Layout layout(Wire.Layout message) {

@@ -73,7 +73,7 @@ public record TurnPrefetch(
         }
         for (Command.NewItem item : items) {
           if (item.unique() != null) {
-            keys.addAll(UniqueRecord.hashes(UniqueProduce.identity(item)));
+            keys.addAll(UniqueProduce.hashes(item, item.unique()));
           } else {
             addUniqueKey(item.content(), keys);
           }

@@ -1,5 +1,6 @@
 package io.querator.queue.turn;
 
+import io.querator.storage.item.FirstTimes;
 import io.querator.queue.memory.Trail;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
@@ -285,6 +286,11 @@ public final class ItemMoves {
   /// @param error why the item failed, or empty
   public void deadLetter(ItemHead head, DropReason reason, String error) {
     totals.dead++;
+    if (reason == DropReason.EXPIRED && settings.dropsExpired()) {
+      totals.dropped++; // The queue asks for this, so it is not logged as a warning.
+      removeReady(head);
+      return;
+    }
     if (settings.deadQueue().isEmpty()) {
       countDropped(reason);
       removeReady(head);
@@ -295,7 +301,8 @@ public final class ItemMoves {
     long to = memory.nextNotReady();
     Death death =
         new Death(settings.queue(), text(reason), now + memory.clockOffset, head.attempts());
-    ItemExtra newExtra = newExtra(head, error, death);
+    FirstTimes times = new FirstTimes(exactLeaseStart(head), head.createdAt());
+    ItemExtra newExtra = newExtra(head, error, death).with(times);
     Move move = move(head, to, ItemHead.NEVER, head.attempts(), id, null, newExtra);
     changes.move(move);
     memory.counts.remove(head);
@@ -304,7 +311,18 @@ public final class ItemMoves {
   }
 
   private ItemExtra newExtra(ItemHead head, Failure failure) {
-    return newExtra(head, failure.error(), Death.NONE).isolating(failure.isolatedAttempt());
+    ItemExtra extra = newExtra(head, failure.error(), Death.NONE).isolating(failure.isolatedAttempt());
+    long leasedAt = exactLeaseStart(head);
+    return leasedAt == 0 ? extra : extra.with(new FirstTimes(leasedAt, 0));
+  }
+
+  /// Returns when the lease that `head` has just left began, or 0 if that lease was not exact or
+  /// the item has no counted attempt.
+  private long exactLeaseStart(ItemHead head) {
+    Lease lease = trail.endedLease(head);
+    return lease == null || !lease.exact || lease.since == Lease.BEFORE_MEMORY || head.attempts() == 0
+        ? 0
+        : lease.since;
   }
 
   private ItemExtra newExtra(ItemHead head, String error, Death death) {

@@ -52,7 +52,7 @@ public final class LeaseAssigner {
 
     private void take(StoredItem item, boolean isolated) {
       items.add(item);
-      bytes += item.content().payload().length;
+      bytes += size(item);
       full = isolated || items.size() >= waiter.batchSize;
     }
   }
@@ -164,8 +164,14 @@ public final class LeaseAssigner {
   }
 
   private boolean fits(Assignment assignment, StoredItem item, boolean isolated) {
-    long bytes = assignment.bytes + item.content().payload().length;
+    long bytes = assignment.bytes + size(item);
     return assignment.items.isEmpty() || (!isolated && bytes <= limits.leaseSize().bytes());
+  }
+
+  /// Returns the size of an item in a response. Its attributes can be as large as its payload.
+  private static long size(StoredItem item) {
+    byte[] extra = item.content().extra();
+    return item.content().payload().length + (extra == null ? 0L : extra.length);
   }
 
   /// A first attempt is never isolated, so most items are assigned without decoding their `extra`.

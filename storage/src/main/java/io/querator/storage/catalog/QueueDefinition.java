@@ -27,7 +27,7 @@ public record QueueDefinition(
     Pause pause,
     @Nullable Redrive redrive,
     Flow flow,
-    PauseHistory pauses) {
+    PauseHistory pauses, QueueOptions options) {
   /// As a user gives it, without a history.
   public QueueDefinition(
       String deadQueue,
@@ -51,7 +51,7 @@ public record QueueDefinition(
         pause,
         redrive,
         flow,
-        PauseHistory.NONE);
+        PauseHistory.NONE, QueueOptions.NONE);
   }
 
   /// Nothing was put back from it, and nothing is said of its flow.
@@ -100,7 +100,7 @@ public record QueueDefinition(
         changed,
         redrive,
         flow,
-        pauses);
+        pauses, options);
   }
 
   public QueueDefinition withPauses(PauseHistory changed) {
@@ -115,7 +115,11 @@ public record QueueDefinition(
         pause,
         redrive,
         flow,
-        changed);
+        changed, options);
+  }
+
+  public QueueDefinition withOptions(QueueOptions changed) {
+    return new QueueDefinition(deadQueue, reference, leaseTimeout, expireTimeout, maxAttempts, partitions, retries, pause, redrive, flow, pauses, changed);
   }
 
   public QueueDefinition withRedrive(@Nullable Redrive changed) {
@@ -130,7 +134,7 @@ public record QueueDefinition(
         pause,
         changed,
         flow,
-        pauses);
+        pauses, options);
   }
 
   /// What happens to an item that its consumer retries without naming a time. The n-th time it

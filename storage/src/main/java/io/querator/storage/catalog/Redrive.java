@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param to the queue that gets the items; empty: each goes where it has died
 /// @param max how many items go at most; 0: all
 /// @param rate items a second; 0: as many as possible
+/// @param waitingAtStart how many items were waiting in the dead-letter queue at `startedAt`
 public record Redrive(
     String id,
     String to,
@@ -28,7 +29,8 @@ public record Redrive(
     int max,
     int rate,
     @JsonProperty("started_at_micros") Instant startedAt,
-    @JsonUnwrapped Progress progress) {
+    @JsonUnwrapped Progress progress,
+    int waitingAtStart) {
   public Redrive {
     requireNonNull(id, "id");
     requireNonNull(to, "to");
@@ -37,8 +39,16 @@ public record Redrive(
     requireNonNull(progress, "progress");
   }
 
+  public Redrive(String id, String to, Selection selection, int max, int rate, Instant startedAt, Progress progress) {
+    this(id, to, selection, max, rate, startedAt, progress, 0);
+  }
+
   public Redrive with(Progress changed) {
-    return new Redrive(id, to, selection, max, rate, startedAt, changed);
+    return new Redrive(id, to, selection, max, rate, startedAt, changed, waitingAtStart);
+  }
+
+  public Redrive withWaitingAtStart(int items) {
+    return new Redrive(id, to, selection, max, rate, startedAt, progress, items);
   }
 
   public boolean isRunning() {

@@ -1,5 +1,6 @@
 package io.querator.storage.encoding;
 
+import io.querator.storage.catalog.QueueOptions;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.querator.storage.StorageException;
@@ -30,7 +31,7 @@ public record LaterSettings(
     @JsonProperty("redrive") @Nullable Redrive plainRedrive,
     @Nullable Redrive filteredRedrive,
     @JsonUnwrapped Flow flow,
-    @JsonUnwrapped PauseHistory pauses) {
+    @JsonUnwrapped PauseHistory pauses, @JsonUnwrapped QueueOptions options) {
   private static final byte[] EMPTY = "{}".getBytes(StandardCharsets.UTF_8);
 
   public static LaterSettings of(QueueDefinition definition) {
@@ -42,7 +43,7 @@ public record LaterSettings(
         filtered ? null : redrive,
         filtered ? redrive : null,
         definition.flow(),
-        definition.pauses());
+        definition.pauses(), definition.options());
   }
 
   /// The latest redrive, or null.

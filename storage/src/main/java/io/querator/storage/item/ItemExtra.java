@@ -36,7 +36,7 @@ public record ItemExtra(
     String redrivenTo,
     int releases,
     ItemFlow flow,
-    int isolatedAttempt) {
+    int isolatedAttempt, ItemAttributes attributes, FirstTimes firstTimes) {
   public static final ItemExtra NONE = of(Map.of());
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,7 +65,7 @@ public record ItemExtra(
   }
 
   public ItemExtra(Map<String, String> headers, String origin, String error, Death death) {
-    this(headers, origin, error, death, "", 0, ItemFlow.PLAIN, 0);
+    this(headers, origin, error, death, "", 0, ItemFlow.PLAIN, 0, ItemAttributes.NONE, FirstTimes.NONE);
   }
 
   /// How an item came to a dead queue.
@@ -112,7 +112,7 @@ public record ItemExtra(
             json.path(TENANT).asText(),
             json.path(GROUP).asText(),
             json.path(UNIQUE_KEY).asText()),
-        json.path(ISOLATED_ATTEMPT).asInt());
+        json.path(ISOLATED_ATTEMPT).asInt(), ItemAttributes.read(json), FirstTimes.read(json));
   }
 
   /// Where an item waits to be leased: the number of its subqueue, or [ItemHead#READY]. Dead items
@@ -150,33 +150,41 @@ public record ItemExtra(
   }
 
   public ItemExtra withHeaders(Map<String, String> given) {
-    return new ItemExtra(given, origin, error, death, redrivenTo, releases, flow, isolatedAttempt);
+    return new ItemExtra(given, origin, error, death, redrivenTo, releases, flow, isolatedAttempt, attributes, firstTimes);
   }
 
   public ItemExtra with(ItemFlow given) {
     return new ItemExtra(
-        headers, origin, error, death, redrivenTo, releases, given, isolatedAttempt);
+        headers, origin, error, death, redrivenTo, releases, given, isolatedAttempt, attributes, firstTimes);
+  }
+
+  public ItemExtra with(ItemAttributes given) {
+    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, flow, isolatedAttempt, given, firstTimes);
+  }
+
+  public ItemExtra with(FirstTimes given) {
+    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, flow, isolatedAttempt, attributes, given);
   }
 
   /// The same with another [#isolatedAttempt].
   public ItemExtra isolating(int attempt) {
-    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, flow, attempt);
+    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, flow, attempt, attributes, firstTimes);
   }
 
   /// The same on its way to `queue`.
   public ItemExtra redriven(String queue) {
-    return new ItemExtra(headers, origin, error, death, queue, releases, flow, isolatedAttempt);
+    return new ItemExtra(headers, origin, error, death, queue, releases, flow, isolatedAttempt, attributes, firstTimes);
   }
 
   /// The same in a queue where it is to be tried again.
   public ItemExtra revived() {
-    return new ItemExtra(headers, origin, error, Death.NONE, "", releases, flow, 0);
+    return new ItemExtra(headers, origin, error, Death.NONE, "", releases, flow, 0, attributes, FirstTimes.NONE);
   }
 
   /// The same after `more` releases.
   public ItemExtra released(int more) {
     return new ItemExtra(
-        headers, origin, error, death, redrivenTo, releases + more, flow, isolatedAttempt);
+        headers, origin, error, death, redrivenTo, releases + more, flow, isolatedAttempt, attributes, firstTimes);
   }
 
   /// @return null if there is nothing to keep
@@ -192,6 +200,7 @@ public record ItemExtra(
       ObjectNode given = json.putObject(HEADERS);
       headers.forEach(given::put);
     }
+    attributes.write(json);
     return json.isEmpty() ? null : write(json);
   }
 
@@ -199,7 +208,7 @@ public record ItemExtra(
 
   /// The JSON object whose fields an item gets with a [Move] unless it has them.
   public ObjectNode once() {
-    return put(JSON.createObjectNode(), ORIGIN, origin);
+    return firstTimes.write(put(JSON.createObjectNode(), ORIGIN, origin));
   }
 
   /// The JSON object whose fields replace those that an item has, with a [Move].

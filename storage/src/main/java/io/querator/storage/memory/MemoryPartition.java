@@ -1,5 +1,6 @@
 package io.querator.storage.memory;
 
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.Batch;
 import io.querator.storage.Claim;
 import io.querator.storage.Counting.Counts;
@@ -222,7 +223,7 @@ final class MemoryPartition {
     for (StoredItem item : items(positions)) {
       byte[] extra = item.content().extra();
       if (extra != null) {
-        extras.put(item.position(), extra);
+        extras.put(item.position(), ItemAttributes.leaveOutIfLarge(extra));
       }
     }
     return extras;

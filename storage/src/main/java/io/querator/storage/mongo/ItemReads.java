@@ -1,5 +1,6 @@
 package io.querator.storage.mongo;
 
+import io.querator.storage.item.ItemAttributes;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
@@ -79,7 +80,7 @@ final class ItemReads {
         document -> {
           byte[] extra = ItemDocuments.extra(document);
           if (extra != null) {
-            extras.put(ItemDocuments.position(document), extra);
+            extras.put(ItemDocuments.position(document), ItemAttributes.leaveOutIfLarge(extra));
           }
           return true;
         });

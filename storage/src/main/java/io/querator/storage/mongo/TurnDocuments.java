@@ -165,7 +165,8 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
         addParts(move.to(), parts);
         ItemDocuments.move(document, move);
         documents.add(document);
-        bytes += document.getBinary("payload").getData().length;
+        byte[] extra = ItemDocuments.extra(document);
+        bytes += document.getBinary("payload").getData().length + (extra == null ? 0L : extra.length);
       }
     }
 

@@ -1,5 +1,6 @@
 package io.querator.storage.mysql;
 
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.encoding.HeldItems;
 import io.querator.storage.item.Due;
@@ -213,7 +214,12 @@ final class MysqlQueries implements PartitionQueries {
 
   @Override
   public Map<Long, byte[]> extras(Connection connection, long[] positions) throws SQLException {
-    return ExtraRow.byPosition(at(connection, "q.position, q.extra", positions, ExtraRow::read));
+    String columns =
+        """
+        q.position, IF(LENGTH(q.extra) > %s,
+          CAST(JSON_REMOVE(CONVERT(q.extra USING utf8mb4), '$.%s') AS BINARY), q.extra)"""
+            .formatted(ItemAttributes.SMALL_EXTRA_BYTES, ItemAttributes.FIELD);
+    return ExtraRow.byPosition(at(connection, columns, positions, ExtraRow::read));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.querator.storage.postgres;
 
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.encoding.HeldItems;
 import io.querator.storage.item.Due;
@@ -78,7 +79,12 @@ final class PostgresQueries implements PartitionQueries {
 
   @Override
   public Map<Long, byte[]> extras(Connection connection, long[] positions) throws SQLException {
-    return ExtraRow.byPosition(at(connection, "position, extra", positions, ExtraRow::read));
+    String columns =
+        """
+        position, CASE WHEN octet_length(extra) > %s
+          THEN convert_to((convert_from(extra, 'UTF8')::jsonb - '%s')::text, 'UTF8') ELSE extra END"""
+            .formatted(ItemAttributes.SMALL_EXTRA_BYTES, ItemAttributes.FIELD);
+    return ExtraRow.byPosition(at(connection, columns, positions, ExtraRow::read));
   }
 
   @Override

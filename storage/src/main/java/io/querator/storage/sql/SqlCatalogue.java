@@ -169,7 +169,7 @@ public final class SqlCatalogue implements Catalogue {
             later.pause(),
             later.redrive(),
             later.flow(),
-            later.pauses()),
+            later.pauses(), later.options()),
         layout.partitions(row),
         row.getInt(12),
         times.read(row, 13));

@@ -1,5 +1,6 @@
 package io.querator.queue.flow.dedup;
 
+import io.querator.storage.state.KeyHash;
 import io.querator.queue.Command;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.ItemId;
@@ -56,7 +57,8 @@ public final class UniqueProduce {
     Set<ItemFlow> byGroup = new HashSet<>();
     Set<ItemFlow> byKey = new HashSet<>();
     for (int i = 0; i < items.size(); i++) {
-      if (items.get(i).unique() != null) {
+      Unique unique = items.get(i).unique();
+      if (unique != null && unique.partitionKey().isEmpty()) {
         (identities.get(i).uniqueKey().isEmpty() ? byGroup : byKey).add(identities.get(i));
       }
     }
@@ -70,8 +72,20 @@ public final class UniqueProduce {
   }
 
   /// What an item has in common with its duplicates: tenant, group and unique key.
-  public static ItemFlow identity(NewItem item) {
+  private static ItemFlow identity(NewItem item) {
     return ItemExtra.decode(item.content().extra()).flow().withPriority(Subqueue.PRIORITY_NORMAL);
+  }
+
+  /// Returns the hashes of the stored key that shows whether `item` is a duplicate.
+  public static List<KeyHash> hashes(NewItem item, Unique unique) {
+    return UniqueRecord.hashes(keyOf(identity(item), unique));
+  }
+
+  /// Returns what the stored key of an item is derived from. A [Unique#partitionKey] has no group.
+  private static ItemFlow keyOf(ItemFlow identity, Unique unique) {
+    return unique.partitionKey().isEmpty()
+        ? identity
+        : new ItemFlow(identity.priority(), identity.tenant(), "", unique.partitionKey());
   }
 
   /// Finds the waiting items that only a stored key points to.
@@ -122,7 +136,7 @@ public final class UniqueProduce {
   /// Returns the id of the existing item that a new item would duplicate, or null.
   private @Nullable ItemId original(ItemFlow identity, Unique unique) {
     if (unique.during() == Unique.While.WITHIN) {
-      KeyEntry key = UniqueKeys.find(identity, incoming);
+      KeyEntry key = UniqueKeys.find(keyOf(identity, unique), incoming);
       UniqueRecord last = key == null ? null : UniqueRecord.decode(key);
       return last == null || last.until() <= moves.now + memory.clockOffset
           ? null
@@ -176,11 +190,11 @@ public final class UniqueProduce {
     if (byKey) {
       waiting.put(identity, head);
     }
-    if (head.isQueued() || (unique != null && !byKey)) {
+    if (head.isQueued() || (unique != null && !byKey && unique.partitionKey().isEmpty())) {
       waiting.putIfAbsent(GroupSearch.group(identity), head);
     }
     if (unique != null && (head.isScheduled() || unique.during() == Unique.While.WITHIN)) {
-      long until = UniqueKeys.remember(identity, head, unique.windowMicros(), moves, incoming);
+      long until = UniqueKeys.remember(keyOf(identity, unique), head, unique.windowMicros(), moves, incoming);
       moves.pin(identity.subqueue(), 0, until);
     }
   }

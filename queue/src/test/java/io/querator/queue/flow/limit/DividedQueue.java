@@ -59,7 +59,7 @@ final class DividedQueue {
         false,
         new Flow(Duration.ZERO, limit, 0, List.of()),
         PauseHistory.NONE,
-        scope);
+        scope, false);
   }
 
   FlowLimit limit() {
