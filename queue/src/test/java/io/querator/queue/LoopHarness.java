@@ -308,7 +308,13 @@ new Trail(),
   }
 
   public List<LeasedItem> lease(int batch) {
-    Waiter waiter = wait("client" + ++clients, batch);
+    return lease(batch, null);
+  }
+
+  /// @param timeout the duration of an exact lease, or null for an ordinary lease
+  public List<LeasedItem> lease(int batch, @Nullable Duration timeout) {
+    Waiter waiter = new Waiter("client" + ++clients, batch, timeout);
+    room.park(waiter);
     settle();
     List<LeasedItem> items = items(waiter);
     if (items.isEmpty()) {

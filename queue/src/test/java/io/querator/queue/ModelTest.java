@@ -56,6 +56,13 @@ final class ModelTest {
   }
 
   @Test
+  void holdsTheRulesOfExactLeasesInRandomHistories() {
+    Seeds.run(
+        Integer.getInteger("querator.exact.histories", 100),
+        seed -> new ExactLeaseHistory(seed).run(STEPS));
+  }
+
+  @Test
   void allowsALeaseBeforeAReleaseOfTheSameRefusedTurn() {
     new History(37707584792536L).run(STEPS);
   }

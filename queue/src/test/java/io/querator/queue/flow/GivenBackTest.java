@@ -3,6 +3,7 @@ package io.querator.queue.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.querator.storage.item.FirstTimes;
 import io.querator.queue.Command;
 import io.querator.queue.Command.Clear;
 import io.querator.queue.Command.Complete;
@@ -348,6 +349,7 @@ final class GivenBackTest {
                     origin,
                     "given up",
                     new Death("mail", "rejected", partition.clock.micros(), 3))
+                .with(new FirstTimes(0, first.createdAt()))
                 .isolating(3));
   }
 

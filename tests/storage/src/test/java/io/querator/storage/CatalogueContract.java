@@ -2,6 +2,7 @@ package io.querator.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.storage.catalog.QueueOptions;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.Location;
@@ -85,7 +86,7 @@ public abstract class CatalogueContract {
             partitions == 0 ? Pause.NONE : new Pause(true, false, "'until' \"four\" \\ 😀"),
             partitions == 0 ? null : redrive(partitions),
             flow(partitions),
-            partitions == 0 ? PauseHistory.NONE : PAUSES),
+            partitions == 0 ? PauseHistory.NONE : PAUSES, new QueueOptions(true, Map.of("Team", "a 😀", "empty", ""), Map.of("DelaySeconds", "5"))),
         records,
         partitions + 1,
         Instant.EPOCH);

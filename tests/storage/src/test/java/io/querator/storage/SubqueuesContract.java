@@ -7,6 +7,7 @@ import static io.querator.storage.Samples.positions;
 import static io.querator.storage.Samples.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
@@ -149,6 +150,20 @@ abstract class SubqueuesContract extends ContractPart {
         store().extras(opened, new long[] {at(opened, 1), at(opened, 3), at(opened, 4)});
     assertThat(extras).containsOnlyKeys(at(opened, 4));
     assertThat(ItemExtra.decode(extras.get(at(opened, 4)))).isEqualTo(noted.withPriority(1));
+  }
+
+  @Test
+  void readsALargeExtraWithoutItsAttributes() {
+    Opened opened = opened();
+    StoredItem row = item(opened, 1);
+    ItemExtra small = ItemExtra.of(Map.of("note", "é 😀")).withPriority(1);
+    var attribute = new ItemAttributes.Attribute("a", "String", "x".repeat(ItemAttributes.SMALL_EXTRA_BYTES));
+    ItemExtra large = small.with(new ItemAttributes(List.of(attribute), "", ""));
+    committed(batch(opened).items(new StoredItem(row.head(), row.content().with(large))));
+
+    Map<Long, byte[]> extras = store().extras(opened, new long[] {row.position()});
+
+    assertThat(ItemExtra.decode(extras.get(row.position()))).isEqualTo(small);
   }
 
   @Test

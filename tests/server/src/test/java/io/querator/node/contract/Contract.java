@@ -176,13 +176,7 @@ record Contract(
             "{'items':[{'reference':'\\u0000'}]}",
             "{'items':[{'reference':'\\u0000','encoding':'\\u0000'}]}")
         .refuses("encoding" + NUL, "{'items':[{'encoding':'\\u0000'}]}")
-        .refuses(
-            "headers is invalid; names have 1 to 64 characters of a-z, 0-9 and '-', not 'A b'",
-            "{'items':[{'headers':{'A b':'c'}}]}")
-        .refuses("headers" + NUL, "{'items':[{'headers':{'a':'\\u0000'}}]}")
-        .refuses(
-            "headers is invalid; cannot be greater than '4096' bytes",
-            "{'items':[{'headers':{'a':'" + "é".repeat(2048) + "'}}]}")
+        .and(Contract::headers)
         .refuses(
             "delay is invalid; give either 'delay' or 'enqueue_at'",
             "{'items':[{'delay':'1s','enqueue_at':'2030-01-01T00:00:00Z'}]}")
@@ -190,6 +184,8 @@ record Contract(
         .refuses("delay is invalid; cannot be negative", "{'items':[{'delay':'-1s'}]}")
         .refuses("delay" + TOO_LONG, "{'items':[{'delay':'8761h'}]}")
         .and(Contract::itemFlow)
+        .and(SqsFieldRules::uniqueScope)
+        .and(SqsFieldRules::item)
         .refuses("max_delay" + NO_DURATION, "{'items':[{'max_delay':'soon'}]}")
         .refuses("max_delay is invalid; cannot be negative", "{'items':[{'max_delay':'-1s'}]}")
         .refuses("max_delay" + TOO_LONG, "{'items':[{'max_delay':'8761h'}]}")
@@ -245,7 +241,10 @@ record Contract(
     timeoutMax(rules, "16m", "16m0s");
     timeoutMin(rules, "10ms", "10ms");
     timeoutMin(rules, "-1s", "-1s");
-    return rules.build();
+    rules.refuses(
+        "lease timeout is invalid; time: invalid duration \"soon\" - expected format: 30s, 8m or 1h",
+        "{'lease_timeout':'soon'}");
+    return SqsFieldRules.exactLease(rules, "").build();
   }
 
   private Rules complete() {
@@ -296,6 +295,7 @@ record Contract(
         .refuses(range.formatted("999ms"), "{'lease_timeout':'999ms'}")
         .refuses(range.formatted("-1s"), "{'lease_timeout':'-1s'}")
         .refuses(range.formatted("24h0m1s"), "{'lease_timeout':'24h1s'}");
+    SqsFieldRules.exactLease(rules, "'exact':true,");
     return malformedIds(rules, "'ids':['%s']").build();
   }
 
@@ -623,7 +623,7 @@ record Contract(
             "{'retry_delay':'2s','retry_delay_max':'1s'}");
     delay(rules, "patience", "{'flow':{'patience':'%s'}}")
         .refuses("patience is invalid; cannot be less than '1ms'", "{'flow':{'patience':'0s'}}");
-    return FlowRules.add(rules)
+    return FlowRules.add(rules).and(SqsFieldRules::queue)
         .refuses(
             "reference field is invalid; cannot be greater than '2000' characters",
             "{'reference':'" + "é".repeat(1001) + "'}",
@@ -730,6 +730,18 @@ record Contract(
         .build();
   }
 
+  private static Rules.Builder headers(Rules.Builder rules) {
+    return rules
+        .refuses(
+            "headers is invalid; names have 1 to 64 characters of a-z, 0-9 and '-', not 'A b'",
+            "{'items':[{'headers':{'A b':'c'}}]}")
+        .refuses("headers" + NUL, "{'items':[{'headers':{'a':'\\u0000'}}]}")
+        .refuses(
+            "headers is invalid; cannot be greater than '4096' bytes",
+            "{'items':[{'headers':{'a':'" + "é".repeat(2048) + "'}}]}")
+;
+  }
+
   private static Rules.Builder itemFlow(Rules.Builder rules) {
     rules.refuses(
         "priority is invalid; must be between 1 and 5",
@@ -772,7 +784,9 @@ record Contract(
         .refuses("reference" + NUL, "{'items':[{'reference':'\\u0000','encoding':'\\u0000'}]}")
         .refuses("encoding" + NUL, "{'items':[{'encoding':'\\u0000','source_id':'\\u0000'}]}")
         .refuses("source_id" + NUL, "{'items':[{'source_id':'\\u0000'}]}")
+        .and(Contract::headers)
         .and(Contract::itemFlow)
+        .and(SqsFieldRules::item)
         .refuses(
             "is_leased is invalid; an item of a group must wait for its turn, import it without a lease",
             "{'items':[{'group':'g','is_leased':true}]}")

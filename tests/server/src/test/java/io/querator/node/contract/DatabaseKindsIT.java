@@ -105,6 +105,7 @@ final class DatabaseKindsIT {
       assertThat(dead.leaseOne().getBytes().toStringUtf8()).isEqualTo("poisoned");
 
       new RedriveIT(server).putsBackWhatFailedAlike();
+      new AttributesIT(server).keepsAMebibyteOfAttributesThroughEveryMove();
     }
   }
 

@@ -313,7 +313,7 @@ public final class TestQueue {
 
   /// Without the fields that only some encodings have, so that items can be compared.
   private static List<StorageItem> published(List<StorageItem> items) {
-    return items.stream().map(item -> item.toBuilder().clearOrigin().build()).toList();
+    return items.stream().map(item -> item.toBuilder().clearOrigin().clearMessageId().build()).toList();
   }
 
   /// Imports so many items into a partition.
