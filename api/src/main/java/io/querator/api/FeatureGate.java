@@ -1,6 +1,5 @@
 package io.querator.api;
 
-import io.querator.client.SqsFields;
 import com.google.protobuf.Message;
 import io.querator.api.field.FlowFields;
 import io.querator.api.queue.RetryRules;
@@ -9,6 +8,7 @@ import io.querator.api.work.ItemFlows;
 import io.querator.client.Call;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
+import io.querator.client.SqsFields;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueProduceItem;
@@ -193,7 +193,11 @@ public final class FeatureGate {
 
   private void addSqsFields(String fields, Call<?, ?>... calls) {
     for (Call<?, ?> call : calls) {
-      add(Release.V0_3, fields + " cannot be used", call, request -> SqsFields.usedBy(request).isPresent());
+      add(
+          Release.V0_3,
+          fields + " cannot be used",
+          call,
+          request -> SqsFields.usedBy(request).isPresent());
     }
   }
 

@@ -60,7 +60,8 @@ public final class SqsFields {
     return attributes(item.getAttributesCount(), item.getTraceHeader(), item.getDeduplicationId());
   }
 
-  private static Optional<String> attributes(int count, String traceHeader, String deduplicationId) {
+  private static Optional<String> attributes(
+      int count, String traceHeader, String deduplicationId) {
     if (count > 0) {
       return Optional.of("attributes");
     }

@@ -128,6 +128,9 @@ paths:
         - 400 unique_key is invalid; cannot contain a NUL character
         - 400 unique_key is invalid; cannot be greater than '500' characters
         - 400 unique_key cannot be used; a node of the cluster is too old
+        - 400 unique_scope is invalid; must be 'group' or 'partition'
+        - 400 unique_scope is invalid; 'partition' needs a unique_key and a duration in 'unique', and no 'replace'
+        - $ref: '#/components/x-messages/itemAttributes'
         - '400 max_delay is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 max_delay is invalid; cannot be negative
         - 400 max_delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
@@ -207,6 +210,9 @@ paths:
         - 400 request timeout is required; '5m' is recommended, 15m is the maximum
         - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
         - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+        - '400 lease timeout is invalid; <go text> - expected format: 30s, 8m or 1h'
+        - 400 lease timeout is invalid; must be between '0s' and '24h' but '<d>' was requested
+        - 400 lease_timeout and no_wait cannot be used; a node of the cluster is too old
         - 454 namespace quota exceeded; '<n>' allows <limit> calls a second, try again later
         - 400 duplicate client id; a client cannot make multiple leased requests to the same queue
         - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
@@ -247,6 +253,7 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
+        - 400 follow cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -317,9 +324,9 @@ paths:
       operationId: queueExtend
       summary: Extends leases (a heartbeat for long jobs).
       description: |
-        Each lease then ends `lease_timeout` from now, but never earlier than before and never after its item expires. While a
-        lease is extended in time, no other consumer gets the item. Ids that are no longer leased are returned as `lost`, and
-        the other leases are still extended.
+        Each lease then ends `lease_timeout` from now, but never after its item expires, and earlier than before only with
+        `exact`. While a lease is extended in time, no other consumer gets the item. Ids that are no longer leased are returned
+        as `lost`, and the other leases are still extended.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -357,6 +364,7 @@ paths:
       x-messages:
         - $ref: '#/components/x-messages/transport'
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
+        - 400 exact and follow cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
@@ -366,6 +374,7 @@ paths:
         - 400 ids is invalid; max_extend_batch_size is 1000 but received <n>
         - '400 lease timeout is invalid; <go text> - expected format: 30s, 8m or 1h'
         - 400 lease timeout is invalid; must be between '1s' and '24h' but '<d>' was requested
+        - 400 lease timeout is invalid; must be between '0s' and '24h' but '<d>' was requested
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
@@ -776,6 +785,7 @@ paths:
         - 400 tenant is invalid; <as in queue.produce>
         - 400 group is invalid; <as in queue.produce>
         - 400 headers is invalid; <as in queue.produce>
+        - 400 attributes, trace_header, deduplication_id and unique_scope cannot be used; a node of the cluster is too old
         - 400 overlap is invalid; must be 'skip', 'queue' or 'allow'
         - '400 catch_up is invalid; <go text> - expected format: 30s, 5m or 24h'
         - 400 catch_up is invalid; cannot be negative
@@ -1374,6 +1384,7 @@ paths:
         - 400 tenant '<t>' is invalid; burst needs a rate
         - 400 tenants is invalid; '<t>' is listed twice
         - 400 tenants with the same hash cannot have separate rules; a node of the cluster is too old
+        - $ref: '#/components/x-messages/queueOptions'
         - 400 reference field is invalid; cannot be greater than '2000' characters
         - 400 reference is invalid; cannot contain a NUL character
         - 400 max attempts is invalid; cannot be greater than 65536
@@ -1737,6 +1748,9 @@ paths:
         - 400 reference is invalid; cannot contain a NUL character
         - 400 encoding is invalid; cannot contain a NUL character
         - 400 source_id is invalid; cannot contain a NUL character
+        - 400 headers is invalid; names have 1 to 64 characters of a-z, 0-9 and '-', not '<name>'
+        - 400 headers is invalid; cannot contain a NUL character
+        - 400 headers is invalid; cannot be greater than '4096' bytes
         - 400 priority is invalid; must be between 1 and 5
         - '400 tenant is invalid; cannot contain a NUL character'
         - '400 tenant is invalid; cannot be greater than ''500'' characters'
@@ -1745,6 +1759,7 @@ paths:
         - 400 unique_key is invalid; cannot contain a NUL character
         - 400 unique_key is invalid; cannot be greater than '500' characters
         - 400 unique_key cannot be used; a node of the cluster is too old
+        - $ref: '#/components/x-messages/itemAttributes'
         - '400 is_leased is invalid; an item of a group must wait for its turn, import it without a lease'
         - '400 partition is invalid; the tenant or group of item <i> lies in partition <p>, import it there or use queue.produce'
         - '400 tenant and group are invalid; a node of the cluster is too old'
@@ -3394,6 +3409,27 @@ components:
       - 454 queue is overloaded; try again later
       - 403 access denied
       - 500 Internal Error
+    itemAttributes:
+      - 400 attributes, trace_header, deduplication_id and unique_scope cannot be used; a node of the cluster is too old
+      - 400 trace_header is invalid; cannot contain the character <c>
+      - 400 trace_header is invalid; cannot be greater than '4096' bytes
+      - 400 deduplication_id is invalid; cannot contain the character <c>
+      - 400 deduplication_id is invalid; cannot be greater than '500' characters
+      - 400 attributes is invalid; an item can have 10 attributes but received <n>
+      - 400 attributes is invalid; cannot be greater than '1048576' bytes
+      - 400 attributes is invalid; each name may occur only once
+      - 400 attributes is invalid; cannot contain the character <c>
+      - 400 attributes is invalid; a name has 1 to 256 characters
+      - 400 attributes is invalid; the type of '<name>' must be String, Number or Binary, with an optional '.label', and have at most 256 characters
+      - 400 attributes is invalid; '<name>' must have a value in '<field>', and no other
+      - 400 attributes is invalid; the text of '<name>' must be a decimal number
+    queueOptions:
+      - 400 drop_expired, tags and sqs cannot be used; a node of the cluster is too old
+      - 400 tags is invalid; a queue can have 50 tags but received <n>
+      - 400 tags is invalid; cannot contain a NUL character
+      - 400 tags is invalid; a key has 1 to 128 characters, and a value at most 256
+      - 400 sqs is invalid; cannot contain a NUL character
+      - 400 sqs is invalid; cannot be greater than '65536' bytes
     newQueue:
       - $ref: '#/components/x-messages/transport'
       - 400 queue name is invalid; cannot be greater than '512' characters
@@ -3449,6 +3485,7 @@ components:
       - 400 tenant '<t>' is invalid; burst needs a rate
       - 400 tenants is invalid; '<t>' is listed twice
       - 400 tenants with the same hash cannot have separate rules; a node of the cluster is too old
+      - $ref: '#/components/x-messages/queueOptions'
       - 400 reference field is invalid; cannot be greater than '2000' characters
       - 400 reference is invalid; cannot contain a NUL character
       - 400 max attempts is invalid; cannot be greater than 65536

@@ -2,7 +2,6 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.memory.Trail;
 import io.querator.queue.cron.CronRequest;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
@@ -14,6 +13,7 @@ import io.querator.queue.inspect.ItemLocation;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.inspect.Lineup;
 import io.querator.queue.memory.LowWaterMarks;
+import io.querator.queue.memory.Trail;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.waiting.LeaseAnswer;
@@ -128,7 +128,8 @@ public sealed interface Command<R> {
   /// @param partial whether to complete the other items if some are not leased; if false, nothing
   ///   changes in that case
   /// @param follow whether to also complete the items that the [Trail] finds under a later id
-  record Complete(List<ItemId> ids, boolean partial, boolean follow) implements Command<List<ItemId>> {
+  record Complete(List<ItemId> ids, boolean partial, boolean follow)
+      implements Command<List<ItemId>> {
     public Complete {
       ids = List.copyOf(ids);
     }
@@ -211,7 +212,8 @@ public sealed interface Command<R> {
   ///   timeout. A lease is not extended beyond its item's expiry time
   /// @param exact whether a lease may be shortened. It then ends without a grace period
   /// @param follow whether to look up the ids that are not leased in the [Trail]
-  record Extend(List<ItemId> ids, long leaseMicros, boolean exact, boolean follow) implements Command<List<Extended>> {
+  record Extend(List<ItemId> ids, long leaseMicros, boolean exact, boolean follow)
+      implements Command<List<Extended>> {
     public Extend {
       ids = List.copyOf(ids);
     }

@@ -30,7 +30,8 @@ public record QueueSettings(
     boolean paused,
     Flow flow,
     PauseHistory pauses,
-    LimitScope scope, boolean dropsExpired) {
+    LimitScope scope,
+    boolean dropsExpired) {
   /// The back-off factor for a queue that sets a retry delay but no factor.
   private static final double FACTOR = 2;
 
@@ -61,7 +62,8 @@ public record QueueSettings(
         paused,
         flow,
         PauseHistory.NONE,
-        LimitScope.ALONE, false);
+        LimitScope.ALONE,
+        false);
   }
 
   public QueueSettings {

@@ -2,9 +2,8 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.flow.GroupHeadMarker;
-import io.querator.storage.state.LeaseRecord;
 import io.querator.queue.Command.NewItem;
+import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.loop.Submission;
 import io.querator.queue.waiting.Waiter;
@@ -13,6 +12,7 @@ import io.querator.storage.Micros;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.state.LeaseRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,14 @@ final class ExactLeaseHistory {
     loop = queue.loop;
     loop.takeOver(
         new QueueSettings(
-            "", LoopHarness.LEASE, Duration.ofDays(4), maxAttempts, "dead", RetryRule.NONE, false, flow));
+            "",
+            LoopHarness.LEASE,
+            Duration.ofDays(4),
+            maxAttempts,
+            "dead",
+            RetryRule.NONE,
+            false,
+            flow));
     model = new ExactLeaseModel(maxAttempts, loop.clock.micros());
   }
 
@@ -143,7 +150,8 @@ final class ExactLeaseHistory {
     submit(
         new Command.Produce(List.of(item), 0, null, true),
         answer ->
-            model.produced(text, group, key, answer.ids().getFirst(), !answer.duplicates().isEmpty()));
+            model.produced(
+                text, group, key, answer.ids().getFirst(), !answer.duplicates().isEmpty()));
   }
 
   /// Every item that is left comes once, and nothing stays in the store.
@@ -160,7 +168,8 @@ final class ExactLeaseHistory {
         .containsExactlyInAnyOrderElementsOf(model.dead);
     assertThat(loop.storedRows()).isEmpty();
     assertThat(loop.storedKeys()).isEmpty();
-    assertThat(loop.storedLeases()).noneMatch(row -> LeaseRecord.decode(row) == null || GroupHeadMarker.is(row));
+    assertThat(loop.storedLeases())
+        .noneMatch(row -> LeaseRecord.decode(row) == null || GroupHeadMarker.is(row));
     assertThat(loop.leases.used()).isZero();
   }
 }

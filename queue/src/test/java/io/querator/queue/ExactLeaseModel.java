@@ -123,7 +123,8 @@ final class ExactLeaseModel {
   private Stream<Item> leasable() {
     return items.stream()
         .filter(item -> !item.leased)
-        .filter(item -> items.stream().noneMatch(one -> one.sharesGroup(item) && isAhead(one, item)));
+        .filter(
+            item -> items.stream().noneMatch(one -> one.sharesGroup(item) && isAhead(one, item)));
   }
 
   private void checkWentBehindOtherGroups(Item item) {
@@ -142,7 +143,8 @@ final class ExactLeaseModel {
     List<ItemId> ids = complete.ids();
     assertThat(lost)
         .as("lost")
-        .isEqualTo(ids.stream().filter(id -> named(id, complete.follow()).findAny().isEmpty()).toList());
+        .isEqualTo(
+            ids.stream().filter(id -> named(id, complete.follow()).findAny().isEmpty()).toList());
     if (complete.partial() || lost.isEmpty()) {
       items.removeAll(ids.stream().flatMap(id -> named(id, complete.follow())).toList());
     }
@@ -170,7 +172,8 @@ final class ExactLeaseModel {
 
   /// Only the first expired item of a group has failed. The items behind it come back uncounted.
   private boolean expire() {
-    List<Item> expired = items.stream().filter(item -> item.leased && item.deadline <= now).toList();
+    List<Item> expired =
+        items.stream().filter(item -> item.leased && item.deadline <= now).toList();
     List<Item> back = new ArrayList<>();
     event++;
     for (Item item : List.copyOf(items)) {

@@ -46,7 +46,9 @@ final class ExactLeaseTest {
     queue.produce("//a", "//b");
 
     for (int attempt = 1; attempt <= 5; attempt++) {
-      assertThat(loop.lease(2, Duration.ZERO)).extracting(LeasedItem::attempts).containsExactly(attempt, attempt);
+      assertThat(loop.lease(2, Duration.ZERO))
+          .extracting(LeasedItem::attempts)
+          .containsExactly(attempt, attempt);
       loop.settle();
     }
   }
@@ -162,7 +164,8 @@ final class ExactLeaseTest {
 
   @Test
   void deduplicatesAcrossGroupsForExactlyThePeriodEvenAfterARestart() {
-    Unique unique = new Unique(Unique.While.WITHIN, Micros.of(Duration.ofMinutes(5)), false, 0, "key");
+    Unique unique =
+        new Unique(Unique.While.WITHIN, Micros.of(Duration.ofMinutes(5)), false, 0, "key");
     List<ItemId> first = queue.produce(unique, SECOND, "/a/first").ids();
     loop.advance(SECOND);
     assertThat(queue.work(1)).containsExactly("/a/first");

@@ -261,7 +261,8 @@ final class History {
         paused,
         new Flow(PATIENCE),
         pauses,
-        LimitScope.ALONE, false);
+        LimitScope.ALONE,
+        false);
   }
 
   private long latestExpiry(ItemHead head) {

@@ -2,7 +2,6 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.memory.Trail;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.Produce;
 import io.querator.queue.cron.RunTargets;
@@ -11,6 +10,7 @@ import io.querator.queue.loop.PartitionLoop;
 import io.querator.queue.loop.Submission;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.memory.Trail;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.queue.waiting.LeaseAnswer;
@@ -136,7 +136,7 @@ public final class LoopHarness {
             limits,
             leases,
             memory,
-new Trail(),
+            new Trail(),
             background::add,
             new ScriptedTargets(this),
             new LossObserver(() -> lossesReported++),

@@ -37,7 +37,17 @@ class PausesTest {
         new QueueDefinition("dead", "", MINUTE, EXPIRY, 0, 1, RetryRule.NONE, pause, null, flow);
     pauses = pauses.follow(definition, queue.loop.clock.micros());
     return new QueueSettings(
-        "", MINUTE, EXPIRY, 0, "dead", RetryRule.NONE, paused, flow, pauses, LimitScope.ALONE, false);
+        "",
+        MINUTE,
+        EXPIRY,
+        0,
+        "dead",
+        RetryRule.NONE,
+        paused,
+        flow,
+        pauses,
+        LimitScope.ALONE,
+        false);
   }
 
   /// @param what `queue`, a tenant's name, or `*` for all tenants

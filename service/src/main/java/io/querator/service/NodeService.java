@@ -1,6 +1,5 @@
 package io.querator.service;
 
-import io.querator.queue.memory.Trail;
 import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.Release;
@@ -12,6 +11,7 @@ import io.querator.queue.TurnObserver;
 import io.querator.queue.flow.FlowStats;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.memory.Trail;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.catalog.CatalogueFollower;
 import io.querator.service.catalog.DefinitionResult;
@@ -180,7 +180,7 @@ public final class NodeService implements AutoCloseable {
             settings.partition(),
             leases,
             memory,
-new Trail(),
+            new Trail(),
             new BackgroundThreads(WARM_UP_THREADS),
             transfers,
             observer,

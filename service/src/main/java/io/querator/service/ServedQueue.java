@@ -164,7 +164,8 @@ public final class ServedQueue {
         record.pauses(),
         new LimitScope(
             Micros.of(record.updatedAt()),
-            definition.flow().limit().limits() && record.partitions().size() > 1), definition.options().dropExpired());
+            definition.flow().limit().limits() && record.partitions().size() > 1),
+        definition.options().dropExpired());
   }
 
   public String name() {

@@ -124,8 +124,8 @@ public interface PartitionStore extends AutoCloseable {
   List<StoredItem> subqueue(Opened partition, Due after, PageLimit limit);
 
   /// By position, the [ItemContent#extra] of those rows at `positions` (at most 10,000, rising)
-  /// that have one. An `extra` beyond 8 KiB is returned without its
-  /// attributes, which bounds the size of the result.
+  /// that have one. An `extra` beyond 8 KiB is returned without its attributes, which bounds the
+  /// size of the result.
   Map<Long, byte[]> extras(Opened partition, long[] positions);
 
   /// All leases, in the order of their ids.

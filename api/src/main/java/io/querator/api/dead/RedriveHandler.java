@@ -1,6 +1,5 @@
 package io.querator.api.dead;
 
-import io.querator.service.stats.PartitionReport;
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
@@ -17,6 +16,7 @@ import io.querator.client.message.QueueRedriveResponse;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.Redrive;
 import io.querator.storage.catalog.Redrive.Progress;
@@ -66,7 +66,8 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
       context.access().markDryRun();
       return RedriveMessages.sum(partition.readEach(queue, request, context));
     }
-    long waiting = service.stats().of(queue).partitions().stream().mapToLong(PartitionReport::waiting).sum();
+    long waiting =
+        service.stats().of(queue).partitions().stream().mapToLong(PartitionReport::waiting).sum();
     Redrive redrive = requested.withWaitingAtStart(Math.clamp(waiting, 0, Integer.MAX_VALUE));
     var _ =
         Refusals.changed(

@@ -34,7 +34,8 @@ final class RedriveMessages {
             .setMax(redrive.max())
             .setRate(redrive.rate())
             .setStartedAt(Timestamps.of(redrive.startedAt()))
-            .setWaitingAtStart(redrive.waitingAtStart()).setStopped(progress.stopped())
+            .setWaitingAtStart(redrive.waitingAtStart())
+            .setStopped(progress.stopped())
             .setMoved(clamped(progress.moved()));
     if (selection.kind() != null) {
       message.setKind(selection.kind());

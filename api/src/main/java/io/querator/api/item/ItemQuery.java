@@ -3,12 +3,12 @@ package io.querator.api.item;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.querator.client.MessageId;
 import io.querator.api.Refusals;
 import io.querator.api.field.Durations;
 import io.querator.api.work.ItemFlows;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
+import io.querator.client.MessageId;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;

@@ -1,6 +1,5 @@
 package io.querator.api.queue;
 
-import io.querator.storage.catalog.QueueOptions;
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
@@ -20,6 +19,7 @@ import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.catalog.QueueOptions;
 
 /// Handles `queues.create`.
 public record CreateQueueHandler(
@@ -63,16 +63,17 @@ public record CreateQueueHandler(
     QueueChecks.Timeouts timeouts = QueueChecks.Timeouts.of(info);
     QueueDefinition definition =
         new QueueDefinition(
-            info.getDeadQueue(),
-            info.getReference(),
-            timeouts.lease(),
-            timeouts.expire(),
-            info.getMaxAttempts(),
-            info.getRequestedPartitions(),
-            RetryRules.of(info, RetryRule.NONE),
-            Pause.NONE,
-            null,
-            FlowFields.flow(info, Flow.NONE)).withOptions(OptionFields.of(info, QueueOptions.NONE));
+                info.getDeadQueue(),
+                info.getReference(),
+                timeouts.lease(),
+                timeouts.expire(),
+                info.getMaxAttempts(),
+                info.getRequestedPartitions(),
+                RetryRules.of(info, RetryRule.NONE),
+                Pause.NONE,
+                null,
+                FlowFields.flow(info, Flow.NONE))
+            .withOptions(OptionFields.of(info, QueueOptions.NONE));
     checks.definition(definition);
     return definition;
   }

@@ -22,18 +22,18 @@ final class OptionFields {
 
   private static Map<String, String> checkedTags(Map<String, String> tags) {
     if (tags.size() > Limits.QUEUE_TAGS_MAX) {
-      throw Refusals.invalid("tags is invalid; a queue can have 50 tags but received " + tags.size());
+      throw Refusals.invalid(
+          "tags is invalid; a queue can have 50 tags but received " + tags.size());
     }
-    tags.forEach(
-        (key, value) -> {
-          Texts.checkNoNul("tags", key + value);
-          if (key.isEmpty()
-              || key.codePointCount(0, key.length()) > Limits.TAG_KEY_CHARACTERS_MAX
-              || value.codePointCount(0, value.length()) > Limits.TAG_VALUE_CHARACTERS_MAX) {
-            throw Refusals.invalid(
-                "tags is invalid; a key has 1 to 128 characters, and a value at most 256");
-          }
-        });
+    tags.forEach((key, value) -> {
+      Texts.checkNoNul("tags", key + value);
+      if (key.isEmpty()
+          || key.codePointCount(0, key.length()) > Limits.TAG_KEY_CHARACTERS_MAX
+          || value.codePointCount(0, value.length()) > Limits.TAG_VALUE_CHARACTERS_MAX) {
+        throw Refusals.invalid(
+            "tags is invalid; a key has 1 to 128 characters, and a value at most 256");
+      }
+    });
     return tags;
   }
 

@@ -110,7 +110,9 @@ public record QueueChecks(NodeService service) {
     if (isDeadQueueMissing(queue, namespace, before, access)) {
       throw Refusals.invalid(
           RefusalCode.NO_DEAD_QUEUE,
-          "dead_queue does not exist; '" + queue.getDeadQueue() + "' was not found, create it first");
+          "dead_queue does not exist; '"
+              + queue.getDeadQueue()
+              + "' was not found, create it first");
     }
   }
 

@@ -36,18 +36,19 @@ public record UpdateQueueHandler(
     QueueChecks.Timeouts timeouts = QueueChecks.Timeouts.of(info);
     QueueDefinition after =
         new QueueDefinition(
-            info.getDeadQueue(),
-            info.getReference(),
-            given(timeouts.lease(), before.leaseTimeout()),
-            given(timeouts.expire(), before.expireTimeout()),
-            info.getMaxAttempts(),
-            info.getRequestedPartitions() == 0
-                ? before.partitions()
-                : info.getRequestedPartitions(),
-            RetryRules.of(info, before.retries()),
-            before.pause(),
-            before.redrive(),
-            FlowFields.flow(info, before.flow())).withOptions(OptionFields.of(info, before.options()));
+                info.getDeadQueue(),
+                info.getReference(),
+                given(timeouts.lease(), before.leaseTimeout()),
+                given(timeouts.expire(), before.expireTimeout()),
+                info.getMaxAttempts(),
+                info.getRequestedPartitions() == 0
+                    ? before.partitions()
+                    : info.getRequestedPartitions(),
+                RetryRules.of(info, before.retries()),
+                before.pause(),
+                before.redrive(),
+                FlowFields.flow(info, before.flow()))
+            .withOptions(OptionFields.of(info, before.options()));
     checks.definition(after);
     return after;
   }

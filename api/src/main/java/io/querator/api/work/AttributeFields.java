@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /// Validates and converts an item's `attributes`, `trace_header` and `deduplication_id`. They may
 /// contain only the characters of XML 1.0, so that every SQS client can receive them.
 final class AttributeFields {
-  private static final Pattern TYPE = Pattern.compile("(String|Number|Binary)(\\..*)?", Pattern.DOTALL);
+  private static final Pattern TYPE =
+      Pattern.compile("(String|Number|Binary)(\\..*)?", Pattern.DOTALL);
   private static final Pattern NUMBER =
       Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
 
@@ -72,13 +73,15 @@ final class AttributeFields {
     boolean binary = asText.isBinary();
     if (one.getBytes().isEmpty() == binary || one.getText().isEmpty() != binary) {
       throw invalid(
-          "'%s' must have a value in '%s', and no other".formatted(name, binary ? "bytes" : "text"));
+          "'%s' must have a value in '%s', and no other"
+              .formatted(name, binary ? "bytes" : "text"));
     }
     if (type.startsWith("Number") && !NUMBER.matcher(one.getText()).matches()) {
       throw invalid("the text of '%s' must be a decimal number".formatted(name));
     }
     return binary
-        ? new Attribute(name, type, Base64.getEncoder().encodeToString(one.getBytes().toByteArray()))
+        ? new Attribute(
+            name, type, Base64.getEncoder().encodeToString(one.getBytes().toByteArray()))
         : asText;
   }
 
@@ -106,9 +109,12 @@ final class AttributeFields {
   }
 
   private static ItemAttribute message(Attribute one) {
-    ItemAttribute.Builder message = ItemAttribute.newBuilder().setName(one.name()).setType(one.type());
+    ItemAttribute.Builder message =
+        ItemAttribute.newBuilder().setName(one.name()).setType(one.type());
     return one.isBinary()
-        ? message.setBytes(UnsafeByteOperations.unsafeWrap(Base64.getDecoder().decode(one.value()))).build()
+        ? message
+            .setBytes(UnsafeByteOperations.unsafeWrap(Base64.getDecoder().decode(one.value())))
+            .build()
         : message.setText(one.value()).build();
   }
 }

@@ -28,7 +28,8 @@ public record CompleteHandler(QueueLookup queues, Deadlines deadlines, RefusedId
     RequestTimeout.checkGiven(timeout);
     var ids = new RefusedIds.Request(queue, slot, "completed", deadlines.of(context, timeout));
     Complete command =
-        new Complete(refusedIds.parse(ids, request.getIdsList()), request.getPartial(), request.getFollow());
+        new Complete(
+            refusedIds.parse(ids, request.getIdsList()), request.getPartial(), request.getFollow());
     List<ItemId> refused =
         Refusals.value(slot.index(), queue.complete(slot, command, ids.deadline()));
     if (!refused.isEmpty() && !request.getPartial()) {

@@ -31,7 +31,12 @@ public record ExtendHandler(
     Batches.check("ids", "max_extend_batch_size", context.listed());
     Duration lease = leaseTimeout(request, queue);
     var ids = new RefusedIds.Request(queue, slot, "extended", deadlines.of(context, timeout));
-    Extend command = new Extend(refusedIds.parse(ids, request.getIdsList()), Micros.of(lease), request.getExact(), request.getFollow());
+    Extend command =
+        new Extend(
+            refusedIds.parse(ids, request.getIdsList()),
+            Micros.of(lease),
+            request.getExact(),
+            request.getFollow());
     QueueExtendResponse.Builder answer = QueueExtendResponse.newBuilder();
     for (Extended item : Refusals.value(slot.index(), queue.call(slot, command, ids.deadline()))) {
       answer.addItems(message(item));

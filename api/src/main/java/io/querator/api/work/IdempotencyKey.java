@@ -1,12 +1,11 @@
 package io.querator.api.work;
 
-import io.querator.client.message.ItemAttribute;
-import java.util.Comparator;
-import io.querator.client.SqsFields;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.client.Limits;
+import io.querator.client.SqsFields;
 import io.querator.client.Text;
+import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.queue.Command.RequestKey;
@@ -16,6 +15,7 @@ import io.querator.storage.state.KeyHash;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Comparator;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +107,8 @@ final class IdempotencyKey {
       return;
     }
     String texts =
-        String.join("\0", "\0", item.getTraceHeader(), item.getDeduplicationId(), item.getUniqueScope());
+        String.join(
+            "\0", "\0", item.getTraceHeader(), item.getDeduplicationId(), item.getUniqueScope());
     add(digest, texts.getBytes(StandardCharsets.UTF_8));
     item.getAttributesList().stream()
         .sorted(Comparator.comparing(ItemAttribute::getName))

@@ -1,12 +1,12 @@
 package io.querator.api.work;
 
-import io.querator.client.MessageId;
-import io.querator.storage.item.FirstTimes;
-import io.querator.storage.item.ItemAttributes;
 import io.querator.api.field.Timestamps;
+import io.querator.client.MessageId;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.StorageItem;
+import io.querator.storage.item.FirstTimes;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.Subqueue;
 
@@ -17,13 +17,22 @@ public final class ItemFields {
 
   /// Validates and reads an item of a produce or of a schedule. [ItemHeaders] adds its headers.
   static ItemExtra of(QueueProduceItem item) {
-    return ItemExtra.NONE.with(ItemFlows.of(item)).with(AttributeFields.of(item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
+    return ItemExtra.NONE
+        .with(ItemFlows.of(item))
+        .with(
+            AttributeFields.of(
+                item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
   }
 
   /// Validates and reads an item of an import.
   public static ItemExtra of(StorageItem item) {
     ItemHeaders.checkExported(item.getHeadersMap());
-    return ItemExtra.NONE.withHeaders(item.getHeadersMap()).with(ItemFlows.of(item)).with(AttributeFields.of(item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
+    return ItemExtra.NONE
+        .withHeaders(item.getHeadersMap())
+        .with(ItemFlows.of(item))
+        .with(
+            AttributeFields.of(
+                item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
   }
 
   /// Fills in a leased item whose id and attempts are already set.

@@ -1,6 +1,5 @@
 package io.querator.api.work;
 
-import java.util.Set;
 import io.querator.api.Refusals;
 import io.querator.api.field.Durations;
 import io.querator.api.field.FlowFields;
@@ -12,6 +11,7 @@ import io.querator.queue.flow.dedup.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemFlow;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Validates and reads an item's priority, tenant, group and deduplication settings.
@@ -23,7 +23,8 @@ public final class ItemFlows {
   /// A unique key with the scope `partition` belongs to the item's [Unique] rule, not to its flow.
   public static ItemFlow of(QueueProduceItem item) {
     int priority = FlowFields.priority(item.hasPriority(), item.getPriority());
-    ItemFlow flow = checked(new ItemFlow(priority, item.getTenant(), item.getGroup(), item.getUniqueKey()));
+    ItemFlow flow =
+        checked(new ItemFlow(priority, item.getTenant(), item.getGroup(), item.getUniqueKey()));
     return hasPartitionScope(item) ? new ItemFlow(priority, flow.tenant(), flow.group()) : flow;
   }
 
@@ -100,7 +101,13 @@ public final class ItemFlows {
     return switch (text) {
       case "", "waiting", "off" -> new Unique(Unique.While.WAITING, 0, replace, maxDelayMicros);
       case "done" -> new Unique(Unique.While.NOT_DONE, 0, replace, maxDelayMicros);
-      default -> new Unique(Unique.While.WITHIN, windowMicros(text), replace, maxDelayMicros, hasPartitionScope(item) ? item.getUniqueKey() : "");
+      default ->
+          new Unique(
+              Unique.While.WITHIN,
+              windowMicros(text),
+              replace,
+              maxDelayMicros,
+              hasPartitionScope(item) ? item.getUniqueKey() : "");
     };
   }
 

@@ -1,6 +1,5 @@
 package io.querator.api.work;
 
-import io.querator.api.field.Durations;
 import io.querator.access.AccessRecord.ApiKey;
 import io.querator.api.CallHandler;
 import io.querator.api.Disconnect;
@@ -9,6 +8,7 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.field.Durations;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
 import io.querator.client.Limits;
@@ -96,7 +96,8 @@ public record LeaseHandler(
     return key == null || key.expiresAt() == null ? Long.MAX_VALUE : Micros.of(key.expiresAt());
   }
 
-  private QueueLeaseResponse answer(ServedQueue queue, Waiter waiter, LeaseResult result, RequestContext context) {
+  private QueueLeaseResponse answer(
+      ServedQueue queue, Waiter waiter, LeaseResult result, RequestContext context) {
     return switch (result) {
       case LeaseResult.Answered(LeaseAnswer.Leased leased) -> {
         context.disconnect().onUnanswered(() -> queue.giveBack(GiveBack.of(leased)));

@@ -1,24 +1,25 @@
 package io.querator.api.work;
 
-import io.querator.client.MessageId;
-import io.querator.queue.waiting.Waiter;
-import io.querator.service.ServedQueue;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Timestamps;
 import io.querator.client.GoDuration;
+import io.querator.client.MessageId;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.queue.IdTexts;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.waiting.LeaseAnswer;
+import io.querator.queue.waiting.Waiter;
+import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
 import java.time.InstantSource;
 
 /// Converts leases to API messages.
 public record LeaseMessages(InstantSource clock) {
-  QueueLeaseResponse of(ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
+  QueueLeaseResponse of(
+      ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
@@ -42,7 +43,8 @@ public record LeaseMessages(InstantSource clock) {
           message.setMessageId(MessageId.of(message.getOrigin()));
         }
         if (request.leaseTimeout() != null && !message.hasFirstLeasedAt()) {
-          message.setFirstLeasedAt(Timestamps.of(item.deadline() - Micros.of(request.leaseTimeout())));
+          message.setFirstLeasedAt(
+              Timestamps.of(item.deadline() - Micros.of(request.leaseTimeout())));
         }
         if (item.createdAt() != 0) {
           message.setCreatedAt(times.createdAt());

@@ -143,7 +143,8 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
       return LeaseWait.until(until);
     }
     long deadline = Micros.of(deadlines.clock().instant().plus(SLOW_DELIVERY_MAX));
-    return new LeaseWait(until, deadline, () -> queues.service().stats().supply(queue).deliverable());
+    return new LeaseWait(
+        until, deadline, () -> queues.service().stats().supply(queue).deliverable());
   }
 
   /// Completes and retries the request's items, and leases the partition's next items in the same

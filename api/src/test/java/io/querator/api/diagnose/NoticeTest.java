@@ -56,7 +56,8 @@ class NoticeTest {
             0,
             0,
             NOW - oldest,
-            flow, false);
+            flow,
+            false);
     QueueStats stats =
         new QueueStats(
             "queue",

@@ -53,7 +53,8 @@ class ReasonsTest {
             0,
             nextDue,
             NOW - 31 * MINUTE,
-            null, false);
+            null,
+            false);
     QueueStats stats = new QueueStats("queue", List.of(partition), leaseCalls, Set.of(), recent);
     return new Reasons(new QueueCondition(stats, pause, holders, NOW, unserved), List.of());
   }

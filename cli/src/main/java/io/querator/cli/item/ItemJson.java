@@ -14,6 +14,7 @@ import io.querator.cli.text.DurationArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
+import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.StorageItem;
@@ -33,7 +34,10 @@ import java.util.function.Consumer;
 /// An item as `items`, `tail` and `export` print it, and as `import` reads it.
 public final class ItemJson {
   private static final String FIELDS =
-      "an item has utf8 or bytes (base64), and may have kind, reference, encoding, headers, priority, tenant, group, unique_key, unique, replace, max_delay, and enqueue_at or delay";
+      "an item has utf8 or bytes (base64), and may have kind, reference, encoding, headers, attributes, trace_header, deduplication_id, priority, tenant, group, unique_key, unique_scope, unique, replace, max_delay, and enqueue_at or delay";
+
+  private static final String ATTRIBUTES =
+      "attributes must be a list of objects with name, type, and text or bytes (base64)";
 
   /// What is printed of an item's past; an imported item begins anew.
   private static final Set<String> HISTORY =
@@ -54,6 +58,9 @@ public final class ItemJson {
           "dead_from",
           "retry_at",
           "dead_attempts",
+          "message_id",
+          "first_leased_at",
+          "produced_at",
           "dead_reason",
           "dead_at");
 
@@ -143,6 +150,15 @@ public final class ItemJson {
       case "tenant" -> item.setTenant(text(field));
       case "group" -> item.setGroup(text(field));
       case "unique_key" -> item.setUniqueKey(text(field));
+      case "unique_scope" -> item.setUniqueScope(text(field));
+      case "trace_header" -> item.setTraceHeader(text(field));
+      case "deduplication_id" -> item.setDeduplicationId(text(field));
+      case "attributes" -> {
+        if (!field.getValue().isArray()) {
+          throw new UsageException(ATTRIBUTES);
+        }
+        field.getValue().forEach(one -> item.addAttributes(attribute(one)));
+      }
       case "unique" -> item.setUnique(ItemFlowOptions.unique(text(field)));
       case "max_delay" ->
           item.setMaxDelay(ItemFlowOptions.maxDelay(DurationArgument.parse(text(field))));
@@ -164,6 +180,23 @@ public final class ItemJson {
       }
       default -> throw new UsageException("there is no field '" + field.getKey() + "'; " + FIELDS);
     }
+  }
+
+  private static ItemAttribute attribute(JsonNode json) {
+    if (!json.has("name") || !json.has("type")) {
+      throw new UsageException(ATTRIBUTES);
+    }
+    ItemAttribute.Builder attribute = ItemAttribute.newBuilder();
+    for (Map.Entry<String, JsonNode> field : json.properties()) {
+      switch (field.getKey()) {
+        case "name" -> attribute.setName(text(field));
+        case "type" -> attribute.setType(text(field));
+        case "text" -> attribute.setText(text(field));
+        case "bytes" -> attribute.setBytes(base64(text(field)));
+        default -> throw new UsageException(ATTRIBUTES);
+      }
+    }
+    return attribute.build();
   }
 
   private static String text(Map.Entry<String, JsonNode> field) {

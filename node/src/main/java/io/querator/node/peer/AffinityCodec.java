@@ -105,7 +105,8 @@ final class AffinityCodec {
               .setDuringValue(WHILE.of(unique.during()))
               .setWindow(unique.windowMicros())
               .setReplace(unique.replace())
-              .setMaxDelay(unique.maxDelayMicros()).setPartitionKey(unique.partitionKey()));
+              .setMaxDelay(unique.maxDelayMicros())
+              .setPartitionKey(unique.partitionKey()));
     }
     return message.build();
   }
@@ -212,7 +213,8 @@ final class AffinityCodec {
         WHILE.constant(message.getDuringValue(), Unique.While.WAITING),
         message.getWindow(),
         message.getReplace(),
-        message.getMaxDelay(), message.getPartitionKey());
+        message.getMaxDelay(),
+        message.getPartitionKey());
   }
 
   private static Layout layout(Wire.Layout message) {

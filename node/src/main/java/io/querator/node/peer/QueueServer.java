@@ -139,7 +139,11 @@ public final class QueueServer {
   private Wire.LeaseAnswer lease(Asker asker, Wire.Lease message) {
     ServedQueue queue = queue(message.getPartition());
     PartitionSlot slot = here(message.getPartition());
-    Waiter waiter = new Waiter(message.getClient(), Math.max(1, message.getBatchSize()), message.hasLeaseTimeout() ? Micros.duration(message.getLeaseTimeout()) : null);
+    Waiter waiter =
+        new Waiter(
+            message.getClient(),
+            Math.max(1, message.getBatchSize()),
+            message.hasLeaseTimeout() ? Micros.duration(message.getLeaseTimeout()) : null);
     LeaseAnswer answer =
         queue == null || slot == null
             ? new LeaseAnswer.Ended(Reason.MOVED)

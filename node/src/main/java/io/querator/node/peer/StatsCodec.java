@@ -56,7 +56,7 @@ final class StatsCodec {
         .setRetryingScheduled(stats.retrying().scheduled())
         .setRetryingInGroups(stats.retrying().inGroups())
         .setDueSoon(stats.dueSoon())
-.setReturning(stats.returning())
+        .setReturning(stats.returning())
         .build();
   }
 
@@ -118,7 +118,8 @@ final class StatsCodec {
         since(message.getOldest(), now),
         message.hasOldestFree()
             ? new PartitionReport.Flow(since(message.getOldestFree(), now), message.getHeldBack())
-            : null, message.getReturning());
+            : null,
+        message.getReturning());
   }
 
   private static long since(long age, long now) {

@@ -49,7 +49,8 @@ public final class Lease {
 
   /// @param given the items, with attempt counts that include this lease. They must be sorted by
   ///   position unless one of them is in a subqueue
-  public Lease(long id, String client, long since, long deadline, boolean exact, List<ItemHead> given) {
+  public Lease(
+      long id, String client, long since, long deadline, boolean exact, List<ItemHead> given) {
     this.id = id;
     this.exact = exact;
     this.client = client;

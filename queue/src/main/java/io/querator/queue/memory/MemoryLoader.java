@@ -115,7 +115,8 @@ public final class MemoryLoader {
               lease.id(),
               lease.client(),
               Lease.BEFORE_MEMORY,
-              lease.deadline() - memory.clockOffset, false,
+              lease.deadline() - memory.clockOffset,
+              false,
               held));
     }
     memory.undelivered.loaded(memory.leases.leases());

@@ -8,8 +8,8 @@ import java.util.Arrays;
 /// has expired and the item has got a new id. One trail serves all partitions of a node. It is not
 /// stored, and when it is full, each new entry replaces the oldest one.
 ///
-/// For example, an item that has expired twice has the entries A to B and B to C, and following
-/// the id of A leads to C. The trail does not know whether there still is a row at C.
+/// For example, an item that has expired twice has the entries A to B and B to C, and following the
+/// id of A leads to C. The trail does not know whether there still is a row at C.
 ///
 /// The entries are a ring in parallel arrays, with a chained hash index, and take 36 bytes each.
 /// The loops of all partitions use the trail, so its monitor guards it.

@@ -1,7 +1,5 @@
 package io.querator.queue.turn;
 
-import io.querator.storage.item.FirstTimes;
-import io.querator.queue.memory.Trail;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
@@ -11,10 +9,12 @@ import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.memory.Trail;
 import io.querator.queue.transfer.TransferQueue;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.AffinityKey;
+import io.querator.storage.item.FirstTimes;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemExtra.Death;
 import io.querator.storage.item.ItemHead;
@@ -311,7 +311,8 @@ public final class ItemMoves {
   }
 
   private ItemExtra newExtra(ItemHead head, Failure failure) {
-    ItemExtra extra = newExtra(head, failure.error(), Death.NONE).isolating(failure.isolatedAttempt());
+    ItemExtra extra =
+        newExtra(head, failure.error(), Death.NONE).isolating(failure.isolatedAttempt());
     long leasedAt = exactLeaseStart(head);
     return leasedAt == 0 ? extra : extra.with(new FirstTimes(leasedAt, 0));
   }
@@ -320,7 +321,10 @@ public final class ItemMoves {
   /// the item has no counted attempt.
   private long exactLeaseStart(ItemHead head) {
     Lease lease = trail.endedLease(head);
-    return lease == null || !lease.exact || lease.since == Lease.BEFORE_MEMORY || head.attempts() == 0
+    return lease == null
+            || !lease.exact
+            || lease.since == Lease.BEFORE_MEMORY
+            || head.attempts() == 0
         ? 0
         : lease.since;
   }

@@ -90,13 +90,12 @@ final class LateCommands {
     }
     if (!unleased.isEmpty()) {
       Map<Long, ItemHead> heads = moves.rows().heads(unleased.values());
-      unleased.forEach(
-          (id, position) -> {
-            ItemHead head = heads.get(position);
-            if (head != null && moves.rows().waits(head)) {
-              waiting.put(id, head);
-            }
-          });
+      unleased.forEach((id, position) -> {
+        ItemHead head = heads.get(position);
+        if (head != null && moves.rows().waits(head)) {
+          waiting.put(id, head);
+        }
+      });
     }
   }
 }

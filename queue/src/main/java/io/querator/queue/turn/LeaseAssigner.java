@@ -1,7 +1,5 @@
 package io.querator.queue.turn;
 
-import io.querator.storage.Micros;
-import java.time.Duration;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Reason;
@@ -12,9 +10,11 @@ import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom;
+import io.querator.storage.Micros;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -196,7 +196,9 @@ public final class LeaseAssigner {
       ItemContent content = item.released(memory.releases.of(item.position())).content();
       answer.add(new LeasedItem(id, head.attempts(), deadline, head.createdAt(), content));
     }
-    Lease lease = new Lease(memory.nextLease(), assignment.waiter.clientId, now, deadline, timeout != null, heads);
+    Lease lease =
+        new Lease(
+            memory.nextLease(), assignment.waiter.clientId, now, deadline, timeout != null, heads);
     turn.beginLease(lease);
     memory.undelivered.begun(lease);
     turn.totals().leased += heads.size();

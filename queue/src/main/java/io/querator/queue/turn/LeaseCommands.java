@@ -150,14 +150,19 @@ final class LeaseCommands {
   /// Adds a lease on `heads` with the client and start time of `lease`, and the given `deadline`.
   private void addLease(Lease lease, long deadline, boolean exact, List<ItemHead> heads) {
     if (!heads.isEmpty()) {
-      moves.beginLease(new Lease(memory.nextLease(), lease.client, lease.since, deadline, exact, heads));
+      moves.beginLease(
+          new Lease(memory.nextLease(), lease.client, lease.since, deadline, exact, heads));
     }
   }
 
   /// Adds leases on `rest` with the client and deadline of `lease`.
   private void keep(Lease lease, List<ItemHead> rest) {
     for (int from = 0; from < rest.size(); from += REST_MAX) {
-      addLease(lease, lease.deadline, lease.exact, rest.subList(from, Math.min(rest.size(), from + REST_MAX)));
+      addLease(
+          lease,
+          lease.deadline,
+          lease.exact,
+          rest.subList(from, Math.min(rest.size(), from + REST_MAX)));
     }
   }
 

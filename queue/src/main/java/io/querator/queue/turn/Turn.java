@@ -251,7 +251,8 @@ public final class Turn {
   }
 
   private List<Command.Extended> extend(Command.Extend extend) {
-    List<Command.Extended> results = extend.follow() ? late().extend(extend) : leased.extend(extend);
+    List<Command.Extended> results =
+        extend.follow() ? late().extend(extend) : leased.extend(extend);
     if (extend.exact()) {
       time.expireLeases(); // A lease that was shortened to zero ends in this turn.
     }

@@ -2,8 +2,8 @@ package io.querator.queue.waiting;
 
 import static java.util.Objects.requireNonNull;
 
-import java.time.Duration;
 import io.querator.storage.PartitionKey;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

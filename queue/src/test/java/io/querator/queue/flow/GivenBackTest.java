@@ -3,7 +3,6 @@ package io.querator.queue.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.querator.storage.item.FirstTimes;
 import io.querator.queue.Command;
 import io.querator.queue.Command.Clear;
 import io.querator.queue.Command.Complete;
@@ -26,6 +25,7 @@ import io.querator.storage.StorageException;
 import io.querator.storage.TurnToken;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.item.FirstTimes;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemExtra.Death;

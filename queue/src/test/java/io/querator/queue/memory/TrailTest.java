@@ -46,7 +46,8 @@ final class TrailTest {
     }
 
     for (long position = 1; position <= 1_050; position++) {
-      assertThat(trail.follow(id(position))).isEqualTo(position > 950 ? position + 10_000 : position);
+      assertThat(trail.follow(id(position)))
+          .isEqualTo(position > 950 ? position + 10_000 : position);
     }
   }
 }

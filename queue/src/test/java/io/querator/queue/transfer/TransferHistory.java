@@ -2,7 +2,6 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.memory.Trail;
 import io.querator.queue.Command;
 import io.querator.queue.DatabaseClocks;
 import io.querator.queue.ItemId;
@@ -17,6 +16,7 @@ import io.querator.queue.cron.CronRequest;
 import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.memory.Trail;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.Faults;
@@ -103,7 +103,7 @@ final class TransferHistory {
             limits(),
             new LeaseBudget(100_000),
             new MemoryBudget(1 << 28),
-new Trail(),
+            new Trail(),
             background::add,
             network,
             TurnObserver.NONE,

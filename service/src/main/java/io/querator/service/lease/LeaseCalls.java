@@ -161,7 +161,9 @@ public final class LeaseCalls {
     }
     LeaseAnswer got = null;
     if (here != null) {
-      got = here.lease(() -> awaitFirst(waiter, here, here.hasReady() ? wait.deadline() : wait.until()));
+      got =
+          here.lease(
+              () -> awaitFirst(waiter, here, here.hasReady() ? wait.deadline() : wait.until()));
     } else if (first != null) {
       got = leaseElsewhere(waiter, first, wait.deadline());
     }

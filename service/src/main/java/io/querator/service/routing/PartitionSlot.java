@@ -143,9 +143,8 @@ public final class PartitionSlot {
               schedules ? partition.countDue(now + PartitionReport.SOON_MICROS) : 0,
               schedules ? partition.firstDue() : PartitionReport.NEVER,
               stats.headSince(),
-              free.isEmpty()
-                  ? null
-                  : new PartitionReport.Flow(free.getAsLong(), !stats.hasReady()), returning);
+              free.isEmpty() ? null : new PartitionReport.Flow(free.getAsLong(), !stats.hasReady()),
+              returning);
       case FAILING -> PartitionReport.notServed(index());
       case OPENING, CLOSED -> null;
     };

@@ -1,6 +1,5 @@
 package io.querator.service.stats;
 
-import java.util.HashSet;
 import io.querator.cluster.NodeId;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.service.ServedQueue;
@@ -15,6 +14,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

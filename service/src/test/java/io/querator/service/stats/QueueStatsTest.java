@@ -55,7 +55,8 @@ class QueueStatsTest {
         0,
         PartitionReport.NEVER,
         NOW - waiting * 1_000_000,
-        null, false);
+        null,
+        false);
   }
 
   private static QueueStats stats(Set<Long> consumers, PartitionReport... partitions) {

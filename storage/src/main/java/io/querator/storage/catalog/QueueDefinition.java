@@ -27,7 +27,8 @@ public record QueueDefinition(
     Pause pause,
     @Nullable Redrive redrive,
     Flow flow,
-    PauseHistory pauses, QueueOptions options) {
+    PauseHistory pauses,
+    QueueOptions options) {
   /// As a user gives it, without a history.
   public QueueDefinition(
       String deadQueue,
@@ -51,7 +52,8 @@ public record QueueDefinition(
         pause,
         redrive,
         flow,
-        PauseHistory.NONE, QueueOptions.NONE);
+        PauseHistory.NONE,
+        QueueOptions.NONE);
   }
 
   /// Nothing was put back from it, and nothing is said of its flow.
@@ -100,7 +102,8 @@ public record QueueDefinition(
         changed,
         redrive,
         flow,
-        pauses, options);
+        pauses,
+        options);
   }
 
   public QueueDefinition withPauses(PauseHistory changed) {
@@ -115,11 +118,24 @@ public record QueueDefinition(
         pause,
         redrive,
         flow,
-        changed, options);
+        changed,
+        options);
   }
 
   public QueueDefinition withOptions(QueueOptions changed) {
-    return new QueueDefinition(deadQueue, reference, leaseTimeout, expireTimeout, maxAttempts, partitions, retries, pause, redrive, flow, pauses, changed);
+    return new QueueDefinition(
+        deadQueue,
+        reference,
+        leaseTimeout,
+        expireTimeout,
+        maxAttempts,
+        partitions,
+        retries,
+        pause,
+        redrive,
+        flow,
+        pauses,
+        changed);
   }
 
   public QueueDefinition withRedrive(@Nullable Redrive changed) {
@@ -134,7 +150,8 @@ public record QueueDefinition(
         pause,
         changed,
         flow,
-        pauses, options);
+        pauses,
+        options);
   }
 
   /// What happens to an item that its consumer retries without naming a time. The n-th time it

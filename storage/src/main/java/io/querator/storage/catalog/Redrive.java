@@ -39,7 +39,14 @@ public record Redrive(
     requireNonNull(progress, "progress");
   }
 
-  public Redrive(String id, String to, Selection selection, int max, int rate, Instant startedAt, Progress progress) {
+  public Redrive(
+      String id,
+      String to,
+      Selection selection,
+      int max,
+      int rate,
+      Instant startedAt,
+      Progress progress) {
     this(id, to, selection, max, rate, startedAt, progress, 0);
   }
 

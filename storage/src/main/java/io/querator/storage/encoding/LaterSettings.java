@@ -1,6 +1,5 @@
 package io.querator.storage.encoding;
 
-import io.querator.storage.catalog.QueueOptions;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.querator.storage.StorageException;
@@ -9,6 +8,7 @@ import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.catalog.QueueOptions;
 import io.querator.storage.catalog.Redrive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +31,8 @@ public record LaterSettings(
     @JsonProperty("redrive") @Nullable Redrive plainRedrive,
     @Nullable Redrive filteredRedrive,
     @JsonUnwrapped Flow flow,
-    @JsonUnwrapped PauseHistory pauses, @JsonUnwrapped QueueOptions options) {
+    @JsonUnwrapped PauseHistory pauses,
+    @JsonUnwrapped QueueOptions options) {
   private static final byte[] EMPTY = "{}".getBytes(StandardCharsets.UTF_8);
 
   public static LaterSettings of(QueueDefinition definition) {
@@ -43,7 +44,8 @@ public record LaterSettings(
         filtered ? null : redrive,
         filtered ? redrive : null,
         definition.flow(),
-        definition.pauses(), definition.options());
+        definition.pauses(),
+        definition.options());
   }
 
   /// The latest redrive, or null.

@@ -57,7 +57,8 @@ public record ItemAttributes(List<Attribute> values, String traceHeader, String 
     List<Attribute> values = new ArrayList<>();
     for (JsonNode one : extra.path(FIELD)) {
       values.add(
-          new Attribute(one.path(NAME).asText(), one.path(TYPE).asText(), one.path(VALUE).asText()));
+          new Attribute(
+              one.path(NAME).asText(), one.path(TYPE).asText(), one.path(VALUE).asText()));
     }
     return new ItemAttributes(
         values, extra.path(TRACE_HEADER).asText(), extra.path(DEDUPLICATION_ID).asText());
@@ -72,8 +73,8 @@ public record ItemAttributes(List<Attribute> values, String traceHeader, String 
     }
     if (!values.isEmpty()) {
       ArrayNode list = extra.putArray(FIELD);
-      values.forEach(
-          one -> list.addObject().put(NAME, one.name()).put(TYPE, one.type()).put(VALUE, one.value()));
+      values.forEach(one ->
+          list.addObject().put(NAME, one.name()).put(TYPE, one.type()).put(VALUE, one.value()));
     }
   }
 }

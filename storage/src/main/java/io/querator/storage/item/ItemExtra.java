@@ -36,7 +36,9 @@ public record ItemExtra(
     String redrivenTo,
     int releases,
     ItemFlow flow,
-    int isolatedAttempt, ItemAttributes attributes, FirstTimes firstTimes) {
+    int isolatedAttempt,
+    ItemAttributes attributes,
+    FirstTimes firstTimes) {
   public static final ItemExtra NONE = of(Map.of());
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,7 +67,17 @@ public record ItemExtra(
   }
 
   public ItemExtra(Map<String, String> headers, String origin, String error, Death death) {
-    this(headers, origin, error, death, "", 0, ItemFlow.PLAIN, 0, ItemAttributes.NONE, FirstTimes.NONE);
+    this(
+        headers,
+        origin,
+        error,
+        death,
+        "",
+        0,
+        ItemFlow.PLAIN,
+        0,
+        ItemAttributes.NONE,
+        FirstTimes.NONE);
   }
 
   /// How an item came to a dead queue.
@@ -112,7 +124,9 @@ public record ItemExtra(
             json.path(TENANT).asText(),
             json.path(GROUP).asText(),
             json.path(UNIQUE_KEY).asText()),
-        json.path(ISOLATED_ATTEMPT).asInt(), ItemAttributes.read(json), FirstTimes.read(json));
+        json.path(ISOLATED_ATTEMPT).asInt(),
+        ItemAttributes.read(json),
+        FirstTimes.read(json));
   }
 
   /// Where an item waits to be leased: the number of its subqueue, or [ItemHead#READY]. Dead items
@@ -150,41 +164,101 @@ public record ItemExtra(
   }
 
   public ItemExtra withHeaders(Map<String, String> given) {
-    return new ItemExtra(given, origin, error, death, redrivenTo, releases, flow, isolatedAttempt, attributes, firstTimes);
+    return new ItemExtra(
+        given,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases,
+        flow,
+        isolatedAttempt,
+        attributes,
+        firstTimes);
   }
 
   public ItemExtra with(ItemFlow given) {
     return new ItemExtra(
-        headers, origin, error, death, redrivenTo, releases, given, isolatedAttempt, attributes, firstTimes);
+        headers,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases,
+        given,
+        isolatedAttempt,
+        attributes,
+        firstTimes);
   }
 
   public ItemExtra with(ItemAttributes given) {
-    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, flow, isolatedAttempt, given, firstTimes);
+    return new ItemExtra(
+        headers,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases,
+        flow,
+        isolatedAttempt,
+        given,
+        firstTimes);
   }
 
   public ItemExtra with(FirstTimes given) {
-    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, flow, isolatedAttempt, attributes, given);
+    return new ItemExtra(
+        headers,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases,
+        flow,
+        isolatedAttempt,
+        attributes,
+        given);
   }
 
   /// The same with another [#isolatedAttempt].
   public ItemExtra isolating(int attempt) {
-    return new ItemExtra(headers, origin, error, death, redrivenTo, releases, flow, attempt, attributes, firstTimes);
+    return new ItemExtra(
+        headers, origin, error, death, redrivenTo, releases, flow, attempt, attributes, firstTimes);
   }
 
   /// The same on its way to `queue`.
   public ItemExtra redriven(String queue) {
-    return new ItemExtra(headers, origin, error, death, queue, releases, flow, isolatedAttempt, attributes, firstTimes);
+    return new ItemExtra(
+        headers,
+        origin,
+        error,
+        death,
+        queue,
+        releases,
+        flow,
+        isolatedAttempt,
+        attributes,
+        firstTimes);
   }
 
   /// The same in a queue where it is to be tried again.
   public ItemExtra revived() {
-    return new ItemExtra(headers, origin, error, Death.NONE, "", releases, flow, 0, attributes, FirstTimes.NONE);
+    return new ItemExtra(
+        headers, origin, error, Death.NONE, "", releases, flow, 0, attributes, FirstTimes.NONE);
   }
 
   /// The same after `more` releases.
   public ItemExtra released(int more) {
     return new ItemExtra(
-        headers, origin, error, death, redrivenTo, releases + more, flow, isolatedAttempt, attributes, firstTimes);
+        headers,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases + more,
+        flow,
+        isolatedAttempt,
+        attributes,
+        firstTimes);
   }
 
   /// @return null if there is nothing to keep

@@ -1,6 +1,5 @@
 package io.querator.storage.memory;
 
-import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.Batch;
 import io.querator.storage.Claim;
 import io.querator.storage.Counting.Counts;
@@ -8,6 +7,7 @@ import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
 import io.querator.storage.item.Due;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;

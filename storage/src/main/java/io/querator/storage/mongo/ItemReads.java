@@ -1,11 +1,11 @@
 package io.querator.storage.mongo;
 
-import io.querator.storage.item.ItemAttributes;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.Due;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.OriginPage;
 import io.querator.storage.item.PageLimit;

@@ -193,7 +193,8 @@ public final class MongoCatalogue implements Catalogue {
             later.pause(),
             later.redrive(),
             later.flow(),
-            later.pauses(), later.options()),
+            later.pauses(),
+            later.options()),
         document.getArray("partitions").stream().map(MongoCatalogue::partition).toList(),
         intAt(document, "previous_partitions"),
         instant(document, "repartitioned_at"));

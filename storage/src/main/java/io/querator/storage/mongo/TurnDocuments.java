@@ -166,7 +166,8 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
         ItemDocuments.move(document, move);
         documents.add(document);
         byte[] extra = ItemDocuments.extra(document);
-        bytes += document.getBinary("payload").getData().length + (extra == null ? 0L : extra.length);
+        bytes +=
+            document.getBinary("payload").getData().length + (extra == null ? 0L : extra.length);
       }
     }
 

@@ -1,10 +1,10 @@
 package io.querator.storage.mysql;
 
-import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.encoding.HeldItems;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.OriginPage;
@@ -217,7 +217,8 @@ final class MysqlQueries implements PartitionQueries {
     String columns =
         """
         q.position, IF(LENGTH(q.extra) > %s,
-          CAST(JSON_REMOVE(CONVERT(q.extra USING utf8mb4), '$.%s') AS BINARY), q.extra)"""
+          CAST(JSON_REMOVE(CONVERT(q.extra USING utf8mb4), '$.%s') AS BINARY), q.extra)\
+        """
             .formatted(ItemAttributes.SMALL_EXTRA_BYTES, ItemAttributes.FIELD);
     return ExtraRow.byPosition(at(connection, columns, positions, ExtraRow::read));
   }

@@ -1,10 +1,10 @@
 package io.querator.storage.postgres;
 
-import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.encoding.HeldItems;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.OriginPage;
@@ -82,7 +82,8 @@ final class PostgresQueries implements PartitionQueries {
     String columns =
         """
         position, CASE WHEN octet_length(extra) > %s
-          THEN convert_to((convert_from(extra, 'UTF8')::jsonb - '%s')::text, 'UTF8') ELSE extra END"""
+          THEN convert_to((convert_from(extra, 'UTF8')::jsonb - '%s')::text, 'UTF8') ELSE extra END\
+        """
             .formatted(ItemAttributes.SMALL_EXTRA_BYTES, ItemAttributes.FIELD);
     return ExtraRow.byPosition(at(connection, columns, positions, ExtraRow::read));
   }

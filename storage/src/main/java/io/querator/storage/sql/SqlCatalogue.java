@@ -169,7 +169,8 @@ public final class SqlCatalogue implements Catalogue {
             later.pause(),
             later.redrive(),
             later.flow(),
-            later.pauses(), later.options()),
+            later.pauses(),
+            later.options()),
         layout.partitions(row),
         row.getInt(12),
         times.read(row, 13));

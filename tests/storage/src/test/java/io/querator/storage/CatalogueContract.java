@@ -2,7 +2,6 @@ package io.querator.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.storage.catalog.QueueOptions;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.Location;
@@ -13,6 +12,7 @@ import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.Pause;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.catalog.QueueOptions;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.catalog.Redrive;
 import io.querator.storage.catalog.Redrive.Kept;
@@ -86,7 +86,9 @@ public abstract class CatalogueContract {
             partitions == 0 ? Pause.NONE : new Pause(true, false, "'until' \"four\" \\ 😀"),
             partitions == 0 ? null : redrive(partitions),
             flow(partitions),
-            partitions == 0 ? PauseHistory.NONE : PAUSES, new QueueOptions(true, Map.of("Team", "a 😀", "empty", ""), Map.of("DelaySeconds", "5"))),
+            partitions == 0 ? PauseHistory.NONE : PAUSES,
+            new QueueOptions(
+                true, Map.of("Team", "a 😀", "empty", ""), Map.of("DelaySeconds", "5"))),
         records,
         partitions + 1,
         Instant.EPOCH);

@@ -7,10 +7,10 @@ import static io.querator.storage.Samples.positions;
 import static io.querator.storage.Samples.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
+import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
@@ -157,7 +157,8 @@ abstract class SubqueuesContract extends ContractPart {
     Opened opened = opened();
     StoredItem row = item(opened, 1);
     ItemExtra small = ItemExtra.of(Map.of("note", "é 😀")).withPriority(1);
-    var attribute = new ItemAttributes.Attribute("a", "String", "x".repeat(ItemAttributes.SMALL_EXTRA_BYTES));
+    var attribute =
+        new ItemAttributes.Attribute("a", "String", "x".repeat(ItemAttributes.SMALL_EXTRA_BYTES));
     ItemExtra large = small.with(new ItemAttributes(List.of(attribute), "", ""));
     committed(batch(opened).items(new StoredItem(row.head(), row.content().with(large))));
 

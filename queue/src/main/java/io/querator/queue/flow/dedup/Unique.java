@@ -9,10 +9,11 @@ import static java.util.Objects.requireNonNull;
 /// @param replace whether the new item replaces a waiting duplicate instead of being skipped
 /// @param maxDelayMicros how long repeated replacement may delay the item, counted from when the
 ///   first item was produced; 0 means no limit
-/// @param partitionKey empty, or a key that is compared with those of all the tenant's groups in the
-///   partition. It is not stored with the item, so it works only with [While#WITHIN] and without
-///   `replace`
-public record Unique(While during, long windowMicros, boolean replace, long maxDelayMicros, String partitionKey) {
+/// @param partitionKey empty, or a key that is compared with those of all the tenant's groups in
+///   the partition. It is not stored with the item, so it works only with [While#WITHIN] and
+///   without `replace`
+public record Unique(
+    While during, long windowMicros, boolean replace, long maxDelayMicros, String partitionKey) {
   public static final Unique WAITING = new Unique(While.WAITING, 0, false, 0);
   public static final Unique DONE = new Unique(While.NOT_DONE, 0, false, 0);
 

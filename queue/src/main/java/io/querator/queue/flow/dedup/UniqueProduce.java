@@ -1,6 +1,5 @@
 package io.querator.queue.flow.dedup;
 
-import io.querator.storage.state.KeyHash;
 import io.querator.queue.Command;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.ItemId;
@@ -16,6 +15,7 @@ import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.UniqueRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -194,7 +194,9 @@ public final class UniqueProduce {
       waiting.putIfAbsent(GroupSearch.group(identity), head);
     }
     if (unique != null && (head.isScheduled() || unique.during() == Unique.While.WITHIN)) {
-      long until = UniqueKeys.remember(keyOf(identity, unique), head, unique.windowMicros(), moves, incoming);
+      long until =
+          UniqueKeys.remember(
+              keyOf(identity, unique), head, unique.windowMicros(), moves, incoming);
       moves.pin(identity.subqueue(), 0, until);
     }
   }

@@ -59,7 +59,8 @@ final class DividedQueue {
         false,
         new Flow(Duration.ZERO, limit, 0, List.of()),
         PauseHistory.NONE,
-        scope, false);
+        scope,
+        false);
   }
 
   FlowLimit limit() {

@@ -119,6 +119,15 @@ public final class ApiClient implements AutoCloseable {
     return answer.as(call.answer());
   }
 
+  /// Like [#ok], but always asks for the optional fields of the response.
+  public <A extends Message> A all(Call<?, A> call, MessageOrBuilder request) {
+    Answer answer = send(call, request, Encoding.any(), "application/json;fields=all");
+    if (!answer.ok()) {
+      throw new AssertionError(call.path() + " answered " + answer);
+    }
+    return answer.as(call.answer());
+  }
+
   /// Calls, in one encoding or another, and expects a refusal.
   public Reply refused(Call<?, ?> call, MessageOrBuilder request) {
     Answer answer = send(call, request);

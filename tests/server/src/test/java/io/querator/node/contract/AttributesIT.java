@@ -41,18 +41,24 @@ final class AttributesIT {
   /// Exactly 1 MiB, sorted by name, with the texts that databases might change in JSON.
   private static List<ItemAttribute> largest() {
     ItemAttribute number = text("Price", "Number.float", "01.50e3");
-    ItemAttribute string = text("origin", "String", "\"origin\": é 😀 \\u0000 \r\n\t'".repeat(10_000));
-    int used = "PriceNumber.float01.50e3originStringrawBinary".length() + string.getTextBytes().size();
+    ItemAttribute string =
+        text("origin", "String", "\"origin\": é 😀 \\u0000 \r\n\t'".repeat(10_000));
+    int used =
+        "PriceNumber.float01.50e3originStringrawBinary".length() + string.getTextBytes().size();
     byte[] bytes = new byte[Limits.ITEM_ATTRIBUTES_BYTES_MAX - used];
     new Random(1).nextBytes(bytes);
     ItemAttribute binary =
-        ItemAttribute.newBuilder().setName("raw").setType("Binary").setBytes(ByteString.copyFrom(bytes)).build();
+        ItemAttribute.newBuilder()
+            .setName("raw")
+            .setType("Binary")
+            .setBytes(ByteString.copyFrom(bytes))
+            .build();
     return List.of(number, string, binary);
   }
 
   private QueueLeaseItem receive(TestQueue queue, String leaseTimeout) {
     var request = queue.leaseRequest(1, "1m").setLeaseTimeout(leaseTimeout);
-    return api.ok(Call.QUEUE_LEASE, request).getItems(0);
+    return api.all(Call.QUEUE_LEASE, request).getItems(0);
   }
 
   @Test
@@ -76,12 +82,13 @@ final class AttributesIT {
     await().until(() -> dead.total() == 1);
     QueueLeaseItem buried = receive(dead, "1h");
     dead.release(buried.getId());
-    var redrive = api.ok(Call.QUEUE_REDRIVE, QueueRedriveRequest.newBuilder().setDeadQueue(dead.name()));
+    var redrive =
+        api.all(Call.QUEUE_REDRIVE, QueueRedriveRequest.newBuilder().setDeadQueue(dead.name()));
     await().until(() -> queue.total() == 1);
-    StorageItem exported = queue.items().getFirst();
-    QueueLeaseItem redriven = queue.leaseOne();
+    StorageItem exported = api.all(Call.STORAGE_ITEMS_LIST, queue.listRequest()).getItems(0);
+    QueueLeaseItem redriven = queue.leaseWhole();
     copy.imported(exported.toBuilder());
-    QueueLeaseItem imported = copy.leaseOne();
+    QueueLeaseItem imported = copy.leaseWhole();
 
     for (QueueLeaseItem item : List.of(first, second, buried, redriven, imported)) {
       assertThat(item.getAttributesList().equals(attributes)).as("has the attributes").isTrue();
@@ -104,17 +111,18 @@ final class AttributesIT {
   @Test
   void findsAnItemByItsMessageIdBeforeAndAfterItHasMoved() {
     TestQueue queue = server.queue();
-    Reply reply = api.ok(Call.QUEUE_PRODUCE, queue.produceRequest("a", "b"));
+    Reply reply = api.all(Call.QUEUE_PRODUCE, queue.produceRequest("a", "b"));
     String messageId = MessageId.of(reply.getIds(0));
-    var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue.name()).addTexts(messageId);
-    assertThat(api.ok(Call.STORAGE_ITEMS_SEARCH, search).getItemsList())
+    var search =
+        StorageItemsSearchRequest.newBuilder().setQueueName(queue.name()).addTexts(messageId);
+    assertThat(api.all(Call.STORAGE_ITEMS_SEARCH, search).getItemsList())
         .extracting(found -> found.getItem().getId())
         .containsExactly(reply.getIds(0));
 
-    var _ = api.ok(Call.QUEUE_LEASE, shortPoll(queue, "0s"));
+    var _ = api.all(Call.QUEUE_LEASE, shortPoll(queue, "0s"));
     await().until(() -> queue.stats(0).getTotalLeased() == 0);
 
-    assertThat(api.ok(Call.STORAGE_ITEMS_SEARCH, search).getItemsList())
+    assertThat(api.all(Call.STORAGE_ITEMS_SEARCH, search).getItemsList())
         .extracting(found -> found.getItem().getMessageId())
         .containsExactly(messageId);
   }
@@ -125,7 +133,7 @@ final class AttributesIT {
     var request = queue.produceRequest("a").setIdempotencyKey("key");
     request.getItemsBuilder(0).addAttributes(text("n", "Number", "1"));
     queue.produce(request);
-    assertThat(api.ok(Call.QUEUE_PRODUCE, request).getRepeated()).isTrue();
+    assertThat(api.all(Call.QUEUE_PRODUCE, request).getRepeated()).isTrue();
 
     request.getItemsBuilder(0).setAttributes(0, text("n", "Number", "2"));
 
@@ -137,9 +145,12 @@ final class AttributesIT {
     TestQueue queue = server.queue();
     String trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
-    queue.imported(StorageItem.newBuilder().putHeaders("a", "x".repeat(4095)).putHeaders("traceparent", trace));
+    queue.imported(
+        StorageItem.newBuilder()
+            .putHeaders("a", "x".repeat(4095))
+            .putHeaders("traceparent", trace));
 
-    assertThat(queue.leaseOne().getHeadersMap()).containsOnlyKeys("a", "traceparent");
+    assertThat(queue.leaseWhole().getHeadersMap()).containsOnlyKeys("a", "traceparent");
   }
 
   static QueueProduceItem fifo(String group, String key) {
@@ -154,14 +165,16 @@ final class AttributesIT {
   @Test
   void deduplicatesAcrossGroupsAndReturnsTheFirstId() {
     TestQueue queue = server.queue();
-    Reply first = api.ok(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(fifo("a", "key")));
+    Reply first = api.all(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(fifo("a", "key")));
     queue.complete(queue.lease(1));
 
     Reply again =
-        api.ok(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(fifo("b", "key")).addItems(fifo("b", "other")));
+        api.all(
+            Call.QUEUE_PRODUCE,
+            queue.produceRequest().addItems(fifo("b", "key")).addItems(fifo("b", "other")));
 
     assertThat(again.getDuplicatesList()).containsExactly(0);
     assertThat(again.getIds(0)).isEqualTo(first.getIds(0));
-    assertThat(queue.leaseOne().getId()).isEqualTo(again.getIds(1));
+    assertThat(queue.leaseWhole().getId()).isEqualTo(again.getIds(1));
   }
 }

@@ -623,7 +623,8 @@ record Contract(
             "{'retry_delay':'2s','retry_delay_max':'1s'}");
     delay(rules, "patience", "{'flow':{'patience':'%s'}}")
         .refuses("patience is invalid; cannot be less than '1ms'", "{'flow':{'patience':'0s'}}");
-    return FlowRules.add(rules).and(SqsFieldRules::queue)
+    return FlowRules.add(rules)
+        .and(SqsFieldRules::queue)
         .refuses(
             "reference field is invalid; cannot be greater than '2000' characters",
             "{'reference':'" + "é".repeat(1001) + "'}",
@@ -738,8 +739,7 @@ record Contract(
         .refuses("headers" + NUL, "{'items':[{'headers':{'a':'\\u0000'}}]}")
         .refuses(
             "headers is invalid; cannot be greater than '4096' bytes",
-            "{'items':[{'headers':{'a':'" + "é".repeat(2048) + "'}}]}")
-;
+            "{'items':[{'headers':{'a':'" + "é".repeat(2048) + "'}}]}");
   }
 
   private static Rules.Builder itemFlow(Rules.Builder rules) {

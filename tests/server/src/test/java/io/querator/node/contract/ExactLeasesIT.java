@@ -39,7 +39,7 @@ final class ExactLeasesIT {
   }
 
   private QueueLeaseItem receive(TestQueue queue, String leaseTimeout) {
-    return api.ok(Call.QUEUE_LEASE, shortPoll(queue, leaseTimeout)).getItems(0);
+    return api.all(Call.QUEUE_LEASE, shortPoll(queue, leaseTimeout)).getItems(0);
   }
 
   private QueueExtendedItem change(TestQueue queue, QueueLeaseItem item, String leaseTimeout) {
@@ -50,11 +50,12 @@ final class ExactLeasesIT {
             .setLeaseTimeout(leaseTimeout)
             .setExact(true)
             .setFollow(true);
-    return api.ok(Call.QUEUE_EXTEND, request).getItems(0);
+    return api.all(Call.QUEUE_EXTEND, request).getItems(0);
   }
 
   private void assertNoItems(TestQueue queue) {
-    assertThat(api.refused(Call.QUEUE_LEASE, shortPoll(queue, "").clearRequestTimeout()).getMessage())
+    assertThat(
+            api.refused(Call.QUEUE_LEASE, shortPoll(queue, "").clearRequestTimeout()).getMessage())
         .isEqualTo("request timeout; no items are in the queue, try again");
   }
 
@@ -63,7 +64,7 @@ final class ExactLeasesIT {
     TestQueue queue = server.queue(info -> info.setRequestedPartitions(3));
     assertNoItems(queue);
     queue.produce("a");
-    QueueLeaseResponse first = api.ok(Call.QUEUE_LEASE, shortPoll(queue, "0s"));
+    QueueLeaseResponse first = api.all(Call.QUEUE_LEASE, shortPoll(queue, "0s"));
 
     for (int attempt = 2; attempt <= 20; attempt++) {
       QueueLeaseItem again = receive(queue, "0s");
@@ -71,8 +72,10 @@ final class ExactLeasesIT {
       assertThat(again.getFirstLeasedAt()).isEqualTo(first.getItems(0).getLeaseDeadline());
     }
 
-    assertThat(first.getItems(0).getFirstLeasedAt()).isEqualTo(first.getItems(0).getLeaseDeadline());
-    assertThat(api.send(Call.QUEUE_COMPLETE, late(queue, first).setFollow(false)).status()).isEqualTo(400);
+    assertThat(first.getItems(0).getFirstLeasedAt())
+        .isEqualTo(first.getItems(0).getLeaseDeadline());
+    assertThat(api.send(Call.QUEUE_COMPLETE, late(queue, first).setFollow(false)).status())
+        .isEqualTo(400);
     assertThat(api.send(Call.QUEUE_COMPLETE, late(queue, first)).status()).isEqualTo(200);
     assertThat(queue.total()).isZero();
     assertNoItems(queue);
@@ -83,7 +86,9 @@ final class ExactLeasesIT {
     TestQueue queue = server.queue();
     queue.produce("a");
     QueueLeaseItem first = receive(queue, "12h");
-    assertThat(Duration.ofSeconds(first.getLeaseDeadline().getSeconds() - first.getFirstLeasedAt().getSeconds()))
+    assertThat(
+            Duration.ofSeconds(
+                first.getLeaseDeadline().getSeconds() - first.getFirstLeasedAt().getSeconds()))
         .hasHours(12);
     assertNoItems(queue);
 
@@ -94,7 +99,8 @@ final class ExactLeasesIT {
 
     assertThat(shortened.getId()).isEqualTo(first.getId());
     assertThat(shortened.getCurrentId()).isEqualTo(second.getId());
-    assertThat(shortened.getLeaseDeadline().getSeconds()).isLessThan(second.getLeaseDeadline().getSeconds());
+    assertThat(shortened.getLeaseDeadline().getSeconds())
+        .isLessThan(second.getLeaseDeadline().getSeconds());
     assertThat(queue.complete(second.getId()).status()).isEqualTo(200);
     assertThat(change(queue, first, "1h").getLost()).isTrue();
   }
@@ -104,7 +110,10 @@ final class ExactLeasesIT {
     TestQueue queue = server.queue();
     queue.produce("a");
 
-    var _ = api.ok(Call.QUEUE_PAUSE, QueuePauseRequest.newBuilder().setQueueName(queue.name()).setLease(true));
+    var _ =
+        api.all(
+            Call.QUEUE_PAUSE,
+            QueuePauseRequest.newBuilder().setQueueName(queue.name()).setLease(true));
 
     assertNoItems(queue);
   }

@@ -83,7 +83,8 @@ final class SqsFieldRules {
   }
 
   static Rules.Builder exactLease(Rules.Builder rules, String more) {
-    String range = "lease timeout is invalid; must be between '0s' and '24h' but '%s' was requested";
+    String range =
+        "lease timeout is invalid; must be between '0s' and '24h' but '%s' was requested";
     return rules
         .refuses(range.formatted("-1s"), "{" + more + "'lease_timeout':'-1s'}")
         .refuses(range.formatted("24h0m1s"), "{" + more + "'lease_timeout':'24h1s'}");
@@ -92,14 +93,17 @@ final class SqsFieldRules {
   static Rules.Builder queue(Rules.Builder rules) {
     String tags = "{'tags':{'entries':{%s}}}";
     return rules
-        .refuses(TAGS + "a queue can have 50 tags but received 51", tags.formatted(numbered(51, "'%s':''")))
+        .refuses(
+            TAGS + "a queue can have 50 tags but received 51",
+            tags.formatted(numbered(51, "'%s':''")))
         .refuses(TAGS + "cannot contain a NUL character", tags.formatted("'a':'\\u0000'"))
         .refuses(
             TAGS + "a key has 1 to 128 characters, and a value at most 256",
             tags.formatted("'':'a'"),
             tags.formatted("'" + "k".repeat(129) + "':''"),
             tags.formatted("'k':'" + "v".repeat(257) + "'"))
-        .refuses("sqs is invalid; cannot contain a NUL character", "{'sqs':{'entries':{'\\u0000':''}}}")
+        .refuses(
+            "sqs is invalid; cannot contain a NUL character", "{'sqs':{'entries':{'\\u0000':''}}}")
         .refuses(
             "sqs is invalid; cannot be greater than '65536' bytes",
             "{'sqs':{'entries':{'a':'" + "x".repeat(65_536) + "'}}}");

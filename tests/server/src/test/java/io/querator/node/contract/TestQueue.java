@@ -175,6 +175,11 @@ public final class TestQueue {
     return lease(1).getItems(0);
   }
 
+  /// Leases one item, with its optional fields.
+  QueueLeaseItem leaseWhole() {
+    return api.all(Call.QUEUE_LEASE, leaseRequest(1, "1m")).getItems(0);
+  }
+
   /// Leases what is there, perhaps nothing: then the answer is 454.
   Answer leaseNow(int batchSize) {
     return api.send(Call.QUEUE_LEASE, leaseRequest(batchSize, "20ms"));
@@ -313,7 +318,9 @@ public final class TestQueue {
 
   /// Without the fields that only some encodings have, so that items can be compared.
   private static List<StorageItem> published(List<StorageItem> items) {
-    return items.stream().map(item -> item.toBuilder().clearOrigin().clearMessageId().build()).toList();
+    return items.stream()
+        .map(item -> item.toBuilder().clearOrigin().clearMessageId().build())
+        .toList();
   }
 
   /// Imports so many items into a partition.
