@@ -242,6 +242,16 @@ dashboard:
   # restrict the API.
   hide-payloads: false
 
+# The Amazon SQS protocol, which is served on the API's port. See docs/reference/sqs.md.
+sqs:
+  # If false, the node does not answer SQS requests.
+  enabled: true
+  # The scheme and host of the queue URLs in responses, such as `https://queues.example.com`. By default, they are taken
+  # from the request's `Host` and `X-Forwarded-Proto` headers.
+  url:
+  # The twelve digits in queue URLs and ARNs. The account in a request is ignored.
+  account: "000000000000"
+
 # Clustering. A node without seed nodes runs alone and owns all partitions. See docs/operations/cluster.md.
 cluster:
   # The names and addresses of the seed nodes (the Raft voters), such as

@@ -22,6 +22,9 @@ public final class Refusals {
   private static final String INTERNAL_ERROR = "internal error, try your request again";
   private static final String NOT_FINISHED =
       "request timeout; the request was not finished in time, try again";
+  private static final String REDRIVE_RUNNING =
+      "' is under way, wait for its end or use redrives.stop";
+
   private static final Logger log = LoggerFactory.getLogger(Refusals.class);
 
   private Refusals() {}
@@ -185,6 +188,21 @@ public final class Refusals {
 
   public static ReplyException exists(String name) {
     return invalid(RefusalCode.QUEUE_EXISTS, "invalid queue; '" + name + "' already exists");
+  }
+
+  /// Returns the error for a redrive that cannot start because another one is running.
+  public static ReplyException redriveRunning(String id, String deadQueue) {
+    return invalid("redrive is invalid; '" + id + "' of '" + deadQueue + REDRIVE_RUNNING);
+  }
+
+  public static boolean isRedriveRunning(ReplyException refusal) {
+    return refusal.text().endsWith(REDRIVE_RUNNING);
+  }
+
+  /// Whether a queue was not created because of the limit of the cluster or of its namespace.
+  public static boolean isTooManyQueues(ReplyException refusal) {
+    return refusal.text().endsWith(" too many queues")
+        || refusal.text().endsWith(" too many partitions");
   }
 
   /// Returns the response to a successful change of a queue's definition, or throws the error that

@@ -5,10 +5,13 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.Placement;
+import io.querator.client.message.QueueInfo;
+import io.querator.storage.catalog.QueueRecord;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Everything about a call other than its request message: who makes it, how long it may take, and
@@ -32,6 +35,7 @@ public final class RequestContext {
   private @Nullable Consumer<Message> stream;
   private @Nullable Message decoded;
   private @Nullable RequestBody body;
+  private @Nullable Function<QueueRecord, QueueInfo> queueEdit;
   private int listed = NOT_COUNTED;
   private @Nullable CallTime time;
   private @Nullable CallAccess access;
@@ -116,6 +120,15 @@ public final class RequestContext {
     return this;
   }
 
+  /// Makes `queues.update` compute the new settings from the stored queue, so that concurrent
+  /// changes are not overwritten. The request then only names the queue.
+  ///
+  /// @param edit may run more than once, and an exception from it aborts the update
+  public RequestContext withQueueEdit(Function<QueueRecord, QueueInfo> edit) {
+    queueEdit = edit;
+    return this;
+  }
+
   /// Starts the call's clock, once its request has been read.
   void begin(Call<?, ?> call, Message request) {
     if (access != null) {
@@ -195,6 +208,11 @@ public final class RequestContext {
   /// Notifies the handler when the caller disconnects. Valid until the handler returns.
   public Disconnect disconnect() {
     return disconnect;
+  }
+
+  /// See [#withQueueEdit]. Null if the request has the new settings.
+  public @Nullable Function<QueueRecord, QueueInfo> queueEdit() {
+    return queueEdit;
   }
 
   public void reportPlacement(Placement reported) {

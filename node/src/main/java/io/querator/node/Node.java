@@ -72,6 +72,7 @@ public final class Node implements AutoCloseable {
   private final StopRequest stop = new StopRequest();
   private final Authenticator keys;
   private final ServingCheck servingCheck;
+  private final SqsWiring sqs;
   private final AuditLog audit;
   private final CountDownLatch startEnded = new CountDownLatch(1);
   private final List<Certificates> certificates = new CopyOnWriteArrayList<>();
@@ -90,6 +91,7 @@ public final class Node implements AutoCloseable {
     this.settings = settings;
     keys = new KeyAuthenticator(() -> access, AccessStart.rules(settings.access(), clock), clock);
     servingCheck = new ServingCheck(state, keys);
+    sqs = new SqsWiring(settings, servingCheck);
     audit =
         new AuditLog(metrics.access()::refused, settings.access().mode() == AccessMode.OPEN, clock);
     health = new HealthReporter(NodeVersion.text(), state, settings.health(), clock);
@@ -179,6 +181,7 @@ public final class Node implements AutoCloseable {
                   audit));
       api = calls;
       server.serve(calls);
+      sqs.serve(calls, opened);
       state.advance(Phase.JOINING);
       CompletableFuture<?> settled = opened.start();
       CompletableFuture<?> found = connection.vote(opened, allowed, limits);
@@ -315,7 +318,13 @@ public final class Node implements AutoCloseable {
             new BacklogPage(() -> service, keys),
             "/metrics",
             metricsPage());
-    return new HttpApi(pages, Map.of(), AccessStart.sites(settings), servingCheck, audit);
+    return new HttpApi(
+        pages,
+        Map.of(),
+        AccessStart.sites(settings),
+        servingCheck,
+        audit,
+        sqs.adapter(keys, metrics.sqs()));
   }
 
   private Page metricsPage() {

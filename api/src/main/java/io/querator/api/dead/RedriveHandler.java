@@ -136,9 +136,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
 
   private static void checkNoneRuns(String deadQueue, @Nullable Redrive before) {
     if (before != null && before.isRunning()) {
-      throw Refusals.invalid(
-          "redrive is invalid; '%s' of '%s' is under way, wait for its end or use redrives.stop"
-              .formatted(before.id(), deadQueue));
+      throw Refusals.redriveRunning(before.id(), deadQueue);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.api.queue;
 
+import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -13,6 +14,8 @@ import io.querator.service.catalog.DefinitionResult;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 
 /// Handles `queues.update`.
 public record UpdateQueueHandler(
@@ -23,6 +26,10 @@ public record UpdateQueueHandler(
     String name = info.getQueueName();
     QueueChecks.syntax(info);
     QueueRecord queue = queues.existing(name, context.access()).record();
+    Function<QueueRecord, QueueInfo> edit = context.queueEdit();
+    if (edit != null) {
+      return edit(name, edit, context.access());
+    }
     String before = queue.definition().deadQueue();
     checks.deadQueue(info, queue.namespace(), before, context.access());
     DefinitionResult result =
@@ -30,6 +37,22 @@ public record UpdateQueueHandler(
             .definitions()
             .update(name, stored -> checked(stored, info), deadlines.ofDefinition());
     return Refusals.changed(name, result, "");
+  }
+
+  /// See [RequestContext#withQueueEdit]. An edit that keeps the dead-letter queue succeeds even if
+  /// that queue has been deleted.
+  private Reply edit(String name, Function<QueueRecord, QueueInfo> edit, CallAccess access) {
+    Function<QueueRecord, Optional<QueueDefinition>> change =
+        stored -> {
+          QueueInfo info = edit.apply(stored);
+          String before = stored.definition().deadQueue();
+          if (!info.getDeadQueue().equals(before)) {
+            checks.deadQueue(info, stored.namespace(), before, access);
+          }
+          return Optional.of(checked(stored.definition(), info));
+        };
+    return Refusals.changed(
+        name, service.definitions().updateIfNeeded(name, change, deadlines.ofDefinition()), "");
   }
 
   QueueDefinition checked(QueueDefinition before, QueueInfo info) {

@@ -39,6 +39,7 @@ public record NodeSettings(
     TraceSettings traces,
     HealthSettings health,
     DashboardSettings dashboard,
+    SqsApiSettings sqs,
     ClusterSettings cluster) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
   private static final int STORAGES_MAX = 64;
@@ -62,6 +63,7 @@ public record NodeSettings(
           TraceSettings.DEFAULT,
           HealthSettings.DEFAULT,
           DashboardSettings.DEFAULT,
+          SqsApiSettings.DEFAULT,
           ClusterSettings.DEFAULT);
 
   public NodeSettings {
@@ -81,6 +83,7 @@ public record NodeSettings(
     requireNonNull(traces, "traces");
     requireNonNull(health, "health");
     requireNonNull(dashboard, "dashboard");
+    requireNonNull(sqs, "sqs");
     requireNonNull(cluster, "cluster");
     checkPartition(queue.partition());
     checkStorages(storages);

@@ -67,11 +67,15 @@ record Answer(Status status, Header contentType, Encoded body, List<Header> head
   }
 
   static Answer page(Page.Content page) {
+    return of(page.status(), page.type(), page.body(), page.headers());
+  }
+
+  static Answer of(int status, String contentType, byte[] body, Map<String, String> headers) {
     return new Answer(
-        Status.create(page.status()),
-        HeaderValues.create(HeaderNames.CONTENT_TYPE, page.type()),
-        new Encoded(page.body(), page.body().length),
-        page.headers().entrySet().stream()
+        Status.create(status),
+        HeaderValues.create(HeaderNames.CONTENT_TYPE, contentType),
+        new Encoded(body, body.length),
+        headers.entrySet().stream()
             .map(header -> HeaderValues.create(header.getKey(), header.getValue()))
             .toList());
   }

@@ -17,12 +17,14 @@ import io.querator.api.ReplyException;
 import io.querator.client.BodyLimit;
 import io.querator.client.Call;
 import io.querator.client.ReplyCode;
+import io.querator.connectors.sqs.SqsAdapter;
 import io.querator.node.http.transport.Connection;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,7 @@ final class Dispatcher implements HttpRouting {
   private final SiteRules sites;
   private final Authenticator authenticator;
   private final AccessObserver access;
+  private final @Nullable SqsRoute sqs;
   private final InstantSource clock;
   private final HttpSecurity security = HttpSecurity.create();
   private final ByteBudget budget;
@@ -76,6 +79,8 @@ final class Dispatcher implements HttpRouting {
     sites = api.sites();
     this.authenticator = api.authenticator();
     access = api.access();
+    SqsAdapter adapter = api.sqs();
+    sqs = adapter == null ? null : new SqsRoute(adapter, sites, settings.produceBody(), access);
     this.clock = clock;
     budget = new ByteBudget(settings.bodyBytesMax());
   }
@@ -154,6 +159,10 @@ final class Dispatcher implements HttpRouting {
   private Answer answer(Exchange exchange) {
     Accepted accepted = Accepted.JSON;
     try {
+      Optional<Answer> ofSqs = sqs == null ? Optional.empty() : sqs.answer(exchange);
+      if (ofSqs.isPresent()) {
+        return ofSqs.get();
+      }
       boolean reads = exchange.has(Method.GET) || exchange.has(Method.HEAD);
       Page page = reads ? page(exchange.path()) : null;
       if (page != null && exchange.path().startsWith(HEALTH)) {

@@ -100,6 +100,20 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
     return head.path();
   }
 
+  /// The query string as it was sent, without the `?`, or empty.
+  String query() {
+    return request.prologue().query().rawValue();
+  }
+
+  boolean isEncrypted() {
+    return connection.isSecure();
+  }
+
+  /// The client's port.
+  int port() {
+    return connection.remotePeer().port();
+  }
+
   /// Where the client wanted to go; null if it did not say.
   @Nullable Authority host() {
     return head.host();

@@ -21,6 +21,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.querator.api.quota.Quotas;
 import io.querator.client.message.Outbox;
 import io.querator.connectors.outbox.Outboxes;
+import io.querator.connectors.sqs.SqsAdapter;
 import io.querator.node.config.MetricSettings;
 import io.querator.queue.TurnObserver;
 import java.io.ByteArrayOutputStream;
@@ -51,6 +52,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final ForwardMeasures forwards = new ForwardMeasures(prometheus);
   private final FailoverMeasures failovers = new FailoverMeasures(prometheus);
   private final AccessMeasures access = new AccessMeasures(prometheus);
+  private final SqsMeasures sqs = new SqsMeasures(prometheus);
   private final Scrapes scrapes = new Scrapes(this::write);
 
   /// @param version of the build
@@ -207,6 +209,11 @@ public final class NodeMetrics implements AutoCloseable {
   /// Is to be told of every refusal because of who calls.
   public AccessMeasures access() {
     return access;
+  }
+
+  /// Counts SQS requests.
+  public SqsAdapter.Observer sqs() {
+    return sqs;
   }
 
   /// Is to be told of every failover.

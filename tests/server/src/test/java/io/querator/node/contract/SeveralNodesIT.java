@@ -69,6 +69,13 @@ class SeveralNodesIT {
   }
 
   @Nested
+  class Sqs extends SeveralNodesSqs {
+    Sqs() {
+      super(SeveralNodesIT.cluster);
+    }
+  }
+
+  @Nested
   class Peers extends SeveralNodesPeers {
     Peers() {
       super(SeveralNodesIT.cluster);

@@ -26,6 +26,7 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.connectors.sqs.SqsWire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +66,8 @@ abstract class SeveralNodesVersions extends SeveralNodes {
     var declared = QueuesPutRequest.newBuilder().setQueueName(TestServer.freshName());
     assertThat(cluster.api("a").refused(Call.QUEUES_PUT, declared).getMessage())
         .isEqualTo("queues.put cannot be used; a node of the cluster is too old");
+    assertThat(new SqsWire(cluster.api("a"), SqsWire.Format.JSON).refused("ListQueues").status())
+        .isEqualTo(503);
     assertThat(traces("a", queue)).isEmpty();
     QueueProduceItem delayed = TestQueue.item("a").toBuilder().setDelay("1h").build();
     assertThat(

@@ -1,0 +1,25 @@
+package io.querator.node.metric;
+
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.querator.connectors.sqs.SqsAdapter;
+
+/// Counts the requests of the SQS protocol. Thread-safe.
+final class SqsMeasures implements SqsAdapter.Observer {
+  private final Counter requests;
+
+  SqsMeasures(PrometheusRegistry registry) {
+    requests =
+        Counter.builder()
+            .name("sqs_requests")
+            .help("Answered SQS requests, by action and error code.")
+            .labelNames("action", "code")
+            .withoutExemplars()
+            .register(registry);
+  }
+
+  @Override
+  public void answered(String action, String code) {
+    requests.labelValues(action, code).inc();
+  }
+}
