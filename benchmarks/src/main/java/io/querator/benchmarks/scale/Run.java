@@ -3,6 +3,7 @@ package io.querator.benchmarks.scale;
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.benchmarks.scale.Usage.Counters;
 import io.querator.benchmarks.sides.LoadException;
+import io.querator.cli.bench.Options.Timing;
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.ThreadSwitches;
 import java.io.IOException;
@@ -12,16 +13,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Loads some clusters at the same time, and measures what each of them uses.
+/// Puts one workload on some clusters, and measures what each of them uses.
 final class Run implements AutoCloseable {
-  /// The load runs for this long before it is measured, so that the queue has its usual backlog.
+  /// A load runs for this long before it is measured, so that the queue has its usual backlog, and
+  /// the load that was paused for it has finished its calls.
   private static final Duration SETTLE = Duration.ofMillis(400);
 
   private static final Duration IDLE = Duration.ofSeconds(4);
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final List<Loaded> loaded = new ArrayList<>();
-
+  private final Map<Cluster, Usage> usages = new HashMap<>();
   private final Map<Cluster, Double> idleCores;
 
   private Run(Map<Cluster, Double> idleCores) {
@@ -38,6 +40,12 @@ final class Run implements AutoCloseable {
         pages.add(MetricsPage.of(node.uri()));
       }
       return Counters.of(pages);
+    }
+
+    void awaitMoreItemsThan(long items) throws InterruptedException {
+      while (traffic.items() <= items) {
+        traffic.pass(POLL);
+      }
     }
 
     Reading read() {
@@ -61,48 +69,103 @@ final class Run implements AutoCloseable {
     return cores;
   }
 
+  /// Loads all clusters at the same time, without measuring anything.
+  static void warmUp(List<Cluster> clusters, Workload workload, Duration time)
+      throws InterruptedException {
+    try (Run run = new Run(Map.of())) {
+      run.start(clusters, workload).getFirst().traffic().pass(time);
+      run.drain();
+    }
+  }
+
+  /// Loads one group of clusters at a time, while the loads of the other groups are paused.
+  ///
+  /// The speed of a virtual machine changes from one second to the next. The groups therefore take
+  /// many short turns, in an order that is reversed in every run.
+  ///
   /// @param idleCores the result of [#measureIdle]; a cluster that it lacks counts with 0
-  /// @return the usage of each cluster, in the given order
-  static List<Usage> measure(
-      List<Cluster> clusters, Workload workload, Duration time, Map<Cluster, Double> idleCores)
+  static Map<Cluster, Usage> measure(
+      List<List<Cluster>> groups, Workload workload, Timing timing, Map<Cluster, Double> idleCores)
       throws InterruptedException {
     try (Run run = new Run(idleCores)) {
-      clusters.forEach(one -> run.loaded.add(new Loaded(one, Traffic.start(one, workload))));
-      return run.measure(time);
+      List<List<Loaded>> turns = new ArrayList<>();
+      for (List<Cluster> group : groups) {
+        List<Loaded> started = run.start(group, workload);
+        run.count(started, timing.measured());
+        started.forEach(one -> one.traffic().pause().begin());
+        turns.add(started);
+      }
+      for (int i = 0; i < timing.runs(); i++) {
+        for (List<Loaded> group : i % 2 == 0 ? turns : turns.reversed()) {
+          group.forEach(one -> one.traffic().pause().end());
+          run.time(group, timing.measured());
+          group.forEach(one -> one.traffic().pause().begin());
+        }
+      }
+      run.drain();
+      return Map.copyOf(run.usages);
     }
   }
 
-  /// Each step ends on all clusters before the next one begins, so that all of them are measured
-  /// under the same load on the machine.
-  private List<Usage> measure(Duration time) throws InterruptedException {
-    for (Loaded one : loaded) {
-      while (one.traffic().items() == 0) {
-        one.traffic().pass(POLL);
-      }
+  /// Starts the loads, and waits until each of them has completed an item.
+  private List<Loaded> start(List<Cluster> clusters, Workload workload)
+      throws InterruptedException {
+    int first = loaded.size();
+    clusters.forEach(one -> loaded.add(new Loaded(one, Traffic.start(one, workload))));
+    List<Loaded> started = List.copyOf(loaded.subList(first, loaded.size()));
+    for (Loaded one : started) {
+      one.awaitMoreItemsThan(0);
     }
-    loaded.getFirst().traffic().pass(SETTLE);
-    List<Counters> countersBefore = Concurrently.map(loaded, Loaded::counters);
-    List<Reading> before = Concurrently.map(loaded, Loaded::read);
-    loaded.getFirst().traffic().pass(time);
-    for (int i = 0; i < loaded.size(); i++) {
-      while (loaded.get(i).traffic().items() == before.get(i).items()) {
-        loaded.get(i).traffic().pass(POLL); // Without items there is no cost per item.
-      }
+    return started;
+  }
+
+  /// Counts commits and calls. This takes a turn of its own, because reading the counters takes CPU
+  /// time, and because heartbeats are also counted during a pause.
+  private void count(List<Loaded> group, Duration time) throws InterruptedException {
+    group.getFirst().traffic().pass(SETTLE);
+    List<Counters> before = Concurrently.map(group, Loaded::counters);
+    pass(group, time);
+    List<Counters> after = Concurrently.map(group, Loaded::counters);
+    for (int i = 0; i < group.size(); i++) {
+      add(group.get(i), new Usage(0, 0, 0, 0, after.get(i).since(before.get(i)), 0));
     }
-    List<Reading> after = Concurrently.map(loaded, Loaded::read);
-    List<Counters> countersAfter = Concurrently.map(loaded, Loaded::counters);
+  }
+
+  /// Measures CPU time and thread switches. Each step ends on all clusters before the next one
+  /// begins, so that all of them are measured under the same load on the machine.
+  private void time(List<Loaded> group, Duration time) throws InterruptedException {
+    group.getFirst().traffic().pass(SETTLE);
+    List<Reading> before = Concurrently.map(group, Loaded::read);
+    pass(group, time);
+    List<Reading> after = Concurrently.map(group, Loaded::read);
+    for (int i = 0; i < group.size(); i++) {
+      double idle = idleCores.getOrDefault(group.get(i).cluster(), 0.0);
+      add(group.get(i), usage(before.get(i), after.get(i), idle));
+    }
+  }
+
+  /// Waits for `time`, and until each load has completed an item. Without items there is no cost
+  /// per item.
+  private static void pass(List<Loaded> group, Duration time) throws InterruptedException {
+    List<Long> before = group.stream().map(one -> one.traffic().items()).toList();
+    group.getFirst().traffic().pass(time);
+    for (int i = 0; i < group.size(); i++) {
+      group.get(i).awaitMoreItemsThan(before.get(i));
+    }
+  }
+
+  private void drain() throws InterruptedException {
     List<Long> repeated = Concurrently.map(loaded, one -> one.traffic().drain());
-    List<Usage> usages = new ArrayList<>();
     for (int i = 0; i < loaded.size(); i++) {
-      Counters counters = countersAfter.get(i).since(countersBefore.get(i));
-      double idle = idleCores.getOrDefault(loaded.get(i).cluster(), 0.0);
-      usages.add(usage(before.get(i), after.get(i), idle, counters, repeated.get(i)));
+      add(loaded.get(i), new Usage(0, 0, 0, 0, Counters.NONE, repeated.get(i)));
     }
-    return usages;
   }
 
-  private static Usage usage(
-      Reading before, Reading after, double idleCores, Counters counters, long repeated) {
+  private void add(Loaded one, Usage usage) {
+    usages.merge(one.cluster(), usage, Usage::plus);
+  }
+
+  private static Usage usage(Reading before, Reading after, double idleCores) {
     long switches = 0;
     for (int node = 0; node < after.switches().size(); node++) {
       switches += after.switches().get(node).since(before.switches().get(node));
@@ -112,8 +175,8 @@ final class Run implements AutoCloseable {
         after.cpuNanos() - before.cpuNanos(),
         Math.round(idleCores * (after.nanos() - before.nanos())),
         switches,
-        counters,
-        repeated);
+        Counters.NONE,
+        0);
   }
 
   private static long cpuNanos(Cluster cluster) {

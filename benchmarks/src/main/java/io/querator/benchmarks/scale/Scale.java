@@ -1,5 +1,7 @@
 package io.querator.benchmarks.scale;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.benchmarks.scale.Cluster.Host;
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.benchmarks.scale.ScaleReport.Row;
@@ -87,38 +89,17 @@ public final class Scale {
     int batch = options.workloads().stream().mapToInt(Workload::batch).min().orElseThrow();
     List<CallStyle> styles = options.workloads().stream().map(Workload::style).distinct().toList();
     for (CallStyle style : styles) {
-      var _ =
-          Run.measure(cold, new Workload(style, batch), time.dividedBy(styles.size()), Map.of());
+      Run.warmUp(cold, new Workload(style, batch), time.dividedBy(styles.size()));
     }
   }
 
   private Row compare(Cluster cluster, Workload workload, Map<Cluster, Double> idleCores)
       throws InterruptedException {
-    Usage clustered = Usage.NONE;
-    Usage apart = Usage.NONE;
-    for (int run = 0; run < options.timing().runs(); run++) {
-      for (List<Cluster> loaded : turns(cluster, run)) {
-        List<Usage> usages = Run.measure(loaded, workload, options.timing().measured(), idleCores);
-        for (int i = 0; i < loaded.size(); i++) {
-          if (loaded.get(i).equals(cluster)) {
-            clustered = clustered.plus(usages.get(i));
-          } else {
-            apart = apart.plus(usages.get(i));
-          }
-        }
-      }
-    }
-    return new Row(separate.size(), workload, apart, clustered);
-  }
-
-  /// Returns the groups that are loaded one after the other. Their order changes with each run, so
-  /// that a machine that becomes faster or slower favors neither side.
-  private List<List<Cluster>> turns(Cluster cluster, int run) {
-    if (options.together()) {
-      return List.of(withSeparate(cluster));
-    }
-    List<List<Cluster>> turns = List.of(List.copyOf(separate), List.of(cluster));
-    return run % 2 == 0 ? turns : turns.reversed();
+    List<List<Cluster>> groups =
+        options.together() ? List.of(withSeparate(cluster)) : List.of(separate, List.of(cluster));
+    Map<Cluster, Usage> usages = Run.measure(groups, workload, options.timing(), idleCores);
+    Usage apart = separate.stream().map(usages::get).reduce(Usage.NONE, Usage::plus);
+    return new Row(separate.size(), workload, apart, requireNonNull(usages.get(cluster)));
   }
 
   private List<Cluster> withSeparate(Cluster cluster) {

@@ -30,6 +30,9 @@ import picocli.CommandLine.Option;
 public final class ScaleFlags {
   private static final int NODES_MAX = 8;
 
+  /// A load is paused for up to two runs of the other side, and its leases must not expire.
+  private static final int SECONDS_MAX = 20;
+
   @Option(
       names = "--nodes",
       paramLabel = "N,N,…",
@@ -60,20 +63,21 @@ public final class ScaleFlags {
   @Option(
       names = "--seconds",
       paramLabel = "SECONDS",
-      description = "the length of each run; default 4")
-  private String seconds = "4";
+      description = "the length of each run, 1 to 20; default 1")
+  private String seconds = "1";
 
   @Option(
       names = "--runs",
       paramLabel = "N",
-      description = "runs of the cluster and of the separate nodes, which alternate; default 1")
-  private String runs = "1";
+      description = "runs of the cluster and of the separate nodes, which alternate; default 4")
+  private String runs = "4";
 
   @Option(
       names = "--together",
       description =
-          "load the cluster and the separate nodes at the same time, so that the noise of a busy"
-              + " machine affects both equally")
+          "load the cluster and the separate nodes at the same time. The noise of the machine then"
+              + " affects both equally, but each node gets half the CPU time, so heartbeats weigh"
+              + " twice as much")
   private boolean together;
 
   @Option(
@@ -106,6 +110,7 @@ public final class ScaleFlags {
       throw new UsageException(
           "--balance must be leastconn, roundrobin or random, not '" + balance + "'");
     }
+    NumberArgument.parse("--seconds", seconds, 1, SECONDS_MAX);
     List<Integer> batchSizes = NumberArgument.list("--batch", batches, 1, 1000);
     List<Workload> workloads =
         Stream.of(styles.split(",", -1))

@@ -6,6 +6,7 @@ import static io.querator.benchmarks.scale.Cluster.QUEUE;
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.benchmarks.sides.LoadException;
 import io.querator.cli.bench.LoadShape;
+import io.querator.cli.bench.Pause;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.ReplyCode;
@@ -33,6 +34,7 @@ final class SdkTraffic implements Traffic {
 
   private final int batch;
   private final Semaphore room;
+  private final Pause pause = new Pause();
   private final List<QueratorClient> clients = new ArrayList<>();
   private final AtomicLong produced = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
@@ -88,6 +90,7 @@ final class SdkTraffic implements Traffic {
   private void produce(QueratorClient client) throws InterruptedException {
     QueueProduceRequest request = QUEUE.produce(batch, "x".repeat(LoadShape.CYCLE_PAYLOAD_BYTES));
     while (producing) {
+      pause.await();
       if (room.tryAcquire(batch, POLL.toMillis(), TimeUnit.MILLISECONDS)) {
         client.produce(request);
         produced.addAndGet(batch);
@@ -97,6 +100,7 @@ final class SdkTraffic implements Traffic {
 
   private void consume(QueratorClient client, String id) {
     while (consuming) {
+      pause.await();
       QueueLeaseResponse held = repeating(() -> client.lease(QUEUE.lease(batch, id)));
       if (held.getItemsCount() > 0) {
         client.complete(QUEUE.complete(held.getPartition(), held.getItemsList()));
@@ -108,6 +112,7 @@ final class SdkTraffic implements Traffic {
   private void consumeWithNext(QueratorClient client, String id) {
     QueueLeaseResponse held = QueueLeaseResponse.getDefaultInstance();
     while (consuming) {
+      pause.await();
       QueueLeaseResponse before = held;
       QueueNextRequest request =
           QUEUE.next(batch, id, held.getPartition(), held.getItemsList(), List.of());
@@ -155,10 +160,16 @@ final class SdkTraffic implements Traffic {
     }
   }
 
+  @Override
+  public Pause pause() {
+    return pause;
+  }
+
   /// The result leaves out the calls that the client has repeated by itself.
   @Override
   public long drain() throws InterruptedException {
     producing = false;
+    pause.end();
     long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
     while (consumers.get() > 0) {
       if (System.nanoTime() - deadlineNanos > 0) {
@@ -173,6 +184,7 @@ final class SdkTraffic implements Traffic {
   @Override
   public void close() {
     producing = false;
+    pause.end();
     consuming = false;
     failed.cancel(false); // Ends the repetition of calls.
     clients.forEach(QueratorClient::close);

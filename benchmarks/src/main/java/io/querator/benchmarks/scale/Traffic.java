@@ -2,6 +2,7 @@ package io.querator.benchmarks.scale;
 
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.cli.bench.Load;
+import io.querator.cli.bench.Pause;
 import java.time.Duration;
 
 /// The running producers and consumers of one [Cluster]. The methods that wait throw an unchecked
@@ -26,6 +27,9 @@ interface Traffic extends AutoCloseable {
   /// Lets the load run for a while.
   void pass(Duration time) throws InterruptedException;
 
+  /// Returns the pause of the producers and consumers. [#drain] and [#close] end it.
+  Pause pause();
+
   /// Stops the producers, and waits until all their items are completed.
   ///
   /// @return how many calls were answered with 454 and repeated, as far as that is known
@@ -44,6 +48,11 @@ interface Traffic extends AutoCloseable {
     @Override
     public void pass(Duration time) throws InterruptedException {
       load.pass(time);
+    }
+
+    @Override
+    public Pause pause() {
+      return load.pause();
     }
 
     @Override

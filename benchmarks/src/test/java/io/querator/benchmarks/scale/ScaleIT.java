@@ -7,13 +7,16 @@ import io.querator.storage.embedded.TestPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 final class ScaleIT {
-  @Test
-  void comparesAClusterWithSeparateNodesAndLeavesNothing(@TempDir Path directory) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void comparesAClusterWithSeparateNodesAndLeavesNothing(boolean together, @TempDir Path directory)
+      throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/sbin/haproxy")), "HAProxy is not installed");
     TestPrograms.provide();
     ScaleOptions options =
@@ -23,8 +26,8 @@ final class ScaleIT {
             "--calls=plain,sdk-next",
             "--balance=roundrobin",
             "--warm-up=0",
-            "--runs=1",
-            "--together",
+            "--runs=2",
+            "--together=" + together,
             "--directory=" + directory);
 
     ScaleReport report = Scale.measure(options, _ -> {});

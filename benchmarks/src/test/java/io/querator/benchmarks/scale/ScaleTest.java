@@ -35,6 +35,7 @@ final class ScaleTest {
   @ParameterizedTest
   @CsvSource({
     "--nodes=9, from 1 to 8",
+    "--seconds=21, from 1 to 20",
     "--calls=grpc, 'plain, next, sdk and sdk-next'",
     "--balance=source, 'leastconn, roundrobin or random'"
   })

@@ -44,6 +44,7 @@ public final class Load implements AutoCloseable {
   private final String payload;
   private final Latencies latencies = new Latencies();
   private final Semaphore room;
+  private final Pause pause = new Pause();
   private final AtomicLong produced = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
   private final AtomicLong extended = new AtomicLong();
@@ -220,6 +221,7 @@ public final class Load implements AutoCloseable {
     byte[] same = codec.produce(request);
     Pace pace = new Pace(shape.callsPerSecond(batch), offset, System.nanoTime());
     while (producing) {
+      pause.await();
       if (shape.isBalanced() && !room.tryAcquire(batch, ROOM_MILLIS, TimeUnit.MILLISECONDS)) {
         continue;
       }
@@ -250,7 +252,10 @@ public final class Load implements AutoCloseable {
 
   private void consume(Caller caller, String client) throws IOException {
     new Consumer(caller, requests, shape, latencies, batch, client, this::completed)
-        .run(() -> consuming);
+        .run(() -> {
+          pause.await();
+          return consuming;
+        });
   }
 
   private void completed(int items) {
@@ -259,6 +264,11 @@ public final class Load implements AutoCloseable {
     if (shape.mode() == Mode.CONSUME && all >= shape.conditions().depth()) {
       exhausted.complete(null);
     }
+  }
+
+  /// Returns the pause of the producers and consumers. [#end] and [#close] end it.
+  public Pause pause() {
+    return pause;
   }
 
   Latencies latencies() {
@@ -304,6 +314,7 @@ public final class Load implements AutoCloseable {
   /// @throws BenchException if they do not end, or a worker has failed
   public void end() throws InterruptedException {
     producing = false;
+    pause.end();
     await(producers, DRAIN);
     if (shape.isBalanced()) {
       long deadlineNanos = System.nanoTime() + DRAIN.toNanos();
@@ -348,6 +359,7 @@ public final class Load implements AutoCloseable {
   public void close() {
     producing = false;
     consuming = false;
+    pause.end();
     for (HttpConnection connection : connections) {
       try {
         connection.close();
