@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
 record Authority(String host, int port) {
   private static final Pattern TEXT = Pattern.compile("(\\[[^]]*]|[^:\\[]*)(?::([0-9]{0,5}))?");
 
-  /// Nearly each request names the host of the one before. Any thread replaces it.
+  /// The last two texts that were parsed. Nearly all requests name either the address for clients
+  /// or the address for other nodes. Any thread may replace them.
   private static volatile @Nullable Parsed last;
+
+  private static volatile @Nullable Parsed beforeLast;
 
   private record Parsed(String text, Authority authority) {}
 
@@ -23,7 +26,11 @@ record Authority(String host, int port) {
   static Authority parse(String text) {
     Parsed known = last;
     if (known == null || !known.text.equals(text)) {
+      known = beforeLast;
+    }
+    if (known == null || !known.text.equals(text)) {
       known = new Parsed(text, read(text));
+      beforeLast = last;
       last = known;
     }
     return known.authority;

@@ -268,8 +268,10 @@ public final class LeaseCalls {
   private @Nullable LeaseAnswer awaitLocal(Waiter waiter, long begun, long deadline) {
     long until = begun + Math.min(LOCAL_MICROS, (deadline - begun) / 2);
     LeaseAnswer got = null;
+    long look = LOOK_MICROS;
     while (got == null && mayWait(until, LOOK_MICROS) && (hasReady() || room.isTaken(waiter))) {
-      got = await(waiter.answer(), LOOK_MICROS);
+      got = await(waiter.answer(), Math.min(look, remaining(until)));
+      look *= 2; // Each check costs two thread switches.
     }
     return got;
   }

@@ -8,6 +8,7 @@ import io.querator.storage.Micros;
 import io.querator.storage.Parallel;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// Runs work where a partition is: on this node if it owns the partition, and otherwise on the
 /// owner. Thread-safe; all methods block. Deadlines are microseconds since 1970.
@@ -92,7 +92,14 @@ public final class PartitionRouter {
 
   /// The other nodes that own some of these partitions.
   public List<NodeId> ownersOf(List<PartitionSlot> slots) {
-    return slots.stream().flatMap(slot -> Stream.ofNullable(slot.owner())).distinct().toList();
+    List<NodeId> owners = new ArrayList<>();
+    for (PartitionSlot slot : slots) {
+      NodeId owner = slot.owner();
+      if (owner != null && !owners.contains(owner)) {
+        owners.add(owner);
+      }
+    }
+    return owners;
   }
 
   /// Asks all other nodes in parallel, once each.
