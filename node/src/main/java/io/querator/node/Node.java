@@ -10,6 +10,7 @@ import io.querator.client.Permission;
 import io.querator.client.TlsFiles;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.connectors.outbox.Outboxes;
+import io.querator.connectors.sqs.signature.SignatureAuthenticator;
 import io.querator.dashboard.Dashboard;
 import io.querator.node.access.AuditLog;
 import io.querator.node.access.GuardedPage;
@@ -19,7 +20,6 @@ import io.querator.node.config.NodeSettings;
 import io.querator.node.health.HealthReporter;
 import io.querator.node.health.NodeState;
 import io.querator.node.health.NodeState.Phase;
-import io.querator.node.http.Authenticator;
 import io.querator.node.http.HttpApi;
 import io.querator.node.http.HttpLoad;
 import io.querator.node.http.HttpServer;
@@ -70,7 +70,7 @@ public final class Node implements AutoCloseable {
   private final NodeMetrics metrics = new NodeMetrics(NodeVersion.text());
   private final HealthReporter health;
   private final StopRequest stop = new StopRequest();
-  private final Authenticator keys;
+  private final KeyAuthenticator keys;
   private final ServingCheck servingCheck;
   private final SqsWiring sqs;
   private final AuditLog audit;
@@ -324,7 +324,7 @@ public final class Node implements AutoCloseable {
         AccessStart.sites(settings),
         servingCheck,
         audit,
-        sqs.adapter(keys, metrics.sqs()));
+        sqs.adapter(new SignatureAuthenticator(keys, WallClock.system()), metrics.sqs()));
   }
 
   private Page metricsPage() {

@@ -1,16 +1,12 @@
 package io.querator.node;
 
 import io.querator.api.Api;
-import io.querator.api.Caller;
 import io.querator.api.Refusals;
 import io.querator.api.queue.QueueDirectory;
 import io.querator.connectors.sqs.SqsAdapter;
 import io.querator.connectors.sqs.SqsAuthenticator;
-import io.querator.connectors.sqs.SqsError;
 import io.querator.connectors.sqs.SqsSettings;
 import io.querator.node.config.NodeSettings;
-import io.querator.node.http.Authenticator;
-import io.querator.node.http.RequestHeaders;
 import io.querator.service.NodeService;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +23,8 @@ final class SqsWiring {
   }
 
   /// Returns null if the protocol is turned off.
-  @Nullable SqsAdapter adapter(Authenticator keys, SqsAdapter.Observer metrics) {
-    return settings.sqs().enabled()
-        ? new SqsAdapter(withoutKeysOnly(keys), this::backend, metrics)
-        : null;
-  }
-
-  private static SqsAuthenticator withoutKeysOnly(Authenticator keys) {
-    return _ -> {
-      Caller caller = keys.authenticate(RequestHeaders.NONE);
-      if (caller.enforced()) {
-        throw SqsError.ACCESS_DENIED.because("This node requires API keys.");
-      }
-      return _ -> caller;
-    };
+  @Nullable SqsAdapter adapter(SqsAuthenticator authenticator, SqsAdapter.Observer metrics) {
+    return settings.sqs().enabled() ? new SqsAdapter(authenticator, this::backend, metrics) : null;
   }
 
   /// Must be called before the node begins to serve.

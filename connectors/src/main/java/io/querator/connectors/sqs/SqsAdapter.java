@@ -107,14 +107,15 @@ public final class SqsAdapter {
     private @Nullable SqsResponse admit() {
       request.checkOrigin();
       String authorization = request.header("Authorization");
-      if (!post && authorization == null) {
-        // An image on any web page can make a browser send a GET, but not with this header.
+      boolean signed = authorization != null && authorization.startsWith("AWS4-");
+      if (!post && !signed) {
+        // An image on any web page can make a browser send a GET. The browser may add a proxy's
+        // credentials, but never a signature.
         throw new ReplyException(
             ReplyCode.FORBIDDEN,
             RefusalCode.FOREIGN_SITE,
-            "access denied; a GET request needs the header Authorization, sign it or use POST");
+            "access denied; a GET request must be signed; sign it or use POST");
       }
-      boolean signed = authorization != null && authorization.startsWith("AWS4-");
       if (protocol == Protocol.QUERY && !signed && !QueryForm.hasAction(form())) {
         return null;
       }

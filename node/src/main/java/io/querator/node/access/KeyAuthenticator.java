@@ -11,8 +11,10 @@ import io.querator.access.Rights;
 import io.querator.api.Caller;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.client.AwsAccessKeyId;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
+import io.querator.connectors.sqs.signature.SigningKeys;
 import io.querator.node.http.Authenticator;
 import io.querator.node.http.RequestHeaders;
 import java.time.Duration;
@@ -25,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds out by the header `Authorization` who calls.
 ///
 /// On an open node it only tells who it is: nothing in that header is a reason to refuse a call.
-public final class KeyAuthenticator implements Authenticator {
+///
+/// It also supplies the keys with which the signatures of SQS requests are verified.
+public final class KeyAuthenticator implements Authenticator, SigningKeys {
   private static final String ANONYMOUS = User.ANONYMOUS.username();
   private static final Pattern BEARER = Pattern.compile("(?i:bearer)(?:\\s+|$)");
 
@@ -46,15 +50,57 @@ public final class KeyAuthenticator implements Authenticator {
 
   @Override
   public Caller authenticate(RequestHeaders headers) {
-    AccessData known = data.get();
     String given = headers.value("Authorization").orElse(null);
-    if (!rules.needed()) {
-      return known == null ? Caller.ANYONE : welcomed(known, given);
+    if (rules.needed()) {
+      return recognised(loaded(), given);
     }
-    if (known == null || !known.isLoaded()) {
+    AccessData known = data.get();
+    return known == null ? Caller.ANYONE : welcomed(known, given);
+  }
+
+  @Override
+  public Caller anonymous() {
+    return anonymous(loaded());
+  }
+
+  @Override
+  public String secretOf(AwsAccessKeyId id) {
+    AccessData known = loaded();
+    String locator = id.locator();
+    String adminHash = rules.adminHash(locator).orElse(null);
+    if (adminHash != null) {
+      return decrypt(id, adminHash);
+    }
+    ApiKey key = known.book().keyByLocator(locator);
+    if (key == null && rules.needed() && !known.book().isDeletedLocator(locator)) {
+      catchUp(known);
+      key = known.book().keyByLocator(locator);
+    }
+    if (key == null) {
+      throw new ReplyException(AccessRefusal.unknownKey());
+    }
+    String secret = decrypt(id, key.hash());
+    checkValid(Rights.of(known.book(), key, rules.scopedReachSystem()));
+    return secret;
+  }
+
+  /// Every modified id must get the same error by the same path. See [AwsAccessKeyId#decrypt].
+  private static String decrypt(AwsAccessKeyId id, String hash) {
+    return KeyText.decrypt(id, hash)
+        .orElseThrow(() -> new ReplyException(AccessRefusal.unknownKey()));
+  }
+
+  @Override
+  public Caller callerWith(String apiKey) {
+    return withKey(loaded(), apiKey);
+  }
+
+  private AccessData loaded() {
+    AccessData known = data.get();
+    if (known == null || (rules.needed() && !known.isLoaded())) {
       throw Refusals.starting();
     }
-    return recognised(known, given);
+    return known;
   }
 
   private Caller recognised(AccessData known, @Nullable String given) {
@@ -80,22 +126,30 @@ public final class KeyAuthenticator implements Authenticator {
       throw malformed("api key is invalid");
     }
     if (key == null && rules.needed() && !known.book().isDeletedKey(hash)) {
-      // another node may have made it just now
-      if (!known.catchUp(CATCH_UP)) {
-        throw Refusals.notReady();
-      }
+      catchUp(known);
       key = known.book().keyByHash(hash);
     }
     if (key == null) {
       throw new ReplyException(AccessRefusal.unknownKey());
     }
     Caller caller = caller(known, key);
-    AccessRefusal invalidity = caller.rights().invalidity(clock.instant());
+    checkValid(caller.rights());
+    known.uses().note(key.id());
+    return caller;
+  }
+
+  /// Reads the latest changes, because another node may have created an unknown key just now.
+  private static void catchUp(AccessData known) {
+    if (!known.catchUp(CATCH_UP)) {
+      throw Refusals.notReady();
+    }
+  }
+
+  private void checkValid(Rights rights) {
+    AccessRefusal invalidity = rights.invalidity(clock.instant());
     if (invalidity != null) {
       throw new ReplyException(invalidity);
     }
-    known.uses().note(key.id());
-    return caller;
   }
 
   private Caller anonymous(AccessData known) {

@@ -246,8 +246,8 @@ class SqsTransportIT extends BothProtocols {
               + "?Action=ReceiveMessage&AttributeName=SenderId&MessageSystemAttributeNames.1=SentTimestamp";
 
       Answer unsigned = query.http().get(send);
-      query.result("SendMessage", query.http().get(send, "Authorization", "any"));
-      Answer received = query.http().get(receive, "Authorization", "any");
+      query.result("SendMessage", query.http().get(send, "Authorization", "AWS4-HMAC-SHA256 any"));
+      Answer received = query.http().get(receive, "Authorization", "AWS4-HMAC-SHA256 any");
 
       assertThat(query.failure(unsigned).code()).isEqualTo("AccessDenied");
       JsonNode message = query.result("ReceiveMessage", received).at("/Messages/0");

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What pages may do to a node by the browser of somebody who reaches it.
 @ExtendWith(SharedServer.class)
@@ -33,6 +35,18 @@ class BrowserIT {
             .then(answer => answer.status, error => String(error));
       }
       """;
+
+  private static final String SQS_FORM =
+      """
+      ([method, action]) => {
+        const form = Object.assign(document.createElement('form'), {method, action});
+        form.innerHTML = '<input name="Action" value="DeleteQueue">';
+        document.body.appendChild(form).submit();
+      }
+      """;
+
+  private static final String SQS_IMAGE =
+      "src => new Promise(onerror => Object.assign(new Image(), {onerror, src})).then(() => 0)";
 
   private static @Nullable Browser browser;
 
@@ -63,9 +77,8 @@ class BrowserIT {
         .status();
   }
 
-  @Test
-  void keepsAQueueThatAPageOfAnotherSiteDeletes() throws IOException {
-    String queue = server.queue().name();
+  /// Runs `test` while the tab shows a page of another site, which is served on loopback.
+  private void onAnotherSite(Runnable test) throws IOException {
     HttpServer site =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     site.createContext(
@@ -79,14 +92,88 @@ class BrowserIT {
     site.start();
     try {
       tab.navigate("http://127.0.0.1:" + site.getAddress().getPort());
-
-      Object seen = tab.evaluate(DELETE, List.of(server.uri().toString(), "no-cors", queue));
-
-      assertThat(seen).as("a page sees nothing of another site's answer").isEqualTo(0);
-      assertThat(info(queue)).isEqualTo(200);
+      test.run();
     } finally {
       site.stop(0);
     }
+  }
+
+  /// Submits an SQS form that deletes the queue, and returns the status of the response.
+  private int submitSqsForm(String method, String queue) {
+    String url = server.uri() + "/000000000000/" + queue;
+    return tab.waitForResponse(
+            response -> response.url().startsWith(url),
+            () -> tab.evaluate(SQS_FORM, List.of(method, url)))
+        .status();
+  }
+
+  /// Shows an image whose URL deletes the queue, and waits until the browser has given it up.
+  private void showSqsImage(String queue) {
+    tab.evaluate(SQS_IMAGE, server.uri() + "/000000000000/" + queue + "?Action=DeleteQueue");
+  }
+
+  @Test
+  void keepsAQueueThatAPageOfAnotherSiteDeletes() throws IOException {
+    String queue = server.queue().name();
+
+    onAnotherSite(() ->
+        assertThat(tab.evaluate(DELETE, List.of(server.uri().toString(), "no-cors", queue)))
+            .as("a page sees nothing of another site's answer")
+            .isEqualTo(0));
+
+    assertThat(info(queue)).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"post", "get"})
+  void keepsAQueueThatAnSqsFormOfAnotherSiteDeletes(String method) throws IOException {
+    String queue = server.queue().name();
+
+    onAnotherSite(() -> assertThat(submitSqsForm(method, queue)).isEqualTo(403));
+
+    assertThat(info(queue)).isEqualTo(200);
+  }
+
+  @Test
+  void letsAnSqsFormOfItsOwnPageDeleteAQueue() {
+    String queue = server.queue().name();
+    tab.navigate(server.uri().resolve("/health").toString());
+
+    assertThat(submitSqsForm("post", queue)).isEqualTo(200);
+
+    assertThat(info(queue)).isEqualTo(400);
+  }
+
+  @Test
+  void keepsAQueueThatAnImageOfAnotherSiteDeletes() throws IOException {
+    String queue = server.queue().name();
+
+    onAnotherSite(() -> showSqsImage(queue));
+
+    assertThat(info(queue)).isEqualTo(200);
+  }
+
+  /// Over plain HTTP to a host other than localhost, an image request does not say which site made
+  /// it. Behind a proxy with a password, the browser also adds `Authorization` by itself.
+  @Test
+  void keepsAQueueUnlessTheSqsGetThatDeletesItIsSigned() {
+    String queue = server.queue().name();
+    String target = "/000000000000/" + queue + "?Action=DeleteQueue";
+
+    try (ApiClient browserLike = new ApiClient(server::uri)) {
+      assertThat(browserLike.get(target).status()).isEqualTo(403);
+      assertThat(browserLike.get(target, "Authorization", "Basic YTpi").status()).isEqualTo(403);
+      for (String method : List.of("HEAD", "OPTIONS")) {
+        Answer answer =
+            browserLike.exchange(method, target, new byte[0], "Origin", "http://127.0.0.1:1");
+        assertThat(answer.status()).isEqualTo(404);
+        assertThat(answer.header("Access-Control-Allow-Origin")).isEmpty();
+      }
+    }
+    assertThat(info(queue)).isEqualTo(200);
+
+    assertThat(new SqsSigner(server, "any", "thing").get(target).status()).isEqualTo(200);
+    assertThat(info(queue)).isEqualTo(400);
   }
 
   @Test
