@@ -108,9 +108,10 @@ public final class Controller {
     return resting != null && routine;
   }
 
-  /// Whether a node has missed a renewal. One that was never heard of has time from the beginning.
+  /// Whether a node has missed a renewal, or has sent none to this leader yet. An election usually
+  /// means that a node has died, so a new leader checks the nodes' ports without waiting.
   public boolean isSilent(NodeId node, long nowNanos) {
-    return nowNanos - heardAt(node) >= SILENCE_NANOS;
+    return !heardAt.containsKey(node) || nowNanos - heardAt(node) >= SILENCE_NANOS;
   }
 
   private long heardAt(NodeId node) {

@@ -79,6 +79,16 @@ class ControllerTest {
   }
 
   @Test
+  void takesANodeForSilentUntilItsFirstRenewalAndAfterAMissedOne() {
+    assertThat(controller.isSilent(NODE, 0)).isTrue();
+
+    controller.heard(renewal(), MILLI);
+
+    assertThat(controller.isSilent(NODE, Controller.SILENCE_NANOS)).isFalse();
+    assertThat(controller.isSilent(NODE, Controller.SILENCE_NANOS + MILLI)).isTrue();
+  }
+
+  @Test
   void evictsWhoRefusesTwiceInARow() {
     assertThat(controller.refused(NODE, INCARNATION)).isEmpty();
     controller.heard(renewal(), 0);
