@@ -18,22 +18,23 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /// Keeps the processors of a cluster busy, and measures for how long each partition is not served.
 ///
 /// Each client produces, leases and completes ten items in a closed loop. The clients are divided
-/// evenly among the nodes, as behind a least-connections load balancer. In addition, one probe for
-/// each partition extends a lease ten times a second. A partition counts as served whenever a
-/// complete or an extension in that partition is acknowledged. All callers are platform threads, so
-/// the measurement does not depend on this JVM's scheduler of virtual threads.
+/// evenly among the nodes, as behind a least-connections load balancer. In addition, each partition
+/// has one probe for each node, which extends a lease every 400 ms. A single probe would report the
+/// time that it spends in one slow node as a time in which its partition is not served. A partition
+/// counts as served whenever a complete or an extension in that partition is acknowledged. All
+/// callers are platform threads, so the measurement does not depend on this JVM's scheduler of
+/// virtual threads.
 final class SaturatingLoad implements AutoCloseable {
   private static final int BATCH = 10;
   private static final String TIMEOUT = "10s";
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE = Duration.ofMillis(400);
+  private static final int NODES_MAX = 4;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int RETRY = 454;
 
@@ -65,11 +66,12 @@ final class SaturatingLoad implements AutoCloseable {
       held.add(queue.lease(1));
     }
     Arrays.fill(servedAt, System.nanoTime());
-    AtomicInteger turn = new AtomicInteger();
-    held.forEach(leased -> repeat(turn::getAndIncrement, api -> probe(api, leased)));
+    for (int i = 0; i < NODES_MAX; i++) {
+      int node = i;
+      held.forEach(leased -> repeat(node, api -> probe(api, leased)));
+    }
     for (int i = 0; i < clients; i++) {
-      int client = i;
-      repeat(() -> client, this::work);
+      repeat(i, this::work);
     }
   }
 
@@ -83,10 +85,10 @@ final class SaturatingLoad implements AutoCloseable {
     return now.get(Math.floorMod(choice, now.size()));
   }
 
-  private void repeat(IntSupplier choice, Consumer<ApiClient> step) {
+  private void repeat(int choice, Consumer<ApiClient> step) {
     Runnable loop =
         () -> {
-          try (ApiClient api = new ApiClient(() -> node(choice.getAsInt()))) {
+          try (ApiClient api = new ApiClient(() -> node(choice))) {
             while (!closed) {
               step.accept(api);
             }
