@@ -39,9 +39,12 @@ class SaturatedClusterIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Path LOG = Path.of("target", "saturated-cluster.log");
 
-  /// The nodes use the launcher's collector and both compilers, unlike the nodes of other tests.
+  /// Unlike the nodes of other tests, these use the launcher's collector, both compilers and the
+  /// start-up cache's profiles.
   private static final Map<String, String> AS_IN_PRODUCTION =
-      Map.of("_JAVA_OPTIONS", "-Xmx1g -XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC");
+      Map.of(
+          "_JAVA_OPTIONS",
+          "-Xmx1g -XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -XX:+AOTReplayTraining");
 
   @Test
   void servesEveryPartitionWithinFourSeconds() throws IOException, InterruptedException {
