@@ -54,8 +54,8 @@ final class ReceiveAction {
       Session session, QueueLeaseRequest.Builder request, Duration wait) {
     long deadline = System.nanoTime() + wait.toNanos();
     try {
-      return session
-          .retry(() -> session.attempt(Call.QUEUE_LEASE, until(request, deadline)), true)
+      return FailoverRetry.REAL_TIME
+          .run(() -> session.attempt(Call.QUEUE_LEASE, until(request, deadline)), true, wait)
           .getItemsList();
     } catch (ReplyException e) {
       if (NativeErrors.is(e, RefusalCode.NO_ITEMS) || NativeErrors.is(e, RefusalCode.STOPPING)) {

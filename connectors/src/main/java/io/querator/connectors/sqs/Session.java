@@ -11,21 +11,15 @@ import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueInfo;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Gives the action of one authenticated request access to the node: it looks up queues and makes
-/// native calls with the caller's rights.
-///
-/// AWS SDKs stop retrying before a failover has ended, so a session repeats a call for up to ten
-/// seconds while its partition is not served. Only the request's thread uses a session.
+/// native calls with the caller's rights. Calls are repeated during a failover, see
+/// [FailoverRetry]. Only the request's thread uses a session.
 final class Session {
   /// The `request_timeout` of the native calls that do not wait for items.
   static final String CALL_TIMEOUT = "10s";
-
-  private static final Duration RETRY_PERIOD = Duration.ofSeconds(10);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final SqsAdapter.Backend backend;
   private final SqsRequest request;
@@ -141,23 +135,6 @@ final class Session {
   ///
   /// @param idempotent whether to also repeat an attempt that may have taken effect
   <T> T retry(Supplier<T> attempt, boolean idempotent) {
-    long begun = System.nanoTime();
-    ReplyException uncertain = null;
-    while (true) {
-      try {
-        return attempt.get();
-      } catch (ReplyException e) {
-        uncertain = NativeErrors.mayHaveRun(e) ? e : uncertain;
-        if (!NativeErrors.isTransient(e)) {
-          throw e;
-        }
-        if ((uncertain != null && !idempotent)
-            || System.nanoTime() - begun > RETRY_PERIOD.toNanos()
-            || Thread.currentThread().isInterrupted()) {
-          throw uncertain != null ? uncertain : e;
-        }
-      }
-      LockSupport.parkNanos(RETRY_DELAY.toNanos());
-    }
+    return FailoverRetry.REAL_TIME.run(attempt, idempotent, Duration.ZERO);
   }
 }

@@ -112,7 +112,7 @@ class SqsTransportIT extends BothProtocols {
     SqsTestQueue queue = queue();
 
     assertThat(queue.refusedSend("a".repeat(5_000_000)))
-        .isEqualTo(Failure.invalid("request body exceeds 5MB limit"));
+        .isEqualTo(Failure.invalid("request body exceeds 5.0MB limit"));
   }
 
   @Test
@@ -152,6 +152,20 @@ class SqsTransportIT extends BothProtocols {
     }
 
     assertThat(queue.receive()).isEmpty();
+  }
+
+  @Test
+  void refusesHalfOfASurrogatePair() {
+    SqsTestQueue queue = queue();
+    String json = "{\"QueueUrl\":\"" + queue.name() + "\",\"MessageBody\":\"\\ud83d\"}";
+    String handle = json.replace("MessageBody", "ReceiptHandle");
+    try (SqsWire wire = new SqsWire(server::uri, Format.JSON)) {
+      Answer send = wire.sendRaw("SendMessage", json.getBytes(UTF_8));
+      Answer delete = wire.sendRaw("DeleteMessage", handle.getBytes(UTF_8));
+
+      assertThat(wire.failure(send).code()).isEqualTo("InvalidMessageContents");
+      assertThat(wire.failure(delete).code()).isEqualTo("ReceiptHandleIsInvalid");
+    }
   }
 
   @Test
