@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
+import { readAttributes } from "./attributes.js";
 import { Client } from "./client.js";
 import { checkProduce, checkRequest, checkSchedule, demand, Refused } from "./fake-checks.js";
 import type { NewItem } from "./items.js";
@@ -149,11 +150,13 @@ function recorded({
   unique,
   unique_key,
   max_delay,
+  attributes,
   ...labels
 }: QueueProduceItem): NewItem {
   return {
     payload: decode({ data: dataOf({ bytes, utf8 }), encoding }),
     ...labels,
+    ...(attributes && { attributes: readAttributes(attributes) }),
     ...(delay && { delayMs: parseDuration(delay) }),
     ...(unique && { unique: unique === "waiting" || unique === "done" ? unique : parseDuration(unique) }),
     ...(unique_key && { uniqueKey: unique_key }),

@@ -2,6 +2,7 @@
 export { Client, type ProduceOptions } from "./client.js";
 export type { ClientOptions, TlsOptions } from "./settings.js";
 export { Worker, type WorkerOptions } from "./worker.js";
+export { type Attribute } from "./attributes.js";
 export { type Item, type ItemOptions, type NewItem, type Produced, Cancelled, type CancelReason } from "./items.js";
 export { outboxRow, type OutboxRow } from "./outbox.js";
 export { GiveBack, Reject, RetryLater, type Counts, type Verdict } from "./verdicts.js";

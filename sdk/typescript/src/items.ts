@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
+import { readAttributes, writeAttributes, type Attribute } from "./attributes.js";
 import type { QueueLeaseItem, QueueProduceItem } from "./messages.js";
 import { checkOptions, finite, type OptionNames } from "./options.js";
 import { encode } from "./payloads.js";
@@ -13,6 +14,8 @@ export interface ItemOptions {
   reference?: string;
   /** Carried with the item. Names consist of `a-z`, `0-9` and `-`; 4 KiB in all. */
   headers?: Readonly<Record<string, string>>;
+  /** Up to 10 typed values of 1 MiB in all (SQS: message attributes). */
+  attributes?: Readonly<Record<string, string | number | bigint | Uint8Array | Attribute>>;
   /** Hides the item for so long. */
   delayMs?: number;
   /** Hides the item until then, by the node's clock. */
@@ -73,6 +76,10 @@ export interface Item<T = unknown> {
   readonly reference: string;
   readonly encoding: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** The typed values that the producer set (SQS: message attributes). */
+  readonly attributes: Readonly<Record<string, Attribute>>;
+  /** The `MessageId` in the SQS API. Empty unless the item has attributes or the queue has SQS settings. */
+  readonly messageId: string;
   /** From 1, which is leased first, to 5. */
   readonly priority: number;
   readonly tenant: string;
@@ -105,6 +112,7 @@ export const ITEM_OPTIONS: OptionNames<ItemOptions> = {
   kind: true,
   reference: true,
   headers: true,
+  attributes: true,
   delayMs: true,
   at: true,
   priority: true,
@@ -131,6 +139,7 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
     kind,
     reference,
     headers: headers && { ...headers },
+    attributes: item.attributes && writeAttributes(item.attributes),
     delay: optionalDuration("delayMs", item.delayMs),
     enqueue_at: at?.toISOString(),
     priority: finite("priority", priority ?? undefined),
@@ -182,6 +191,8 @@ export function readItem(queue: string, partition: number, leased: QueueLeaseIte
     reference: leased.reference ?? "",
     encoding: leased.encoding ?? "",
     headers: leased.headers ?? {},
+    attributes: leased.attributes ? readAttributes(leased.attributes) : {},
+    messageId: leased.message_id ?? "",
     priority: leased.priority ?? 3,
     tenant: leased.tenant ?? "",
     group: leased.group ?? "",

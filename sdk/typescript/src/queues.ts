@@ -33,6 +33,10 @@ export interface QueueOptions {
    * `updateQueue` also replaces the pauses. Default: no limits, and equal weights.
    */
   flow?: Flow;
+  /** Deletes expired items instead of dead-lettering them. Default: false. */
+  dropExpired?: boolean;
+  /** Replaces the queue's tags, which are for your own use. */
+  tags?: Readonly<Record<string, string>>;
 }
 
 /** The backlog of a queue, summed over all nodes. */
@@ -65,6 +69,8 @@ const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
   retryDelayMs: true,
   retryDelayMaxMs: true,
   flow: true,
+  dropExpired: true,
+  tags: true,
 };
 
 /** Returns only the fields that `options` sets. */
@@ -82,6 +88,8 @@ export function writeQueue(name: string, options: QueueOptions): QueueInfo {
     retry_delay: optionalDuration("retryDelayMs", options.retryDelayMs ?? undefined),
     retry_delay_max: optionalDuration("retryDelayMaxMs", options.retryDelayMaxMs ?? undefined),
     flow: options.flow && writeFlow(options.flow),
+    drop_expired: options.dropExpired,
+    tags: options.tags && { entries: { ...options.tags } },
   };
   const given = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null);
   return Object.fromEntries(given) as unknown as QueueInfo;

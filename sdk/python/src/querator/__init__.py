@@ -1,6 +1,7 @@
 """Client and worker for Querator, a work queue over HTTP."""
 
 from ._async_client import AsyncClient
+from ._attributes import Attribute
 from ._client import Client
 from ._errors import QueratorError
 from ._flow import Flow, Tenant
@@ -15,6 +16,7 @@ from ._worker import Worker
 
 __all__ = [
     "AsyncClient",
+    "Attribute",
     "CancelReason",
     "Cancelled",
     "Client",

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Literal
 
+from ._attributes import Attributes
 from ._connection import AsyncConnection, Call, Json, named_call
 from ._durations import Duration
 from ._errors import QueratorError
@@ -21,6 +22,7 @@ from ._queues import (
     read_stats,
     stats_call,
     write_create,
+    write_options,
     write_settings,
     write_update,
 )
@@ -54,6 +56,7 @@ class AsyncClient(Configured):
         kind: str = "",
         reference: str = "",
         headers: Mapping[str, str] | None = None,
+        attributes: Attributes | None = None,
         delay: Duration | datetime | None = None,
         priority: int | None = None,
         tenant: str = "",
@@ -70,6 +73,7 @@ class AsyncClient(Configured):
             kind=kind,
             reference=reference,
             headers=headers,
+            attributes=attributes,
             delay=delay,
             priority=priority,
             tenant=tenant,
@@ -104,6 +108,8 @@ class AsyncClient(Configured):
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
         flow: Flow | None = None,
+        drop_expired: bool | None = None,
+        tags: Mapping[str, str] | None = None,
     ) -> PutResult:
         """Declares a queue, as `Client.put_queue` does."""
         durations = {
@@ -113,6 +119,7 @@ class AsyncClient(Configured):
             "retry_delay_max": retry_delay_max,
         }
         settings = write_settings(dead_queue, partitions, max_attempts, flow, **durations)
+        settings |= write_options(drop_expired, tags)
         return await declare(self.call, name, settings)
 
     async def create_queue(

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Literal
 
+from ._attributes import Attributes
 from ._blocking import BlockingConnection, finish
 from ._connection import Call, Json, named_call
 from ._durations import Duration
@@ -21,6 +22,7 @@ from ._queues import (
     read_stats,
     stats_call,
     write_create,
+    write_options,
     write_settings,
     write_update,
 )
@@ -75,6 +77,7 @@ class Client(Configured):
         kind: str = "",
         reference: str = "",
         headers: Mapping[str, str] | None = None,
+        attributes: Attributes | None = None,
         delay: Duration | datetime | None = None,
         priority: int | None = None,
         tenant: str = "",
@@ -96,6 +99,7 @@ class Client(Configured):
             kind=kind,
             reference=reference,
             headers=headers,
+            attributes=attributes,
             delay=delay,
             priority=priority,
             tenant=tenant,
@@ -138,6 +142,8 @@ class Client(Configured):
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
         flow: Flow | None = None,
+        drop_expired: bool | None = None,
+        tags: Mapping[str, str] | None = None,
     ) -> PutResult:
         """Creates a queue, or applies the settings that you give to an existing one. Call it at every start.
 
@@ -151,6 +157,8 @@ class Client(Configured):
         - `expire_timeout`: how long an item is kept. Default: 30 days.
         - `retry_delay`: the first back-off, by default a second. It doubles up to `retry_delay_max`, an hour.
         - `flow`: replaces all limits and tenant rules. Paused tenants stay paused; `set_flow` resumes them.
+        - `drop_expired`: deletes expired items instead of dead-lettering them. Default: false.
+        - `tags`: replaces the queue's tags, which are for your own use.
         """
         durations = {
             "lease_timeout": lease_timeout,
@@ -159,6 +167,7 @@ class Client(Configured):
             "retry_delay_max": retry_delay_max,
         }
         settings = write_settings(dead_queue, partitions, max_attempts, flow, **durations)
+        settings |= write_options(drop_expired, tags)
         return finish(declare(self._call_without_suspending, name, settings))
 
     def create_queue(

@@ -9,6 +9,7 @@ from typing import Any
 
 import httpx
 
+from ._attributes import read_attributes
 from ._blocking import finish
 from ._connection import Json
 from ._durations import parse
@@ -141,6 +142,7 @@ def _recorded(fields: Mapping[str, Any]) -> NewItem:
         kind=fields.get("kind", ""),
         reference=fields.get("reference", ""),
         headers=fields.get("headers"),
+        attributes=read_attributes(fields.get("attributes", ())) or None,
         delay=at or _seconds(fields, "delay"),
         priority=fields.get("priority"),
         tenant=fields.get("tenant", ""),

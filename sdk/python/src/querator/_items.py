@@ -7,6 +7,7 @@ from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
 from typing import Any, Generic, Literal, TypeVar
 
+from ._attributes import Attribute, Attributes, read_attributes, write_attributes
 from ._durations import Duration, as_text, seconds
 from ._payloads import to_json
 
@@ -28,6 +29,8 @@ class NewItem:
     """Your own name for the item, such as an order number."""
     headers: Mapping[str, str] | None = None
     """Carried with the item. Names consist of `a-z`, `0-9` and `-`; 4 KiB in all."""
+    attributes: Attributes | None = None
+    """Up to 10 typed values of 1 MiB in all (SQS: message attributes): text, numbers or bytes."""
     delay: Duration | datetime | None = None
     """Hides the item for so long, or until a time, which must have a time zone."""
     priority: int | None = None
@@ -106,6 +109,10 @@ class Item(Generic[T]):
     """From 1, which is leased first, to 5."""
     tenant: str = field(default="", kw_only=True)
     group: str = field(default="", kw_only=True)
+    attributes: Mapping[str, Attribute] = field(default_factory=dict, kw_only=True, repr=False)
+    """The typed values that the producer set (SQS: message attributes)."""
+    message_id: str = field(default="", kw_only=True)
+    """The `MessageId` in the SQS API. Empty unless the item has attributes or the queue has SQS settings."""
     cancelled: CancelReason | None = None
     """`lease-lost`, `stopping` or `max-runtime` once the handler should stop. Its result is then ignored."""
     _wake: threading.Event = field(default_factory=threading.Event, repr=False)
@@ -142,6 +149,8 @@ def write_item(item: NewItem) -> dict[str, Any]:
         fields["reference"] = item.reference
     if item.headers:
         fields["headers"] = dict(item.headers)
+    if item.attributes:
+        fields["attributes"] = write_attributes(item.attributes)
     if item.priority is not None:
         fields["priority"] = item.priority
     if isinstance(item.delay, datetime):
@@ -192,4 +201,6 @@ def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any
         priority=fields.get("priority", 3),
         tenant=fields.get("tenant", ""),
         group=fields.get("group", ""),
+        attributes=read_attributes(fields["attributes"]) if "attributes" in fields else {},
+        message_id=fields.get("message_id", ""),
     )

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Literal, TypedDict
 
+from ._attributes import Attributes
 from ._durations import Duration
 from ._items import NewItem, write_item
 from ._payloads import to_json
@@ -29,6 +30,7 @@ def outbox_row(
     kind: str = "",
     reference: str = "",
     headers: Mapping[str, str] | None = None,
+    attributes: Attributes | None = None,
     delay: Duration | datetime | None = None,
     priority: int | None = None,
     tenant: str = "",
@@ -49,6 +51,7 @@ def outbox_row(
         kind=kind,
         reference=reference,
         headers=headers,
+        attributes=attributes,
         delay=delay,
         priority=priority,
         tenant=tenant,

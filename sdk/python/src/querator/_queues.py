@@ -1,5 +1,6 @@
 """Settings and statistics of queues."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal, cast
 from urllib.parse import quote
@@ -62,6 +63,14 @@ def write_settings(
         fields |= {"max_attempts": max_attempts, "count_retries": max_attempts > 0}
     if flow is not None:
         fields["flow"] = write_flow(flow)
+    return fields
+
+
+def write_options(drop_expired: bool | None, tags: Mapping[str, str] | None) -> Json:
+    """Like `write_settings`, for the settings that nodes before 0.3.0 do not have."""
+    fields: Json = {} if drop_expired is None else {"drop_expired": drop_expired}
+    if tags is not None:
+        fields["tags"] = {"entries": dict(tags)}
     return fields
 
 

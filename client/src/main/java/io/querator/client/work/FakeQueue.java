@@ -142,6 +142,7 @@ public final class FakeQueue implements Producer {
         .setReference(item.getReference())
         .setEncoding(item.getEncoding())
         .putAllHeaders(item.getHeadersMap())
+        .addAllAttributes(item.getAttributesList())
         .setPriority(item.hasPriority() ? item.getPriority() : Limits.PRIORITY_DEFAULT)
         .setTenant(item.getTenant())
         .setGroup(item.getGroup().isEmpty() ? item.getUniqueKey() : item.getGroup())

@@ -3,10 +3,13 @@ package io.querator.client.work;
 import com.google.protobuf.Timestamp;
 import io.querator.client.Limits;
 import io.querator.client.http.Threads;
+import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueLeaseItem;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -78,6 +81,19 @@ public final class Item<T> {
 
   public Map<String, String> headers() {
     return leased.getHeadersMap();
+  }
+
+  /// The typed values that its producer set (SQS: message attributes), by name.
+  public Map<String, ItemAttribute> attributes() {
+    Map<String, ItemAttribute> byName = new TreeMap<>();
+    leased.getAttributesList().forEach(one -> byName.put(one.getName(), one));
+    return Collections.unmodifiableMap(byName);
+  }
+
+  /// The `MessageId` in the SQS API. Empty unless the item has attributes or its queue has SQS
+  /// settings.
+  public String messageId() {
+    return leased.getMessageId();
   }
 
   /// From 1, which is leased first, to 5.

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
+import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueProduceItem;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,6 +73,36 @@ public final class NewItem {
   public NewItem header(String name, String value) {
     return new NewItem(
         message.toBuilder().putHeaders(name, encodable("header " + name, value)), key);
+  }
+
+  /// Adds an attribute of the type `String` (SQS: message attribute). An item may have 10
+  /// attributes of 1 MiB in all.
+  public NewItem attribute(String name, String value) {
+    String text = encodable("attribute " + name, value);
+    return attribute(
+        ItemAttribute.newBuilder().setName(name).setType("String").setText(text).build());
+  }
+
+  /// Adds an attribute of the type `Number`.
+  public NewItem attribute(String name, Number value) {
+    return attribute(
+        ItemAttribute.newBuilder()
+            .setName(name)
+            .setType("Number")
+            .setText(value.toString())
+            .build());
+  }
+
+  /// Adds an attribute of the type `Binary`, with a copy of `value`.
+  public NewItem attribute(String name, byte[] value) {
+    ByteString bytes = ByteString.copyFrom(value);
+    return attribute(
+        ItemAttribute.newBuilder().setName(name).setType("Binary").setBytes(bytes).build());
+  }
+
+  /// Adds an attribute of any type, such as one from [Item#attributes()].
+  public NewItem attribute(ItemAttribute attribute) {
+    return new NewItem(message.toBuilder().addAttributes(attribute), key);
   }
 
   /// From 1, which is leased first, to 5; without it 3.

@@ -6,10 +6,12 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.opentelemetry.context.Context;
+import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueProduceItem;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,16 @@ public record OutboxRow(
   }
 
   private static Object jsonValue(Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(OutboxRow::jsonValue).toList();
+    }
+    if (value instanceof ItemAttribute attribute) {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      attribute
+          .getAllFields()
+          .forEach((field, part) -> fields.put(field.getJsonName(), jsonValue(part)));
+      return fields;
+    }
     if (value instanceof ByteString bytes) {
       return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }

@@ -40,6 +40,18 @@ final class OutboxRowTest {
   }
 
   @Test
+  void putsAttributesIntoTheOptionsAsTheApiWritesThem() {
+    NewItem item = NewItem.text("a").attribute("n", 3).attribute("raw", new byte[] {-1});
+
+    assertThat(OutboxRow.of("q", item).options())
+        .contains(
+            """
+            "attributes":[{"name":"n","type":"Number","text":"3"},\
+            {"name":"raw","type":"Binary","bytes":"/w=="}]\
+            """);
+  }
+
+  @Test
   void putsAPayloadThatATextColumnCannotHoldIntoTheOptions() {
     assertThat(OutboxRow.of("q", NewItem.bytes(new byte[] {-1}).encoding("image/png")))
         .isEqualTo(
