@@ -121,12 +121,22 @@ function attempts({ attempts: here = 0, max_attempts, dead_from, dead_attempts }
   return `${here}${max_attempts ? ` of ${max_attempts}` : ''}`;
 }
 
+const ATTRIBUTE_SHOWN = 1000;
+
+/** Shows the start of the value, with bytes in base64. @param {NonNullable<QueueItem['item']['attributes']>[number]} one @param {boolean} hides */
+function attribute({ name, type, text, bytes }, hides) {
+  const value = text ?? bytes ?? '';
+  const start = value.length > ATTRIBUTE_SHOWN ? `${value.slice(0, ATTRIBUTE_SHOWN)}…` : value;
+  return html`<dt><bdi>${name}</bdi></dt><dd class="mono"><bdi>${hides ? 'hidden' : start}</bdi> (<bdi>${type}</bdi>)</dd>`;
+}
+
 /** @param {QueueItem} found @param {boolean} hides */
 const facts = ({ item, partition = 0 }, hides) => html`<section class="part" aria-labelledby="facts">
   <header><h2 id="facts">Details</h2></header>
   <dl class="facts">
     <dt>Id</dt><dd class="mono">${item.id}</dd>
     ${item.origin && item.origin !== item.id ? html`<dt>First id</dt><dd class="mono">${item.origin}</dd>` : nothing}
+    ${item.message_id ? html`<dt>SQS MessageId</dt><dd class="mono">${item.message_id}</dd>` : nothing}
     <dt>Partition</dt><dd>${partition}</dd>
     ${item.tenant ? html`<dt>Tenant</dt><dd><bdi>${item.tenant}</bdi></dd>` : nothing}
     ${item.group ? html`<dt>Group</dt><dd><bdi>${item.group}</bdi></dd>` : nothing}
@@ -134,6 +144,9 @@ const facts = ({ item, partition = 0 }, hides) => html`<section class="part" ari
     <dt>Attempts</dt><dd>${attempts(item)}</dd>
     ${item.encoding ? html`<dt>Encoding</dt><dd>${item.encoding}</dd>` : nothing}
     ${Object.entries(item.headers ?? {}).map(([name, value]) => html`<dt>${name}</dt><dd class="mono">${hides ? 'hidden' : value}</dd>`)}
+    ${item.deduplication_id ? html`<dt>Deduplication id</dt><dd class="mono"><bdi>${item.deduplication_id}</bdi></dd>` : nothing}
+    ${item.trace_header ? html`<dt>AWS trace header</dt><dd class="mono"><bdi>${item.trace_header}</bdi></dd>` : nothing}
+    ${(item.attributes ?? []).map((one) => attribute(one, hides))}
   </dl>
 </section>`;
 

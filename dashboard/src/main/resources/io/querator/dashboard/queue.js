@@ -98,7 +98,8 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
   <dl class="facts">
     ${info.namespace === SYSTEM ? nothing : html`<dt>Namespace</dt><dd><bdi>${info.namespace}</bdi></dd>`}
     <dt>Lease</dt><dd>${duration(info.lease_timeout)}</dd>
-    <dt>Items expire</dt><dd>after ${duration(info.expire_timeout)}</dd>
+    <dt>Items expire</dt><dd>after ${duration(info.expire_timeout)}${info.drop_expired ? ', and are then deleted' : ''}</dd>
+    ${info.tags ? html`<dt>Tags</dt><dd>${Object.entries(info.tags.entries ?? {}).map(([key, value]) => html`<div><bdi>${key}</bdi>: <bdi>${value}</bdi></div>`)}</dd>` : nothing}
     <dt>Attempts</dt><dd>${info.max_attempts ? `${number(info.max_attempts)}, then dead-lettered` : 'no limit'}</dd>
     <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : html`<b class="warn">nowhere: they are deleted</b>`}</dd>
     ${info.retry_delay ? html`<dt>Retried</dt><dd>after up to ${duration(info.retry_delay)}${info.retry_factor ? `, times ${info.retry_factor} for each failure` : ''}</dd>` : nothing}

@@ -2,12 +2,15 @@ package io.querator.cli.item;
 
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.shell.Column;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.NumberArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueItem;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +41,9 @@ public final class ItemsCommand extends NodeCommand {
           "attempts lists up to 1000 items with the most attempts; default: by partition and id")
   private @Nullable String sort;
 
+  @Option(names = "--attributes", description = "show each item's SQS MessageId and attributes")
+  private boolean attributes;
+
   public ItemsCommand(Shell shell) {
     super(shell);
   }
@@ -45,7 +51,7 @@ public final class ItemsCommand extends NodeCommand {
   @Override
   public Integer call() {
     NumberArgument.within("--limit", limit, 0, Integer.MAX_VALUE);
-    Listing<QueueItem> listing = new Listing<>(output(), ItemSelection.COLUMNS, ItemJson::of);
+    Listing<QueueItem> listing = new Listing<>(output(), columns(), ItemJson::of);
     if (sort != null) {
       return listSorted(sort, listing);
     }
@@ -55,6 +61,17 @@ public final class ItemsCommand extends NodeCommand {
       output().note("there are more than these " + limit + "; --limit 0 lists all");
     }
     return ExitStatus.OK;
+  }
+
+  private List<Column<QueueItem>> columns() {
+    List<Column<QueueItem>> columns = new ArrayList<>(ItemSelection.COLUMNS);
+    if (attributes) {
+      columns.add(Column.fixed("MESSAGE ID", found -> found.getItem().getMessageId()));
+      columns.add(
+          Column.text(
+              "ATTRIBUTES", found -> String.join(", ", AttributeTexts.of(found.getItem()))));
+    }
+    return columns;
   }
 
   private int listSorted(String by, Listing<QueueItem> listing) {

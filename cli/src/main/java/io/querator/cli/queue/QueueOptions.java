@@ -4,6 +4,7 @@ import io.querator.cli.text.UsageException;
 import io.querator.client.GoDuration;
 import io.querator.client.message.QueuesPutRequest;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -98,6 +99,20 @@ final class QueueOptions {
       description = "free text, such as the team that owns the queue")
   private @Nullable String reference;
 
+  @Option(
+      names = "--drop-expired",
+      paramLabel = "BOOL",
+      arity = "1",
+      description =
+          "whether to delete expired items instead of dead-lettering them; new queues: false")
+  private @Nullable Boolean dropExpired;
+
+  @Option(
+      names = "--tag",
+      paramLabel = "KEY=VALUE",
+      description = "a tag for your own use; repeat it for several, which replace all earlier tags")
+  private @Nullable Map<String, String> tags;
+
   /// Whether any of the flow settings is given.
   boolean hasFlow() {
     return patience != null || groupBatch != null || !limits.isEmpty();
@@ -130,6 +145,8 @@ final class QueueOptions {
     Optional.ofNullable(partitions).ifPresent(queue::setRequestedPartitions);
     Optional.ofNullable(noDeadQueue ? "" : deadQueue).ifPresent(queue::setDeadQueue);
     Optional.ofNullable(reference).ifPresent(queue::setReference);
+    Optional.ofNullable(dropExpired).ifPresent(queue::setDropExpired);
+    Optional.ofNullable(tags).ifPresent(given -> queue.getTagsBuilder().putAllEntries(given));
     return queue;
   }
 

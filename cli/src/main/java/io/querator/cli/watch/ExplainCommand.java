@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.item.AttributeTexts;
 import io.querator.cli.item.ItemJson;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.CommandFailure;
@@ -13,6 +14,7 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueOverview;
+import io.querator.client.message.StorageItem;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -58,7 +60,12 @@ public final class ExplainCommand extends NodeCommand {
       Failures.print(answer.getFigures().getFailures(), output());
       LineupTable.print(answer.getLineup(), output());
     }
-    String error = answer.getItem().getItem().getError();
+    StorageItem item = answer.getItem().getItem();
+    if (item.getAttributesCount() > 0) {
+      output().line("Its SQS MessageId is " + item.getMessageId() + ", and its attributes are:");
+      AttributeTexts.of(item).forEach(text -> output().line("  " + text));
+    }
+    String error = item.getError();
     if (!error.isEmpty()) {
       output().line("Its last error:");
       error.lines().forEach(line -> output().line("  " + line.replace("\t", "    ")));

@@ -108,6 +108,27 @@ final class CommandsIT {
   }
 
   @Test
+  void showsAndCopiesTheAttributesOfAnItem() {
+    user.ok("queues put typed --tag team=shop --drop-expired true");
+    user.ok("queues put typed-copy");
+    String line =
+        """
+        {"utf8": "a", "attributes": [{"name": "note", "type": "String", "text": "two\\nlines"},
+          {"name": "raw", "type": "Binary", "bytes": "AP8="}]}\
+        """;
+    user.pipe(line.getBytes(UTF_8), "import typed").with(0);
+
+    user.pipe(user.ok("export typed").out().getBytes(UTF_8), "import typed-copy").with(0);
+
+    String messageId = user.items("typed-copy", "message_id").getFirst();
+    String id = user.items("typed-copy", "id").getFirst();
+    String[] shown = {messageId, "note=two\\nlines", "raw=AP8= (Binary)"};
+    assertThat(user.ok("explain typed-copy", id).out()).contains(shown);
+    assertThat(user.ok("items typed-copy --attributes -o tsv").out()).contains(shown);
+    assertThat(user.ok("queues info typed").out()).contains("shop", "drop_expired");
+  }
+
+  @Test
   void importsEveryExportedItemWithItsUniqueKey() {
     user.ok("queues put unique");
     user.ok("queues put rekeyed");

@@ -11,6 +11,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.querator.client.Call;
+import io.querator.client.MessageId;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.NamespaceInfo;
 import io.querator.client.message.QueueFlow;
@@ -200,6 +201,25 @@ class DashboardIT {
 
     tab.awaitText("Details");
     assertThat(tab.text("main")).contains("no such mailbox");
+    delete(queue);
+  }
+
+  @Test
+  void showsTheMessageIdAndAttributesOfAnItemAsText() {
+    TestQueue queue = server.queue();
+    QueueProduceItem.Builder item = TestQueue.item("a").toBuilder();
+    item.addAttributesBuilder().setName(MARKUP).setType("String.html").setText(MARKUP + " value");
+    queue.produce(item.build());
+    String id = queue.items().getFirst().getId();
+
+    tab.open("#/queues");
+    tab.press(queue.name());
+    tab.press("Items");
+    tab.press(id);
+
+    tab.awaitText("SQS MessageId");
+    assertThat(tab.text("[aria-labelledby=facts]"))
+        .contains(MessageId.of(id), MARKUP + " value (String.html)");
     delete(queue);
   }
 
