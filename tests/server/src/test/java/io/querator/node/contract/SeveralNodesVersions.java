@@ -154,6 +154,7 @@ abstract class SeveralNodesVersions extends SeveralNodes {
     assertThat(cluster.api("a").refused(Call.QUEUES_UPDATE, update).getMessage())
         .startsWith("tenants with the same hash cannot have separate rules");
     refusesTheCallsAboutFailingWork(schedules.queue().name());
+    refusesTheFieldsForSqs(schedules.queue());
     schedules.queue().delete();
     assertThat(cluster.stop("f", "TERM")).isZero();
     awaitLevel(level);
@@ -212,6 +213,20 @@ abstract class SeveralNodesVersions extends SeveralNodes {
   }
 
   /// An older owner would ignore the new filters, and redrive every item.
+  private void refusesTheFieldsForSqs(TestQueue queue) {
+    ApiClient api = cluster.api("a");
+    var traced = QueueProduceItem.newBuilder().setTraceHeader("Root=1");
+    assertThat(
+            List.of(
+                api.refused(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(traced)),
+                api.refused(Call.QUEUE_LEASE, ExactLeasesIT.shortPoll(queue, "1s")),
+                api.refused(Call.QUEUE_COMPLETE, QueueCompleteRequest.newBuilder().setFollow(true)),
+                api.refused(Call.QUEUE_EXTEND, QueueExtendRequest.newBuilder().setExact(true)),
+                api.refused(Call.QUEUES_UPDATE, queue.info().toBuilder().setDropExpired(true))))
+        .extracting(Reply::getMessage)
+        .allMatch(message -> message.endsWith("a node of the cluster is too old"));
+  }
+
   private void refusesTheCallsAboutFailingWork(String queue) {
     var redrive = QueueRedriveRequest.newBuilder().setDeadQueue(queue);
     var search = StorageItemsSearchRequest.newBuilder().setQueueName(queue);

@@ -68,6 +68,23 @@ abstract class SeveralNodesWorkers extends SeveralNodes {
   }
 
   @Test
+  void findsAndFollowsAnItemWithExactLeasesThroughAnyNode() {
+    TestQueue queue = queue("a");
+    queue.produce(AttributesIT.fifo("a", "key"));
+    List<QueueLeaseResponse> leases = new ArrayList<>();
+
+    for (int i = 0; i < 9; i++) {
+      leases.add(
+          cluster.api(NODES.get(i % 3)).ok(Call.QUEUE_LEASE, ExactLeasesIT.shortPoll(queue, "0s")));
+    }
+    NODES.forEach(node -> on(node, queue).produce(AttributesIT.fifo("a", "key")));
+    var _ = cluster.api("c").ok(Call.QUEUE_COMPLETE, ExactLeasesIT.late(queue, leases.getFirst()));
+
+    assertThat(leases.getLast().getItems(0).getAttempts()).isEqualTo(9);
+    assertThat(queue.total()).isZero();
+  }
+
+  @Test
   void pausesAndResumesOnAllNodesFromTheAnswerOn() {
     TestQueue queue = queue("a");
     IntStream.range(0, PARTITIONS).forEach(partition -> queue.imported(partition, 1));
