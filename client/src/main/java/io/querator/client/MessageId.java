@@ -8,6 +8,8 @@ import java.util.UUID;
 
 /// Derives the `MessageId` under which the SQS API shows an item.
 public final class MessageId {
+  private static final int LENGTH = 36;
+
   private MessageId() {}
 
   /// Returns the first 16 bytes of the SHA-256 of `origin`, formatted as a version 4 UUID.
@@ -18,6 +20,11 @@ public final class MessageId {
     long withVersion = (hash.getLong() & ~0xF000L) | 0x4000L;
     long withVariant = (hash.getLong() & ~(3L << 62)) | 1L << 63;
     return new UUID(withVersion, withVariant).toString();
+  }
+
+  /// Whether `text` is the message id of the item with this origin. Most texts need no hash.
+  public static boolean isOf(String text, String origin) {
+    return text.length() == LENGTH && text.equals(of(origin));
   }
 
   private static MessageDigest sha256() {

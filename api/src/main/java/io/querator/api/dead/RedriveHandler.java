@@ -16,7 +16,6 @@ import io.querator.client.message.QueueRedriveResponse;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.Redrive;
 import io.querator.storage.catalog.Redrive.Progress;
@@ -66,8 +65,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
       context.access().markDryRun();
       return RedriveMessages.sum(partition.readEach(queue, request, context));
     }
-    long waiting =
-        service.stats().of(queue).partitions().stream().mapToLong(PartitionReport::waiting).sum();
+    long waiting = service.stats().waiting(queue);
     Redrive redrive = requested.withWaitingAtStart(Math.clamp(waiting, 0, Integer.MAX_VALUE));
     var _ =
         Refusals.changed(

@@ -152,7 +152,9 @@ record ItemQuery(
     String id = listed.id().toString();
     String noted = listed.item().extra().origin();
     String origin = noted.isEmpty() ? id : noted;
-    List<String> ids = List.of(id, origin, MessageId.of(origin));
-    return texts.stream().allMatch(text -> payload.contains(text) || ids.contains(text));
+    List<String> ids = List.of(id, origin);
+    return texts.stream()
+        .allMatch(
+            text -> payload.contains(text) || ids.contains(text) || MessageId.isOf(text, origin));
   }
 }

@@ -54,7 +54,7 @@ public record LeaseHandler(
     if (!request.getNoWait()) {
       return lease(queue, waiter, LeaseWait.until(deadline), context);
     }
-    ShortPoll poll = new ShortPoll(queues.service().stats(), queue);
+    ShortPoll poll = new ShortPoll(() -> queues.service().stats().supply(queue));
     try {
       return lease(queue, waiter, poll.until(deadline), context);
     } catch (ReplyException e) {

@@ -121,6 +121,14 @@ public final class ClusterStats {
         .reduce(QueueActivity.here(queue, reach), QueueActivity::and);
   }
 
+  /// Counts the waiting items of a queue. Only the owners are asked, once each, so a partition that
+  /// is changing owners is left out.
+  public long waiting(ServedQueue queue) {
+    return gather(queue, router.ownersOf(queue.partitions())).stats().partitions().stream()
+        .mapToLong(PartitionReport::waiting)
+        .sum();
+  }
+
   /// Where a lease request can get items now. Both sets have the indexes of partitions.
   ///
   /// @param deliverable the partitions that have an item which can be leased
