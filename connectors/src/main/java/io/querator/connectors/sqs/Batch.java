@@ -108,7 +108,7 @@ final class Batch {
             .put("Id", entry.id)
             .put("Code", entry.failure.error().code())
             .put("Message", entry.failure.text())
-            .put("SenderFault", true);
+            .put("SenderFault", entry.failure.error().isSenderFault());
       }
     }
     return result;

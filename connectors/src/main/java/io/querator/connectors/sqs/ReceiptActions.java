@@ -1,19 +1,23 @@
 package io.querator.connectors.sqs;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.querator.api.ReplyException;
 import io.querator.api.queue.QueueDirectory;
 import io.querator.client.Call;
 import io.querator.client.Permission;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendedItem;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The actions that take receipt handles: deleting messages, which is `queue.complete`, and
@@ -54,35 +58,46 @@ final class ReceiptActions {
   private static void one(Session session, Parameters parameters, boolean changes) {
     SqsQueue queue = session.queue(parameters, Permission.QUEUE_COMPLETE);
     Receipt receipt = read(session, queue, parameters, changes);
-    Set<String> lost = execute(session, queue, receipt.operation(), Set.of(receipt.handle().id()));
-    SqsException failure = failure(receipt, lost);
+    NativeCall call =
+        new NativeCall(session, queue, receipt.operation(), List.of(receipt.handle()));
+    call.execute();
+    SqsException failure = call.failure(receipt.handle());
     if (failure != null) {
       throw failure;
     }
   }
 
+  /// If the first native call fails, so does the request, because SDKs retry requests but not
+  /// entries. If a later one fails, its entries and all that remain are reported as failed.
   private static ObjectNode batch(Session session, Parameters parameters, boolean changes) {
     SqsQueue queue = session.queue(parameters, Permission.QUEUE_COMPLETE);
     Batch batch =
         Batch.read(changes ? "ChangeMessageVisibilityBatch" : "DeleteMessageBatch", parameters);
-    Map<Batch.Entry, Receipt> receipts =
-        batch.convert(entry -> read(session, queue, entry, changes));
-    Map<Operation, Set<String>> idsByOperation = new LinkedHashMap<>();
-    for (Receipt receipt : receipts.values()) {
-      idsByOperation
-          .computeIfAbsent(receipt.operation(), _ -> new LinkedHashSet<>())
-          .add(receipt.handle().id());
-    }
-    idsByOperation.forEach((operation, ids) -> {
-      Set<String> lost = execute(session, queue, operation, ids);
-      receipts.forEach((entry, receipt) -> {
-        SqsException failure =
-            receipt.operation().equals(operation) ? failure(receipt, lost) : null;
-        if (failure != null) {
-          entry.fail(failure);
+    Map<Operation, Map<Batch.Entry, ReceiptHandle>> groups = new LinkedHashMap<>();
+    batch
+        .convert(entry -> read(session, queue, entry, changes))
+        .forEach((entry, receipt) ->
+            groups
+                .computeIfAbsent(receipt.operation(), _ -> new LinkedHashMap<>())
+                .put(entry, receipt.handle()));
+    List<Operation> operations = List.copyOf(groups.keySet());
+    for (Operation operation : operations) {
+      Map<Batch.Entry, ReceiptHandle> handles = requireNonNull(groups.get(operation));
+      NativeCall call = new NativeCall(session, queue, operation, handles.values());
+      try {
+        call.execute();
+      } catch (ReplyException e) {
+        if (operation.equals(operations.getFirst())) {
+          throw e;
         }
-      });
-    });
+        SqsException failure = NativeErrors.translate(e, true);
+        groups.values().forEach(rest -> rest.keySet().forEach(entry -> entry.fail(failure)));
+        break;
+      }
+      handles.forEach(
+          (entry, handle) -> Optional.ofNullable(call.failure(handle)).ifPresent(entry::fail));
+      groups.remove(operation);
+    }
     return batch.result();
   }
 
@@ -101,64 +116,102 @@ final class ReceiptActions {
     int partition =
         QueueDirectory.partitionOf(queue.record(), handle.id())
             .orElseThrow(() -> ReceiptHandle.invalid(text));
-    boolean follow = !queue.isFifo() || session.queues().nowMicros() < handle.visibleAt();
-    return new Receipt(handle, new Operation(partition, follow, visibility));
+    return new Receipt(
+        handle, new Operation(partition, mayFollow(session, queue, handle), visibility));
   }
 
-  /// Makes one native call, and returns the ids that it did not find.
-  private static Set<String> execute(
-      Session session, SqsQueue queue, Operation operation, Set<String> ids) {
-    return operation.visibilitySeconds().isPresent()
-        ? extend(session, queue, operation, ids)
-        : complete(session, queue, operation, ids);
+  private static boolean mayFollow(Session session, SqsQueue queue, ReceiptHandle handle) {
+    return !queue.isFifo() || session.queues().nowMicros() < handle.visibleAt();
   }
 
-  private static Set<String> complete(
-      Session session, SqsQueue queue, Operation operation, Set<String> ids) {
-    QueueCompleteRequest request =
-        QueueCompleteRequest.newBuilder()
-            .setQueueName(queue.name())
-            .setPartition(operation.partition())
-            .setRequestTimeout(Session.CALL_TIMEOUT)
-            .addAllIds(ids)
-            .setPartial(true)
-            .setFollow(operation.follow())
-            .build();
-    String lost = session.call(Call.QUEUE_COMPLETE, request).getDetailsOrDefault("ids", "");
-    return lost.isEmpty() ? Set.of() : Set.copyOf(Arrays.asList(lost.split(",")));
-  }
+  /// The native call for the handles of one operation, over all its attempts.
+  private static final class NativeCall {
+    private final Session session;
+    private final SqsQueue queue;
+    private final Operation operation;
+    private final Collection<ReceiptHandle> handles;
 
-  private static Set<String> extend(
-      Session session, SqsQueue queue, Operation operation, Set<String> ids) {
-    QueueExtendRequest request =
-        QueueExtendRequest.newBuilder()
-            .setQueueName(queue.name())
-            .setPartition(operation.partition())
-            .setRequestTimeout(Session.CALL_TIMEOUT)
-            .addAllIds(ids)
-            .setLeaseTimeout(operation.visibilitySeconds().orElseThrow() + "s")
-            .setExact(true)
-            .setFollow(operation.follow())
-            .build();
-    return session.call(Call.QUEUE_EXTEND, request).getItemsList().stream()
-        .filter(QueueExtendedItem::getLost)
-        .map(QueueExtendedItem::getId)
-        .collect(Collectors.toSet());
-  }
+    /// Whether the last attempt asked to follow. A handle can expire between two attempts.
+    private boolean followed;
 
-  /// Returns null if the receipt's action counts as successful. Deleting a message that is gone
-  /// does.
-  private static @Nullable SqsException failure(Receipt receipt, Set<String> lost) {
-    Operation operation = receipt.operation();
-    if (!lost.contains(receipt.handle().id())
-        || (operation.follow() && operation.visibilitySeconds().isEmpty())) {
-      return null;
+    /// Whether an attempt that failed may nevertheless have taken effect.
+    private boolean uncertain;
+
+    /// The ids that the last attempt did not find.
+    private Collection<String> lost = List.of();
+
+    NativeCall(
+        Session session, SqsQueue queue, Operation operation, Collection<ReceiptHandle> handles) {
+      this.session = session;
+      this.queue = queue;
+      this.operation = operation;
+      this.handles = handles;
     }
-    return SqsException.invalid(
-        HANDLE,
-        receipt.handle().text(),
-        operation.follow()
-            ? "Message does not exist or is not available for visibility timeout change."
-            : "The receipt handle has expired.");
+
+    void execute() {
+      lost = session.retry(this::attempt, true);
+    }
+
+    private Collection<String> attempt() {
+      Set<String> ids = new LinkedHashSet<>();
+      followed = operation.follow();
+      for (ReceiptHandle handle : handles) {
+        ids.add(handle.id());
+        followed &= mayFollow(session, queue, handle);
+      }
+      try {
+        return operation.visibilitySeconds().isPresent() ? extend(ids) : complete(ids);
+      } catch (ReplyException e) {
+        uncertain |= NativeErrors.mayHaveRun(e);
+        throw e;
+      }
+    }
+
+    private List<String> complete(Set<String> ids) {
+      QueueCompleteRequest request =
+          QueueCompleteRequest.newBuilder()
+              .setQueueName(queue.name())
+              .setPartition(operation.partition())
+              .setRequestTimeout(Session.CALL_TIMEOUT)
+              .addAllIds(ids)
+              .setPartial(true)
+              .setFollow(followed)
+              .build();
+      String missing = session.attempt(Call.QUEUE_COMPLETE, request).getDetailsOrDefault("ids", "");
+      return missing.isEmpty() ? List.of() : List.of(missing.split(","));
+    }
+
+    private List<String> extend(Set<String> ids) {
+      QueueExtendRequest request =
+          QueueExtendRequest.newBuilder()
+              .setQueueName(queue.name())
+              .setPartition(operation.partition())
+              .setRequestTimeout(Session.CALL_TIMEOUT)
+              .addAllIds(ids)
+              .setLeaseTimeout(operation.visibilitySeconds().orElseThrow() + "s")
+              .setExact(true)
+              .setFollow(followed)
+              .build();
+      return session.attempt(Call.QUEUE_EXTEND, request).getItemsList().stream()
+          .filter(QueueExtendedItem::getLost)
+          .map(QueueExtendedItem::getId)
+          .toList();
+    }
+
+    /// Returns null if the action on this handle counts as successful. That includes deleting a
+    /// message that is gone, and ending a lease that an earlier attempt may already have ended.
+    @Nullable SqsException failure(ReceiptHandle handle) {
+      boolean deletes = operation.visibilitySeconds().isEmpty();
+      boolean endsLease = operation.visibilitySeconds().orElse(0) == 0;
+      if (!lost.contains(handle.id()) || (deletes && followed) || (endsLease && uncertain)) {
+        return null;
+      }
+      return SqsException.invalid(
+          HANDLE,
+          handle.text(),
+          followed
+              ? "Message does not exist or is not available for visibility timeout change."
+              : "The receipt handle has expired.");
+    }
   }
 }

@@ -9,6 +9,8 @@ import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /// `ReceiveMessage`, which is one `queue.lease`.
 final class ReceiveAction {
@@ -53,10 +55,23 @@ final class ReceiveAction {
   private static List<QueueLeaseItem> lease(
       Session session, QueueLeaseRequest.Builder request, Duration wait) {
     long deadline = System.nanoTime() + wait.toNanos();
+    AtomicBoolean disconnected = new AtomicBoolean();
+    Supplier<List<QueueLeaseItem>> attempt =
+        () -> {
+          try {
+            return disconnected.get()
+                ? List.of()
+                : session.attempt(Call.QUEUE_LEASE, until(request, deadline)).getItemsList();
+          } catch (ReplyException e) {
+            // A further attempt must not take messages for a client that is no longer there.
+            if (NativeErrors.isTransient(e)) {
+              session.onDisconnect(() -> disconnected.set(true));
+            }
+            throw e;
+          }
+        };
     try {
-      return FailoverRetry.REAL_TIME
-          .run(() -> session.attempt(Call.QUEUE_LEASE, until(request, deadline)), true, wait)
-          .getItemsList();
+      return FailoverRetry.REAL_TIME.run(attempt, true, wait);
     } catch (ReplyException e) {
       if (NativeErrors.is(e, RefusalCode.NO_ITEMS) || NativeErrors.is(e, RefusalCode.STOPPING)) {
         return List.of();

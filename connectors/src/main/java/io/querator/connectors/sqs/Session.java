@@ -53,6 +53,11 @@ final class Session {
     return "sqs/" + backend.settings().node() + "/" + request.connection();
   }
 
+  /// Runs `action` if the client closes the connection, or at once if it already has.
+  void onDisconnect(Runnable action) {
+    request.context(caller).disconnect().onDisconnect(action);
+  }
+
   /// @throws SqsException if the request was sent to the path of a queue
   void checkRootPath(String action) {
     if (!request.path().equals("/")) {

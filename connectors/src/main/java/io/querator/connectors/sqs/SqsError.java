@@ -64,6 +64,10 @@ public enum SqsError {
 
   /// `Sender` or `Receiver`, depending on who is at fault.
   String fault() {
-    return status < SERVER_ERROR ? "Sender" : "Receiver";
+    return isSenderFault() ? "Sender" : "Receiver";
+  }
+
+  boolean isSenderFault() {
+    return status < SERVER_ERROR;
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes requests of the SQS protocol to the adapter, which decodes and answers them itself.
 ///
-/// @param audit is told about the requests that are refused before they make a native call
+/// @param audit receives the requests that are refused before they make a native call
 record SqsRoute(SqsAdapter adapter, SiteRules sites, BodyLimit bodyLimit, AccessObserver audit) {
   /// Returns empty if the request is not for SQS.
   Optional<Answer> answer(Exchange exchange) {
