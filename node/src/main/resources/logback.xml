@@ -5,6 +5,8 @@
     <encoder class="io.querator.node.log.LineEncoder"/>
   </appender>
   <logger name="io.querator" level="INFO"/>
+  <!-- Never what it calls the wire: items, and signatures of nodes. -->
+  <logger name="org.apache.hc" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="out"/>
   </root>

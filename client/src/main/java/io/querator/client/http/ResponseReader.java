@@ -8,13 +8,10 @@ import java.net.ProtocolException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 
 /// Reads the responses of one connection, as RFC 9112 frames them. Owned by the thread that is
 /// using the connection.
-///
-/// For each response, call [#readHead], and then either [#readBody] or [#streamBody].
-public final class ResponseReader {
+final class ResponseReader {
   private static final int BUFFER_BYTES = 16 * 1024;
 
   /// The limit for the status line and headers together, and for each chunk header or trailer.
@@ -25,108 +22,47 @@ public final class ResponseReader {
   private int position;
   private int limit;
   private int headBytesLeft;
-  private int status;
-  private Map<String, String> headers = Map.of();
-  private boolean keepAlive;
-  private Rest rest = Rest.NOTHING;
+  private boolean reusable;
 
-  /// The unread bytes of the current chunk, or of a body that has a `Content-Length`.
-  private long bytesLeft;
-
-  /// What the body consists of after [#bytesLeft].
-  private enum Rest {
-    NOTHING,
-    FIRST_CHUNK,
-    NEXT_CHUNK,
-    ALL_UNTIL_CLOSED
-  }
-
-  public ResponseReader(InputStream in) {
+  ResponseReader(InputStream in) {
     this.in = in;
   }
 
-  /// Whether the last response was read to its end, and another request may follow it.
-  public boolean isReusable() {
-    return keepAlive && rest == Rest.NOTHING && bytesLeft == 0 && position == limit;
+  /// Whether another request may follow the response that was read last.
+  boolean isReusable() {
+    return reusable && position == limit;
   }
 
   Response read(long bodyBytesMax) throws IOException {
-    readHead();
-    return readBody(bodyBytesMax);
-  }
-
-  /// Reads the status line and the headers of the next final response.
-  ///
-  /// @return the status
-  public int readHead() throws IOException {
-    keepAlive = false;
+    reusable = false;
     headBytesLeft = HEAD_BYTES_MAX;
     String statusLine;
+    int status;
+    Map<String, String> headers;
     do {
       statusLine = line();
       status = status(statusLine);
       headers = headers();
     } while (status < 200);
-    findFraming();
-    keepAlive =
+    boolean keepAlive =
         statusLine.startsWith("HTTP/1.1")
             && !headers.getOrDefault("connection", "").toLowerCase(Locale.ROOT).contains("close");
-    return status;
-  }
-
-  private void findFraming() throws ProtocolException {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
     String coding = headers.get("transfer-encoding");
     String length = headers.get("content-length");
-    rest = Rest.NOTHING;
-    bytesLeft = 0;
+    boolean whole;
     if (status == 204 || status == 304) {
-      return;
-    }
-    if (coding != null) {
-      if (!coding.equalsIgnoreCase("chunked")) {
-        throw new ProtocolException("the response has a transfer encoding other than chunked");
-      }
-      rest = Rest.FIRST_CHUNK;
+      whole = true;
+    } else if (coding != null) {
+      whole = chunks(coding, body, bodyBytesMax);
     } else if (length != null) {
-      bytesLeft = number(length, 10);
+      whole = copy(number(length, 10), body, bodyBytesMax);
     } else {
-      rest = Rest.ALL_UNTIL_CLOSED;
+      whole = copyUntilClosed(body, bodyBytesMax);
+      keepAlive = false;
     }
-  }
-
-  /// Reads the body, or its first `bytesMax` bytes.
-  public Response readBody(long bytesMax) throws IOException {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    while (hasBody() && body.size() < bytesMax) {
-      int count = take(bytesMax - body.size());
-      body.write(buffer, position - count, count);
-    }
-    return new Response(status, headers, body.toByteArray(), hasBody());
-  }
-
-  /// Returns the body as it arrives. The stream throws an exception if the body is cut off.
-  public InputStream streamBody() {
-    return new InputStream() {
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-      }
-
-      @Override
-      public int read(byte[] into, int offset, int length) throws IOException {
-        Objects.checkFromIndexSize(offset, length, into.length);
-        if (length == 0) {
-          return 0;
-        }
-        if (!hasBody()) {
-          return -1;
-        }
-        int count = take(length);
-        System.arraycopy(buffer, position - count, into, offset, count);
-        return count;
-      }
-    };
+    reusable = keepAlive && whole;
+    return new Response(status, headers, body.toByteArray(), !whole);
   }
 
   private static int status(String line) throws ProtocolException {
@@ -146,45 +82,39 @@ public final class ResponseReader {
   }
 
   private Map<String, String> headers() throws IOException {
-    Map<String, String> fields = new HashMap<>();
+    Map<String, String> headers = new HashMap<>();
     for (String line = line(); !line.isEmpty(); line = line()) {
       int colon = line.indexOf(':');
       // A line that begins with white space continues a header, and none that is used here.
       if (colon > 0 && line.charAt(0) > ' ') {
-        fields.merge(
+        headers.merge(
             line.substring(0, colon).toLowerCase(Locale.ROOT),
             line.substring(colon + 1).strip(),
             (first, next) -> first.equals(next) ? first : first + ", " + next);
       }
     }
-    return fields;
+    return headers;
   }
 
-  /// Returns whether the body has further bytes. It may have to wait to find out.
-  private boolean hasBody() throws IOException {
-    if (bytesLeft == 0) {
-      bytesLeft =
-          switch (rest) {
-            case NOTHING -> 0;
-            case FIRST_CHUNK, NEXT_CHUNK -> beginChunk();
-            case ALL_UNTIL_CLOSED -> fill() ? limit - position : 0;
-          };
+  private boolean chunks(String coding, ByteArrayOutputStream body, long bytesMax)
+      throws IOException {
+    if (!coding.equalsIgnoreCase("chunked")) {
+      throw new ProtocolException("the response has a transfer encoding other than chunked");
     }
-    return bytesLeft > 0;
-  }
-
-  /// Returns the size of the next chunk, or 0 at the end of the body.
-  private long beginChunk() throws IOException {
-    headBytesLeft = HEAD_BYTES_MAX;
-    if (rest == Rest.NEXT_CHUNK && !line().isEmpty()) {
-      throw new ProtocolException("a chunk of the response is longer than it declares");
+    while (true) {
+      headBytesLeft = HEAD_BYTES_MAX;
+      long size = number(line().split(";", 2)[0].strip(), 16);
+      if (size == 0) {
+        headers();
+        return true;
+      }
+      if (!copy(size, body, bytesMax)) {
+        return false;
+      }
+      if (!line().isEmpty()) {
+        throw new ProtocolException("a chunk of the response is longer than it declares");
+      }
     }
-    long size = number(line().split(";", 2)[0].strip(), 16);
-    if (size == 0) {
-      headers(); // Discards the trailer.
-    }
-    rest = size == 0 ? Rest.NOTHING : Rest.NEXT_CHUNK;
-    return size;
   }
 
   private static long number(String text, int radix) throws ProtocolException {
@@ -202,14 +132,30 @@ public final class ResponseReader {
     return new ProtocolException("the response has an invalid status or length");
   }
 
-  /// Consumes bytes of the body, which are then in the buffer just before `position`.
-  ///
-  /// @return how many, at least one
-  private int take(long bytesMax) throws IOException {
-    require();
-    int count = (int) Math.min(Math.min(bytesMax, bytesLeft), limit - position);
+  /// @return false if the body has reached `bytesMax` before all `bytes` were copied
+  private boolean copy(long bytes, ByteArrayOutputStream body, long bytesMax) throws IOException {
+    long room = bytesMax - body.size();
+    for (long left = Math.min(bytes, room); left > 0; ) {
+      require();
+      left -= move(left, body);
+    }
+    return bytes <= room;
+  }
+
+  private boolean copyUntilClosed(ByteArrayOutputStream body, long bytesMax) throws IOException {
+    while (fill()) {
+      if (body.size() == bytesMax) {
+        return false;
+      }
+      move(bytesMax - body.size(), body);
+    }
+    return true;
+  }
+
+  private int move(long bytesMax, ByteArrayOutputStream body) {
+    int count = (int) Math.min(bytesMax, limit - position);
+    body.write(buffer, position, count);
     position += count;
-    bytesLeft -= count;
     return count;
   }
 
@@ -237,13 +183,11 @@ public final class ResponseReader {
     }
   }
 
-  /// Waits until at least one byte has arrived, without consuming it.
-  ///
   /// @return false at the end of the stream
-  public boolean fill() throws IOException {
+  private boolean fill() throws IOException {
     if (position == limit) {
-      limit = Math.max(0, in.read(buffer));
       position = 0;
+      limit = Math.max(0, in.read(buffer));
     }
     return position < limit;
   }

@@ -50,7 +50,7 @@ final class LicensesIT {
             "GNU LESSER GENERAL PUBLIC LICENSE",
             "Eclipse Public License - v 2.0",
             "PostgreSQL Global Development Group",
-            "Apache Commons Compress\nCopyright",
+            "Apache HttpClient\nCopyright",
             "webjars/lit-html",
             "webjars/uplot");
     assertThat(nativeLibrariesOfPostgres())

@@ -65,8 +65,8 @@ public final class HttpForwarding implements Forwarding {
   @SuppressWarnings("unchecked") // a parser gives what its message is
   private static <M extends Message> M parsed(M type, InputStream body) {
     try {
-      return (M) type.getParserForType().parseFrom(body.readAllBytes());
-    } catch (IOException e) {
+      return (M) type.getParserForType().parseFrom(body);
+    } catch (InvalidProtocolBufferException e) {
       throw unknown();
     }
   }

@@ -104,9 +104,13 @@ public final class PeerClient implements PeerLink, AutoCloseable {
     this.clock = requireNonNull(clock, "clock");
     this.addresses = requireNonNull(addresses, "addresses");
     int toOne = Math.max(1, callsMax / 2);
-    messages = new PeerConnections(MESSAGES_MAX, Integer.MAX_VALUE, names, watchdog, tls);
-    control = new PeerConnections(MESSAGES_MAX, Integer.MAX_VALUE, names, watchdog, tls);
-    calls = new PeerConnections(toOne, callsMax, names, watchdog, tls);
+    messages =
+        new PeerConnections(
+            MESSAGES_MAX, Integer.MAX_VALUE, PeerConnections.TRUSTED, names, watchdog, tls);
+    control =
+        new PeerConnections(
+            MESSAGES_MAX, Integer.MAX_VALUE, PeerConnections.TRUSTED, names, watchdog, tls);
+    calls = new PeerConnections(toOne, callsMax, PeerConnections.TRUSTED, names, watchdog, tls);
   }
 
   /// A call to pass on.

@@ -1,202 +1,303 @@
 package io.querator.node.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.querator.client.http.Response;
-import io.querator.client.http.ResponseReader;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.node.config.HostPort;
-import io.querator.node.peer.PeerPool.Route;
 import io.querator.storage.alarm.Alarm;
 import io.querator.storage.alarm.Alarms;
+import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.config.TlsConfig;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.classic.MinimalHttpClient;
+import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.config.CharCodingConfig;
+import org.apache.hc.core5.http.impl.io.MonitoringResponseOutOfOrderStrategy;
+import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.util.TimeValue;
+import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Sends requests to other nodes over pooled connections. A request is sent at most once, by the
-/// thread of its caller. Thread-safe.
+/// Sends requests to other nodes over connections that are kept for the next one. A request is sent
+/// once, by the thread of its caller. Safe for use by many threads.
 final class PeerConnections implements AutoCloseable {
-  private static final long IDLE_NANOS_MAX = Duration.ofSeconds(30).toNanos();
-  private static final long IDLE_CHECK_SECONDS = 5;
+  /// A connection that was unused for so long is looked at before it is used, for the other node
+  /// may have closed it. That takes a millisecond.
+  static final Duration TRUSTED = Duration.ofMillis(500);
 
-  /// The largest array that every JVM can allocate.
-  private static final int ANSWER_BYTES_MAX = Integer.MAX_VALUE - 16;
+  /// After so many bytes of a request it is looked whether it has been answered before it is whole,
+  /// as one that is too large: then no more is sent.
+  private static final int PIECE = 64 << 10;
 
-  private final PeerPool pool;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  private static final Duration IDLE_LOOK = Duration.ofSeconds(5);
+
+  /// What a client said in a header arrives as it was signed.
+  private static final CharCodingConfig HEADERS =
+      CharCodingConfig.custom().setCharset(StandardCharsets.UTF_8).build();
+
+  /// Else the authorities that the JVM trusts were read.
+  private static final TlsSocketStrategy NO_TLS =
+      (_, host, _, _, _) -> {
+        throw new IOException("no TLS with " + host);
+      };
+
+  /// How long another node may be silent in a handshake.
+  private static final Duration HANDSHAKE_SILENCE = Duration.ofSeconds(5);
+
+  private static final Logger log = LoggerFactory.getLogger(PeerConnections.class);
+
+  private final int connectionsMax;
+  private final int allMax;
+  private final Duration trusted;
   private final PeerNames names;
   private final @Nullable Supplier<SSLContext> tls;
-  private final Set<Exchange> inFlight = ConcurrentHashMap.newKeySet();
+  private final Set<Exchange> underWay = ConcurrentHashMap.newKeySet();
+  private volatile Pool pool;
   private volatile boolean closed;
 
-  /// @param connectionsMax to one node. Each carries one request at a time, and further requests
-  ///   wait within their timeouts
+  private record Pool(PoolingHttpClientConnectionManager connections, MinimalHttpClient http) {}
+
+  /// @param connectionsMax to one node, each for one request at a time. More wait for one, within
+  ///   their time
   /// @param allMax connections to all nodes together
-  /// @param watchdog closes idle connections. The caller shuts it down
-  /// @param tls for the next connection, or null if connections are not encrypted
+  /// @param trusted as [#TRUSTED]
+  /// @param watchdog closes idle connections; ends with its owner
+  /// @param tls for the next connection; null: they are not encrypted
   PeerConnections(
       int connectionsMax,
       int allMax,
+      Duration trusted,
       PeerNames names,
       ScheduledExecutorService watchdog,
       @Nullable Supplier<SSLContext> tls) {
     this.tls = tls;
+    this.connectionsMax = connectionsMax;
+    this.allMax = allMax;
+    this.trusted = trusted;
     this.names = names;
-    pool = new PeerPool(connectionsMax, allMax);
-    var _ =
-        watchdog.scheduleWithFixedDelay(
-            () -> pool.closeIdle(IDLE_NANOS_MAX),
-            IDLE_CHECK_SECONDS,
-            IDLE_CHECK_SECONDS,
-            TimeUnit.SECONDS);
+    pool = pool();
+    every(watchdog, IDLE_LOOK, () -> pool.connections.closeIdle(TimeValue.of(IDLE_MAX)));
   }
 
-  /// A request and its answer. Owned by the caller's thread, but any thread may [#abort] it.
+  private Pool pool() {
+    PoolingHttpClientConnectionManager connections =
+        PoolingHttpClientConnectionManagerBuilder.create()
+            .setMaxConnPerRoute(connectionsMax)
+            .setMaxConnTotal(allMax)
+            .setDefaultTlsConfig(
+                TlsConfig.custom().setHandshakeTimeout(Timeout.of(HANDSHAKE_SILENCE)).build())
+            .setTlsSocketStrategy(tls == null ? NO_TLS : encrypted(tls))
+            .setConnectionFactory(
+                ManagedHttpClientConnectionFactory.builder()
+                    .charCodingConfig(HEADERS)
+                    .responseOutOfOrderStrategy(new MonitoringResponseOutOfOrderStrategy(PIECE))
+                    .build())
+            .setDefaultConnectionConfig(
+                ConnectionConfig.custom()
+                    .setConnectTimeout(Timeout.of(CONNECT_TIMEOUT))
+                    .setValidateAfterInactivity(TimeValue.of(trusted))
+                    .build())
+            .build();
+    return new Pool(connections, HttpClients.createMinimal(connections));
+  }
+
+  /// Names are not compared: whoever has a certificate of the authority is a node, and the
+  /// signature of a request names its sender and its receiver.
+  private static TlsSocketStrategy encrypted(Supplier<SSLContext> tls) {
+    return (plain, host, port, _, _) -> {
+      SSLSocket socket =
+          (SSLSocket) tls.get().getSocketFactory().createSocket(plain, host, port, true);
+      socket.setEnabledProtocols(new String[] {"TLSv1.3"});
+      socket.startHandshake();
+      return socket;
+    };
+  }
+
+  private static void every(ScheduledExecutorService watchdog, Duration period, Runnable task) {
+    Runnable logged =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException e) {
+            log.atError().setCause(e).log("failed to look after connections to other nodes");
+          }
+        };
+    var _ =
+        watchdog.scheduleWithFixedDelay(
+            logged, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// The body of a request: the first `length` bytes of `bytes`.
+  private static final class Content extends AbstractHttpEntity {
+    private final byte[] bytes;
+    private final int length;
+
+    /// Whether any of it may have been sent: a request without its body is not executed.
+    private volatile boolean begun;
+
+    Content(byte[] bytes, int length) {
+      super((String) null, null);
+      this.bytes = bytes;
+      this.length = length;
+    }
+
+    @Override
+    public long getContentLength() {
+      return length;
+    }
+
+    @Override
+    public InputStream getContent() {
+      return new ByteArrayInputStream(bytes, 0, length);
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+      begun = true;
+      for (int from = 0; from < length; from += PIECE) {
+        out.write(bytes, from, Math.min(PIECE, length - from));
+      }
+    }
+
+    @Override
+    public boolean isStreaming() {
+      return false;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// A request and its answer, for one thread.
   final class Exchange implements AutoCloseable {
     private final NodeId to;
-    private final long endNanos;
+    private final HttpPost request;
+    private final Content content;
+    private final long end;
 
-    /// The thread that takes the connection out of here closes it or returns it to the pool.
-    private final AtomicReference<@Nullable PeerConnection> held = new AtomicReference<>();
-
-    /// Aborts the exchange when its time is over, whether it is connecting, writing or reading.
+    /// Ends it when its time is over. A time-out of the socket would make each read a timed wait,
+    /// and bound neither how long the request is written nor how long the answer takes in all.
     private final Alarm limit;
 
-    private @Nullable Route route;
+    /// Null until it has begun.
+    private @Nullable ClassicHttpResponse answer;
 
-    /// Null until any part of the request may have been sent.
-    private @Nullable ResponseReader reader;
-
-    private int status;
-
-    private Exchange(NodeId to, Duration timeout) {
+    private Exchange(NodeId to, HttpPost request, Content content, long end) {
       this.to = to;
-      endNanos = System.nanoTime() + timeout.toNanos();
-      limit = Alarms.set(this::abort, timeout.toNanos());
+      this.request = request;
+      this.content = content;
+      this.end = end;
+      // on a thread of its own: to close a socket may wait for one that writes to it
+      Thread.Builder likeCaller =
+          Thread.currentThread().isVirtual() ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
+      limit = Alarms.set(() -> likeCaller.start(this::end), end - System.nanoTime());
     }
 
-    private void send(
-        String address, String path, Map<String, String> headers, byte[] body, int length)
-        throws IOException, InterruptedException {
-      checkActive();
-      route = pool.acquire(address, endNanos);
-      if (route == null) {
-        throw new PeerException(
-            Kind.NOT_EXECUTED, "too many requests to " + to + " are under way", null);
-      }
-      byte[] head = head(route.host(), path, headers, length);
-      PeerConnection connection = connect(route);
-      reader = connection.reader();
-      connection.send(head, body, length);
-      status = reader.readHead();
-    }
-
-    /// An idle connection is reused only if the host name still resolves to its address.
-    private PeerConnection connect(Route acquired) throws IOException {
-      HostPort host = acquired.host();
-      Duration left = Duration.ofNanos(endNanos - System.nanoTime());
-      InetSocketAddress address =
-          new InetSocketAddress(names.address(host.host(), left), host.port());
-      for (PeerConnection idle = pool.poll(acquired); idle != null; idle = pool.poll(acquired)) {
-        if (idle.address().equals(address) && !idle.isStale()) {
-          return hold(idle);
-        }
-        idle.close();
-      }
-      PeerConnection opened = hold(new PeerConnection(address));
-      opened.connect(tls == null ? null : tls.get(), host.host());
-      return opened;
-    }
-
-    private PeerConnection hold(PeerConnection connection) {
-      held.set(connection);
-      checkActive(); // An earlier abort has not seen the connection.
-      return connection;
-    }
-
-    private void checkActive() {
-      if (closed) {
-        throw new PeerException(Kind.NOT_EXECUTED, "this node stops", null);
-      }
-      if (limit.hasRung()) {
-        throw new PeerException(Kind.NOT_EXECUTED, to + " cannot be reached in time", null);
-      }
+    private ClassicHttpResponse answer() {
+      return requireNonNull(answer, "answer");
     }
 
     int status() {
-      return status;
+      return answer().getCode();
     }
 
-    /// Reads the whole body of the answer.
+    /// The whole body of the answer.
     ///
-    /// @throws PeerException if the body is incomplete
+    /// @throws PeerException if not all of it came
     byte[] whole() {
+      HttpEntity body = answer().getEntity();
       try {
-        Response answer = requireNonNull(reader).readBody(ANSWER_BYTES_MAX);
-        if (answer.truncated()) {
-          throw new IOException("the answer has over " + ANSWER_BYTES_MAX + " bytes");
-        }
-        return answer.body();
-      } catch (IOException e) {
+        return body == null ? new byte[0] : EntityUtils.toByteArray(body);
+      } catch (IOException | IllegalStateException e) {
         throw failed(e);
       }
     }
 
-    /// Returns the body of the answer as it arrives. Closing the stream closes the exchange.
+    /// The body of the answer as it comes. To close it closes the exchange.
+    ///
+    /// @throws PeerException if it cannot be read
     InputStream stream() {
-      return new FilterInputStream(requireNonNull(reader).streamBody()) {
-        @Override
-        public void close() {
-          Exchange.this.close();
-        }
-      };
+      HttpEntity body = answer().getEntity();
+      try {
+        InputStream in = body == null ? InputStream.nullInputStream() : body.getContent();
+        return new FilterInputStream(in) {
+          @Override
+          public void close() {
+            Exchange.this.close();
+          }
+        };
+      } catch (IOException | IllegalStateException e) {
+        close();
+        throw failed(e);
+      }
     }
 
+    /// HttpClient throws an IllegalStateException where a request is cancelled between two steps.
     private PeerException failed(Exception cause) {
-      if (reader == null) {
-        return cause instanceof ConnectException
-            ? new PeerException(Kind.REFUSED, to + " is not there", cause)
-            : new PeerException(Kind.NOT_EXECUTED, to + " cannot be reached", cause);
+      if (!content.begun) {
+        return switch (cause) {
+          case ConnectException e -> new PeerException(Kind.REFUSED, to + " is not there", e);
+          case ConnectionRequestTimeoutException e ->
+              new PeerException(
+                  Kind.NOT_EXECUTED, "too many requests to " + to + " are under way", e);
+          default -> new PeerException(Kind.NOT_EXECUTED, to + " cannot be reached", cause);
+        };
       }
-      String what = limit.hasRung() ? " does not answer in time" : " broke the connection";
+      boolean late = System.nanoTime() - end > 0;
+      String what = late ? " does not answer in time" : " broke the connection";
       return new PeerException(Kind.UNKNOWN, to + what, cause);
     }
 
-    private void abort() {
-      PeerConnection connection = held.getAndSet(null);
-      if (connection != null) {
-        connection.close();
-      }
+    private void end() {
+      underWay.remove(this);
+      request.cancel();
     }
 
-    /// Keeps the connection for another request if the answer was read to its end, and otherwise
-    /// closes it.
+    /// Breaks the connection of an answer that was not read to its end.
     @Override
     public void close() {
       Alarms.cancel(limit);
-      inFlight.remove(this);
-      PeerConnection connection = held.getAndSet(null);
-      if (connection != null && (status == 0 || !connection.isReusable())) {
-        connection.close();
-        connection = null;
-      }
-      if (route != null) {
-        pool.release(route, connection);
-        route = null;
+      // nothing once the answer has been read; to close one reads it first
+      end();
+      if (answer != null) {
+        try {
+          answer.close();
+        } catch (IOException | IllegalStateException e) {
+          log.atDebug().setCause(e).log("closing an answer of another node");
+        }
       }
     }
   }
@@ -204,10 +305,10 @@ final class PeerConnections implements AutoCloseable {
   /// Sends a request, and waits for the head of its answer.
   ///
   /// @param address `host:port`
-  /// @param headers besides `Host` and `Content-Length`
+  /// @param headers besides `Host`, `Connection`, `User-Agent` and the length of the body
   /// @param length how much of `bytes` is the body
-  /// @param timeout for everything, until the exchange is closed
-  /// @return the exchange, which the caller must close
+  /// @param timeout for all of it, until the answer is closed
+  /// @return to be closed
   /// @throws PeerException if no answer came
   Exchange post(
       NodeId to,
@@ -217,18 +318,28 @@ final class PeerConnections implements AutoCloseable {
       byte[] bytes,
       int length,
       Duration timeout) {
-    Exchange exchange = new Exchange(to, timeout);
-    inFlight.add(exchange);
+    HttpPost request = new HttpPost(path);
+    headers.forEach(request::setHeader);
+    Content content = new Content(bytes, length);
+    request.setEntity(content);
+    Exchange exchange = new Exchange(to, request, content, System.nanoTime() + timeout.toNanos());
+    underWay.add(exchange);
+    Pool used = pool;
     boolean answered = false;
     try {
-      exchange.send(address, path, headers, bytes, length);
+      if (closed) {
+        throw new PeerException(Kind.NOT_EXECUTED, "this node stops", null);
+      }
+      HttpHost host = host(address, timeout);
+      request.setConfig(limited(exchange.end - System.nanoTime()));
+      exchange.answer = used.http.executeOpen(host, request, null);
       answered = true;
       return exchange;
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalStateException | IllegalArgumentException e) {
       throw exchange.failed(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw exchange.failed(e);
+    } catch (Error e) {
+      replace(used);
+      throw e;
     } finally {
       if (!answered) {
         exchange.close();
@@ -236,27 +347,32 @@ final class PeerConnections implements AutoCloseable {
     }
   }
 
-  /// The head is in UTF-8, so that a client's header value arrives as it was signed.
-  ///
-  /// @throws IllegalArgumentException if a header value contains a line break
-  private static byte[] head(HostPort host, String path, Map<String, String> headers, int length) {
-    StringBuilder head = new StringBuilder(512);
-    head.append("POST ").append(path).append(" HTTP/1.1\r\nHost: ").append(host);
-    head.append("\r\nContent-Length: ").append(length);
-    headers.forEach((name, value) -> {
-      if (value.indexOf('\r') >= 0 || value.indexOf('\n') >= 0) {
-        throw new IllegalArgumentException("the header " + name + " must be a single line");
-      }
-      head.append("\r\n").append(name).append(": ").append(value);
-    });
-    return head.append("\r\n\r\n").toString().getBytes(UTF_8);
+  private HttpHost host(String address, Duration timeout) throws IOException {
+    HostPort host = HostPort.parse(address);
+    String scheme = tls == null ? "http" : "https";
+    return new HttpHost(scheme, names.address(host.host(), timeout), host.host(), host.port());
   }
 
-  /// Aborts the requests that are in flight, and refuses new ones.
+  private static RequestConfig limited(long nanos) {
+    Timeout limit = Timeout.ofMilliseconds(Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)));
+    return RequestConfig.custom()
+        .setConnectionRequestTimeout(limit)
+        .setResponseTimeout(Timeout.DISABLED)
+        .build();
+  }
+
+  /// HttpClient closes its connections for good when an Error passes through it.
+  private synchronized void replace(Pool broken) {
+    if (pool == broken && !closed) {
+      pool = pool();
+    }
+  }
+
+  /// Ends whatever is under way.
   @Override
-  public void close() {
+  public synchronized void close() {
     closed = true;
-    pool.close();
-    inFlight.forEach(Exchange::abort);
+    pool.http.close(CloseMode.IMMEDIATE);
+    underWay.forEach(Exchange::end);
   }
 }

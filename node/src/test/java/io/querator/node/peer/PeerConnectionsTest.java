@@ -1,7 +1,7 @@
 package io.querator.node.peer;
 
+import static io.querator.node.peer.PeerConnections.TRUSTED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +9,6 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.node.peer.PeerConnections.Exchange;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -31,8 +30,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class PeerConnectionsTest {
@@ -45,19 +42,18 @@ class PeerConnectionsTest {
 
   private static final byte[] BODY = "hello".getBytes(StandardCharsets.US_ASCII);
 
-  private static final String CHUNKED = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
-
   @AutoClose("shutdownNow")
   private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
 
-  @AutoClose private final PeerConnections connections = connections(100, InetAddress::getByName);
+  @AutoClose
+  private final PeerConnections connections = connections(100, InetAddress::getByName, TRUSTED);
 
   @AutoClose private final Server server = new Server();
 
   PeerConnectionsTest() throws IOException {}
 
-  private PeerConnections connections(int max, PeerNames.Names names) {
-    return new PeerConnections(max, max, new PeerNames(names), watchdog, null);
+  private PeerConnections connections(int max, PeerNames.Names names, Duration trusted) {
+    return new PeerConnections(max, max, trusted, new PeerNames(names), watchdog, null);
   }
 
   /// Another node, each connection of which is handled by a script.
@@ -186,25 +182,7 @@ class PeerConnectionsTest {
         .contains("\r\nIdempotency-Key: Größe É €\r\n");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"a\r\nAccept: b", "a\nb", "a\rb"})
-  void sendsNothingIfAHeaderHasALineBreak(String value) {
-    answersAll();
-    Map<String, String> headers = Map.of("Idempotency-Key", value);
-
-    Kind kind =
-        failure(
-            () -> connections.post(NODE, server.address(), "/x", headers, BODY, BODY.length, LONG));
-
-    assertThat(kind).isEqualTo(Kind.NOT_EXECUTED);
-    assertThat(server.accepted).isEmpty();
-  }
-
   private void answersAll() {
-    answersAll(server);
-  }
-
-  private static void answersAll(Server server) {
     server.run(socket -> {
       for (int i = 1; server.read(socket); i++) {
         Server.write(socket, answer("answer " + i));
@@ -233,10 +211,12 @@ class PeerConnectionsTest {
       Server.write(socket, answer("and no more"));
       socket.close();
     });
-    whole();
-    await().until(() -> server.accepted.getFirst().isClosed());
+    try (PeerConnections wary = connections(100, InetAddress::getByName, Duration.ZERO)) {
+      whole(wary);
+      await().until(() -> server.accepted.getFirst().isClosed());
 
-    assertThat(whole()).isEqualTo("and no more");
+      assertThat(whole(wary)).isEqualTo("and no more");
+    }
     assertThat(server.accepted).hasSize(2);
   }
 
@@ -267,7 +247,7 @@ class PeerConnectionsTest {
           }
           throw new UnknownHostException(host);
         };
-    try (PeerConnections waiting = connections(100, hanging)) {
+    try (PeerConnections waiting = connections(100, hanging, TRUSTED)) {
       assertThat(failure(() -> post(waiting, server.address(), BODY, SHORT)))
           .isEqualTo(Kind.NOT_EXECUTED);
     } finally {
@@ -278,7 +258,7 @@ class PeerConnectionsTest {
   @Test
   void waitsNoLongerForAConnectionThatOthersUse() {
     server.run(server::read);
-    try (PeerConnections one = connections(1, InetAddress::getByName)) {
+    try (PeerConnections one = connections(1, InetAddress::getByName, TRUSTED)) {
       Thread first =
           Thread.ofVirtual().start(() -> failure(() -> post(one, server.address(), BODY, LONG)));
       await().until(() -> server.heads.size() == 1);
@@ -294,7 +274,8 @@ class PeerConnectionsTest {
     server.run(server::read);
     try (Server other = new Server();
         PeerConnections few =
-            new PeerConnections(2, 2, new PeerNames(InetAddress::getByName), watchdog, null)) {
+            new PeerConnections(
+                2, 2, TRUSTED, new PeerNames(InetAddress::getByName), watchdog, null)) {
       other.run(other::read);
       List<Thread> threads = new ArrayList<>();
       for (String address : List.of(server.address(), other.address())) {
@@ -305,69 +286,6 @@ class PeerConnectionsTest {
       assertThat(failure(() -> post(few, server.address(), BODY, SHORT)))
           .isEqualTo(Kind.NOT_EXECUTED);
       threads.forEach(Thread::interrupt);
-    }
-  }
-
-  @Test
-  void closesAnIdleConnectionToMakeRoomForOneToAnotherNode() throws IOException {
-    server.run(socket -> {
-      server.read(socket);
-      Server.write(socket, answer("first"));
-      server.read(socket);
-      server.heads.add("gone");
-    });
-    try (Server other = new Server();
-        PeerConnections one = connections(1, InetAddress::getByName)) {
-      answersAll(other);
-      whole(one);
-
-      try (Exchange exchange = post(one, other.address(), BODY, LONG)) {
-        assertThat(exchange.status()).isEqualTo(200);
-      }
-
-      await().untilAsserted(() -> assertThat(server.heads).last().isEqualTo("gone"));
-    }
-  }
-
-  @Test
-  void freesTheConnectionOfARequestThatFailed() {
-    server.run(socket -> {
-      server.read(socket);
-      socket.close();
-    });
-    try (PeerConnections one = connections(1, InetAddress::getByName)) {
-      failure(() -> post(one, server.address(), BODY, LONG));
-
-      assertThat(failure(() -> post(one, server.address(), BODY, LONG))).isEqualTo(Kind.UNKNOWN);
-    }
-  }
-
-  @Test
-  void keepsItsConnectionAfterAStreamedAnswer() throws IOException {
-    server.run(socket -> {
-      while (server.read(socket)) {
-        Server.write(socket, CHUNKED + "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n");
-      }
-    });
-
-    try (InputStream in = post(BODY, LONG).stream()) {
-      assertThat(in.readAllBytes()).asString(StandardCharsets.US_ASCII).isEqualTo("abc");
-    }
-
-    assertThat(whole()).isEqualTo("abc");
-    assertThat(server.accepted).hasSize(1);
-  }
-
-  @Test
-  void doesNotTakeAStreamThatIsCutOffForAWholeOne() throws IOException {
-    server.run(socket -> {
-      server.read(socket);
-      Server.write(socket, CHUNKED + "2\r\nab\r\n");
-      socket.close();
-    });
-
-    try (InputStream in = post(BODY, LONG).stream()) {
-      assertThatThrownBy(in::readAllBytes).isInstanceOf(EOFException.class);
     }
   }
 

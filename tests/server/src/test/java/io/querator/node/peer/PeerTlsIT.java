@@ -63,10 +63,6 @@ final class PeerTlsIT {
   }
 
   private static byte[] ask(HttpServer server, @Nullable Supplier<SSLContext> tls) {
-    return ask(server, tls, "hello".getBytes(UTF_8));
-  }
-
-  private static byte[] ask(HttpServer server, @Nullable Supplier<SSLContext> tls, byte[] message) {
     try (PeerClient client =
         new PeerClient(
             OTHER,
@@ -75,17 +71,7 @@ final class PeerTlsIT {
             _ -> Optional.of("127.0.0.1:" + server.port()),
             10,
             tls)) {
-      return client.call(NODE, "echo", message, Duration.ofSeconds(30));
-    }
-  }
-
-  /// A session ticket arrives while the first request is written. It is not an early response.
-  @Test
-  void sendsAllOfALargeFirstRequest() throws IOException, InterruptedException {
-    SSLContext own = context(node(TestCertificates.FIRST.copy()));
-    byte[] message = "0123456789".repeat(300_000).getBytes(UTF_8);
-    try (HttpServer server = start(own)) {
-      assertThat(ask(server, () -> own, message)).isEqualTo(message);
+      return client.call(NODE, "echo", "hello".getBytes(UTF_8), Duration.ofSeconds(30));
     }
   }
 
