@@ -19,6 +19,9 @@ final class Run implements AutoCloseable {
   /// the load that was paused for it has finished its calls.
   private static final Duration SETTLE = Duration.ofMillis(400);
 
+  /// How long commits and calls are counted.
+  private static final Duration COUNTED = Duration.ofSeconds(3);
+
   private static final Duration IDLE = Duration.ofSeconds(4);
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -91,7 +94,7 @@ final class Run implements AutoCloseable {
       List<List<Loaded>> turns = new ArrayList<>();
       for (List<Cluster> group : groups) {
         List<Loaded> started = run.start(group, workload);
-        run.count(started, timing.measured());
+        started.getFirst().traffic().pass(SETTLE);
         started.forEach(one -> one.traffic().pause().begin());
         turns.add(started);
       }
@@ -101,6 +104,11 @@ final class Run implements AutoCloseable {
           run.time(group, timing.measured());
           group.forEach(one -> one.traffic().pause().begin());
         }
+      }
+      for (List<Loaded> group : turns) {
+        group.forEach(one -> one.traffic().pause().end());
+        run.count(group);
+        group.forEach(one -> one.traffic().pause().begin());
       }
       run.drain();
       return Map.copyOf(run.usages);
@@ -121,10 +129,10 @@ final class Run implements AutoCloseable {
 
   /// Counts commits and calls. This takes a turn of its own, because reading the counters takes CPU
   /// time, and because heartbeats are also counted during a pause.
-  private void count(List<Loaded> group, Duration time) throws InterruptedException {
+  private void count(List<Loaded> group) throws InterruptedException {
     group.getFirst().traffic().pass(SETTLE);
     List<Counters> before = Concurrently.map(group, Loaded::counters);
-    pass(group, time);
+    pass(group, COUNTED);
     List<Counters> after = Concurrently.map(group, Loaded::counters);
     for (int i = 0; i < group.size(); i++) {
       add(group.get(i), new Usage(0, 0, 0, 0, after.get(i).since(before.get(i)), 0));
