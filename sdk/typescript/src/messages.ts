@@ -39,6 +39,7 @@ export interface QueueProduceItem {
   trace_header?: string;
   deduplication_id?: string;
   unique_scope?: string;
+  queue_name?: string;
 }
 
 export interface ItemAttribute {
@@ -91,6 +92,13 @@ export interface QueueLeaseItem {
   produced_at?: string;
   dead_from?: string;
   dead_attempts?: number;
+  parent_queue?: string;
+  parent?: string;
+  part?: number;
+  step?: number;
+  memo?: string;
+  parts?: QueuePartCounts;
+  failures?: QueueAttempt[];
 }
 
 export interface QueueCompleteRequest {
@@ -100,6 +108,7 @@ export interface QueueCompleteRequest {
   ids?: string[];
   partial?: boolean;
   follow?: boolean;
+  done?: QueueDone[];
 }
 
 export interface QueueRetryRequest {
@@ -125,6 +134,7 @@ export interface QueueExtendRequest {
   request_timeout?: string;
   exact?: boolean;
   follow?: boolean;
+  progress?: string;
 }
 
 export interface QueueExtendResponse {
@@ -156,6 +166,7 @@ export interface QueueNextRequest {
   batch_size?: number;
   request_timeout?: string;
   failed?: QueueRetryItem[];
+  done?: QueueDone[];
 }
 
 export interface QueuePauseRequest {
@@ -335,6 +346,8 @@ export interface QueuePartitionStats {
   average_leased_age?: string;
   scheduled?: number;
   retrying?: number;
+  outgoing?: number;
+  kept?: number;
 }
 
 export interface QueueExplainRequest {
@@ -515,6 +528,8 @@ export interface QueuesPutRequest {
   create_only?: boolean;
   drop_expired?: boolean;
   tags?: StringMap;
+  keep?: string;
+  topic?: boolean;
 }
 
 export interface QueuesPutResponse {
@@ -543,6 +558,8 @@ export interface QueueInfo {
   tags?: StringMap;
   sqs?: StringMap;
   allow_dead_queue_chain?: boolean;
+  keep?: string;
+  topic?: boolean;
 }
 
 export interface StringMap {
@@ -630,6 +647,8 @@ export interface QueueOverview {
   retrying?: number;
   delayed?: number;
   failures?: QueueFailures;
+  outgoing?: number;
+  kept?: number;
 }
 
 export interface QueueBacklog {
@@ -716,6 +735,7 @@ export interface QueueItem {
   partition?: number;
   state: string;
   item: StorageItem;
+  seen?: string;
 }
 
 export interface StorageItemsSearchRequest {
@@ -732,6 +752,7 @@ export interface StorageItemsSearchRequest {
   group?: string;
   cause?: string;
   sort?: string;
+  newer_than?: string;
 }
 
 export interface StorageItemsSearchResponse {
@@ -785,6 +806,16 @@ export interface StorageItem {
   message_id?: string;
   first_leased_at?: string;
   produced_at?: string;
+  parent_queue?: string;
+  parent?: string;
+  part?: number;
+  step?: number;
+  memo?: string;
+  parts?: QueuePartCounts;
+  failures?: QueueAttempt[];
+  progress?: string;
+  result?: string;
+  ended_at?: string;
 }
 
 export interface Quota {
@@ -1027,4 +1058,85 @@ export interface AccessMeResponse {
 export interface AccessGrant {
   namespace: string;
   permissions: string[];
+}
+
+export interface QueueDone {
+  id?: string;
+  result?: string;
+  then?: QueueProduceItem[];
+}
+
+export interface QueuePartCounts {
+  total?: number;
+  completed?: number;
+  failed?: number;
+}
+
+export interface QueueAttempt {
+  attempt?: number;
+  at?: string;
+  error?: string;
+}
+
+export interface QueueSplitRequest {
+  queue_name?: string;
+  partition?: number;
+  id?: string;
+  parts?: QueueProduceItem[];
+  memo?: string;
+  timeout?: string;
+  request_timeout?: string;
+}
+
+export interface QueuePartsRequest {
+  queue_name?: string;
+  id?: string;
+  pivot?: number;
+  limit?: number;
+}
+
+export interface QueuePartsResponse {
+  items?: QueuePart[];
+}
+
+export interface QueuePart {
+  part?: number;
+  state: string;
+  result?: string;
+  reason?: string;
+  error?: string;
+  origin?: string;
+}
+
+export interface QueueWaitRequest {
+  queue_name?: string;
+  id?: string;
+  request_timeout?: string;
+  seen?: string;
+}
+
+export interface Subscription {
+  queue_name?: string;
+  to: string;
+  name: string;
+  kinds?: string[];
+  since?: string;
+  until?: string;
+  copied?: number;
+  missed?: number;
+  behind_seconds?: number;
+  ended?: boolean;
+}
+
+export interface SubscriptionsDeleteRequest {
+  queue_name?: string;
+  name?: string;
+}
+
+export interface SubscriptionsListRequest {
+  queue_name?: string;
+}
+
+export interface SubscriptionsListResponse {
+  items?: Subscription[];
 }

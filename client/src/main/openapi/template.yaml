@@ -86,6 +86,7 @@ calls:
       scheduled-with-key: {"queue_name":"email-queue","request_timeout":"1m","items":[{"kind":"reminder","reference":"user-123","encoding":"json","enqueue_at":"2036-03-01T08:00:00Z","bytes":"e30="}],"idempotency_key":"reminder-user-123"}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 queue_name is invalid; an item can name its queue only in 'then' and 'parts'
       - $ref: '#/components/x-messages/queueName'
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
       - 400 request timeout is required; '5m' is recommended, 15m is the maximum
@@ -154,6 +155,7 @@ calls:
       one-item-of-partition-0: {"queue_name":"email-queue","items":[{"kind":"welcome-email","reference":"user-123","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"lease_deadline":"2036-03-01T08:01:00.123456Z","bytes":"eyJlbWFpbCI6ICJ1c2VyQGV4YW1wbGUuY29tIn0="}]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 queue is a topic; subscribe a queue to '<q>'
       - $ref: '#/components/x-messages/queueName'
       - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
       - 400 invalid client id; cannot be empty
@@ -175,13 +177,26 @@ calls:
       - $ref: '#/components/x-messages/partition'
   /v1/queue.complete:
     tag: queue
-    summary: Completes (acknowledges) leased items, which deletes them.
+    summary: Completes (acknowledges) leased items.
     description: |
       The call is atomic. If one id is invalid, no item is completed, and `details.ids` of the error lists all invalid ids.
+
+      `done` completes items with a result and with follow-ups. Follow-ups are validated like the items of queue.produce, need
+      the permission `queue.produce` for their queues, and are added exactly once if this call completes their item.
     requests:
       two-items: {"queue_name":"email-queue","partition":0,"request_timeout":"1m","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb","38j2WTwJsQKcKBGiDlBIgMHJnMc"]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 done cannot be used; a node of the cluster is too old
+      - 400 done is invalid; '<id>' is listed twice
+      - 400 result is invalid; cannot be greater than '65536' bytes
+      - 400 result is invalid; cannot contain a NUL character
+      - 400 then is invalid; max_items is 10000 but received <n>
+      - 400 then is invalid; no such queue named '<q>'
+      - 400 then queue name is invalid; cannot be greater than '512' bytes
+      - 400 then queue name is invalid; cannot contain a NUL character
+      - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
+      - 400 done is invalid; cannot be given with 'follow'
       - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
       - 400 follow cannot be used; a node of the cluster is too old
       - $ref: '#/components/x-messages/queueName'
@@ -238,6 +253,8 @@ calls:
       one-item: {"items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","lease_deadline":"2036-03-01T08:01:00.123456Z","lease_left":"59.999s"}]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 progress is invalid; cannot be greater than '256' bytes
+      - 400 progress is invalid; cannot contain a NUL character
       - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
       - 400 exact and follow cannot be used; a node of the cluster is too old
       - $ref: '#/components/x-messages/queueName'
@@ -293,6 +310,16 @@ calls:
       one-item: {"queue_name":"email-queue","items":[{"kind":"welcome-email","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"lease_deadline":"2036-03-01T08:01:00.123456Z","bytes":"e30=","lease_left":"59.999s"}]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 done cannot be used; a node of the cluster is too old
+      - 400 done is invalid; '<id>' is listed twice
+      - 400 result is invalid; cannot be greater than '65536' bytes
+      - 400 result is invalid; cannot contain a NUL character
+      - 400 then is invalid; max_items is 10000 but received <n>
+      - 400 then is invalid; no such queue named '<q>'
+      - 400 then queue name is invalid; cannot be greater than '512' bytes
+      - 400 then queue name is invalid; cannot contain a NUL character
+      - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
+      - 400 queue is a topic; subscribe a queue to '<q>'
       - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
       - $ref: '#/components/x-messages/queueName'
       - 400 partition is invalid; '<p>' is not a valid partition
@@ -317,6 +344,132 @@ calls:
       - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
       - 454 request timeout; the request was not finished in time, try again
       - $ref: '#/components/x-messages/partition'
+  /v1/queue.split:
+    tag: queue
+    summary: Ends the lease of an item and sends its parts. The item is leased again when they have ended.
+    description: |
+      The item continues once, when all parts have ended or its timeout is over. It then has a higher `step`, the `memo`, and
+      the counts in `parts`. Parts are validated like the items of queue.produce, and need the permission `queue.produce` for
+      their queues.
+    requests:
+      two-parts: {"queue_name":"videos","partition":0,"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","parts":[{"queue_name":"segments","utf8":"0"},{"queue_name":"segments","utf8":"1"}]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 split, parts and wait cannot be used; a node of the cluster is too old
+      - 400 partition is invalid; '<p>' is not a valid partition
+      - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+      - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+      - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+      - 400 parts is invalid; max_items is 10000 but received <n>
+      - 400 parts is invalid; no such queue named '<q>'
+      - 400 parts queue name is invalid; cannot be greater than '512' bytes
+      - 400 parts queue name is invalid; cannot contain a NUL character
+      - 400 parts is invalid; a part cannot be unique
+      - 400 parts is invalid; a part cannot wait in the group of its own item
+      - 400 memo is invalid; cannot be greater than '4096' bytes
+      - 400 memo is invalid; cannot contain a NUL character
+      - '400 timeout is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 timeout is invalid; cannot be negative
+      - 400 timeout is invalid; maximum is '8760h0m0s' but '<d>' was requested
+      - 400 timeout is invalid; cannot be less than '1s'
+      - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - 400 invalid storage id; '<id>' does not exist
+      - 400 item(s) cannot be split; '<id>' is not marked as leased
+      - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
+      - 454 request timeout; the request was not finished in time, try again
+      - $ref: '#/components/x-messages/partition'
+  /v1/queue.parts:
+    tag: queue
+    summary: Lists the parts of an item's last split that have ended.
+    description: |
+      The list lasts until the item ends or splits again. The permission `queue.stats` also allows this call.
+    requests:
+      first-page: {"queue_name":"videos","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
+    result: One page of parts.
+    responses:
+      two-parts: {"items":[{"state":"completed","result":"a.mp4"},{"part":1,"state":"failed","reason":"rejected","error":"no audio"}]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 split, parts and wait cannot be used; a node of the cluster is too old
+      - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - 400 invalid storage id; '<id>' does not exist
+      - 400 limit is invalid; must be 0 to 1000
+      - 400 pivot is invalid; cannot be negative
+      - $ref: '#/components/x-messages/partition'
+  /v1/queue.wait:
+    tag: queue
+    summary: Waits until an item has ended, and returns its state and result.
+    description: |
+      The queue must have `keep`. The call returns as soon as `state` is `completed`, `dead` or `gone`, and otherwise after
+      `request_timeout` with the current state. The item has no payload.
+    requests:
+      half-a-minute: {"queue_name":"reports","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","request_timeout":"30s"}
+    result: The item's state.
+    responses:
+      completed: {"state":"completed","item":{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMc","origin":"38j2WTwJsQKcKBGiDlBIgMHJnMb","attempts":1,"result":"12 pages"},"seen":"5f0c1b7e9a3d2c48"}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 split, parts and wait cannot be used; a node of the cluster is too old
+      - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - '400 request timeout is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 request timeout is invalid; cannot be negative
+      - 400 request timeout is invalid; maximum is '15m0s' but '<d>' was requested
+      - 400 queue keeps nothing; set keep on '<q>'
+      - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
+      - $ref: '#/components/x-messages/partition'
+  /v1/subscriptions.put:
+    tag: queues
+    summary: Creates or changes a subscription, which copies completed items into another queue.
+    description: |
+      The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A call that changes nothing, or
+      only `kinds`, keeps the subscription's place. Any other change starts it again.
+    requests:
+      orders: {"queue_name":"events","to":"mail","kinds":["order.*"]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 subscriptions cannot be used; a node of the cluster is too old
+      - 400 queue keeps nothing; set keep on '<q>'
+      - 400 to is invalid; cannot be empty
+      - 400 to is invalid; no such queue named '<q>'
+      - 400 to is invalid; '<q>' is a topic
+      - 400 to is invalid; a queue is copied into itself only with an until in the past
+      - 400 to queue name is invalid; cannot be greater than '512' bytes
+      - 400 to queue name is invalid; cannot contain a NUL character
+      - 400 name is invalid; cannot be greater than '512' bytes
+      - 400 name is invalid; cannot contain a NUL character
+      - 400 kinds is invalid; cannot be greater than '4096' bytes
+      - 400 kinds is invalid; cannot contain a NUL character
+      - 400 since is invalid; not within the years 1 to 9999
+      - 400 until is invalid; not within the years 1 to 9999
+      - 400 until is invalid; must be later than 'since'
+      - 400 subscription is invalid; a queue can have at most 100
+  /v1/subscriptions.list:
+    tag: queues
+    summary: Lists the subscriptions of a queue, and how far each has come.
+    requests:
+      events: {"queue_name":"events"}
+    result: All subscriptions, sorted by name.
+    responses:
+      one: {"items":[{"queue_name":"events","to":"mail","name":"mail","kinds":["order.*"],"copied":120}]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - $ref: '#/components/x-messages/partition'
+  /v1/subscriptions.delete:
+    tag: queues
+    summary: Deletes a subscription, if it exists.
+    description: |
+      Copies that were already made are still delivered. The permissions that subscriptions.put needs also allow this call.
+    requests:
+      mail: {"queue_name":"events","name":"mail"}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 subscriptions cannot be used; a node of the cluster is too old
   /v1/queue.pause:
     tag: queue
     summary: Pauses leasing, producing or both.
@@ -416,6 +569,7 @@ calls:
       a-digest: {"queue_name":"email-queue","name":"digest","cron":"30 7 * * *","time_zone":"Europe/Berlin","item":{"kind":"digest"},"overlap":"skip","catch_up":"1h0m0s","next":["2026-03-28T06:30:00Z","2026-03-29T05:30:00Z"]}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 queue_name is invalid; an item can name its queue only in 'then' and 'parts'
       - $ref: '#/components/x-messages/queueName'
       - 400 name is invalid; a schedule needs one, such as 'nightly'
       - 400 name is invalid; cannot contain a NUL character
@@ -623,6 +777,14 @@ calls:
       created: {"result":"created"}
     errors:
       - $ref: '#/components/x-messages/newQueue'
+      - 400 keep and topic cannot be used; a node of the cluster is too old
+      - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 keep is invalid; cannot be negative
+      - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
+      - 400 keep is invalid; a topic keeps its items for at least '1m'
+      - 400 flow is invalid; a topic has no flow control, set it on the queues that subscribe
+      - 400 dead_queue is invalid; '<q>' is a topic
+      - 400 keep is invalid; delete the subscriptions of the queue first
       - 400 queue does not exist; no such queue named '<n>'
       - 400 queues.put cannot be used; a node of the cluster is too old
       - 400 dead_queue is invalid; '<d>' belongs to another namespace
@@ -636,6 +798,13 @@ calls:
       a-queue: {"queue_name":"email-queue","lease_timeout":"1m","expire_timeout":"24h","max_attempts":10,"requested_partitions":2,"dead_queue":"","reference":"mail@example.com"}
     errors:
       - $ref: '#/components/x-messages/newQueue'
+      - 400 keep and topic cannot be used; a node of the cluster is too old
+      - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 keep is invalid; cannot be negative
+      - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
+      - 400 keep is invalid; a topic keeps its items for at least '1m'
+      - 400 flow is invalid; a topic has no flow control, set it on the queues that subscribe
+      - 400 dead_queue is invalid; '<q>' is a topic
   /v1/queues.update:
     tag: queues
     summary: Changes a queue.
@@ -647,6 +816,14 @@ calls:
       four-partitions: {"queue_name":"email-queue","max_attempts":5,"requested_partitions":4,"reference":"mail@example.com"}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 keep and topic cannot be used; a node of the cluster is too old
+      - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 keep is invalid; cannot be negative
+      - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
+      - 400 keep is invalid; a topic keeps its items for at least '1m'
+      - 400 flow is invalid; a topic has no flow control, set it on the queues that subscribe
+      - 400 dead_queue is invalid; '<q>' is a topic
+      - 400 keep is invalid; delete the subscriptions of the queue first
       - 400 queue name is invalid; cannot be greater than '512' characters
       - 400 queue name is invalid; queue name cannot be empty
       - 400 queue name is invalid; '<n>' cannot contain whitespace
@@ -949,8 +1126,13 @@ calls:
       one: {"items":[{"item":{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","kind":"welcome-email"},"payload_bytes":29}],"searched":100000,"next":"2","figures":{"queue_name":"email-queue","waiting":2100000},"namespace":"_system"}
     errors:
       - $ref: '#/components/x-messages/transport'
+      - 400 newer_than and the state kept cannot be used; a node of the cluster is too old
+      - '400 newer_than is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 newer_than is invalid; cannot be negative
+      - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
+      - 400 sort is invalid; kept items are listed in the order in which they ended
       - $ref: '#/components/x-messages/queueName'
-      - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed'
+      - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'
       - 400 sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'
       - 400 cause, sort and the states retrying and delayed cannot be used; a node of the cluster is too old
       - 400 tenant is invalid; cannot contain a NUL character
@@ -1826,6 +2008,7 @@ components:
     quota: The queue's namespace uses as much as it may; `details.quota` says of what. Wait a moment.
     no-queue: With 400. There is no queue of that name.
     no-dead-queue: With 400. The queue that is to be the dead queue does not exist.
+    no-target: With 400. The queue that is to get follow-ups, parts or copies does not exist.
     queue-exists: With 400. A queue of that name exists already.
     duplicate-client: With 400. Another lease call with this client id waits on the queue.
     malformed-key: With 401. The header `Authorization` holds no API key.

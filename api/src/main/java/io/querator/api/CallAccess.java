@@ -94,6 +94,11 @@ public final class CallAccess {
     return !caller.enforced() || caller.rights().may(permission(), namespace, queue);
   }
 
+  /// Returns whether the caller has a permission for a queue, even if authentication is off.
+  public boolean has(Permission wanted, String namespace, String queue) {
+    return caller.rights().may(wanted, namespace, queue);
+  }
+
   /// Returns whether an error message may mention a queue that the caller did not name. If another
   /// node has forwarded the request, the client's rights are unknown on this node.
   boolean mayLearnOf(String namespace, String queue) {
@@ -101,6 +106,12 @@ public final class CallAccess {
         && (!caller.enforced()
             || caller.rights().may(Permission.QUEUE_LIST, namespace, queue)
             || caller.rights().may(Permission.QUEUE_STATS, namespace, queue));
+  }
+
+  /// Whether this node must check the caller's permissions and quotas. If it need not, the node
+  /// that received the call has checked them.
+  public boolean isCheckedHere() {
+    return caller.forwarded() == null;
   }
 
   /// Whether the call adds or leases items.
@@ -126,12 +137,17 @@ public final class CallAccess {
   ///
   /// @throws ReplyException with status 401 or 403 if the caller is no longer authorized
   public void recheckLease(String namespace, String queue, Instant now) {
+    recheck(namespace, queue, now);
+    check(Permission.QUEUE_LEASE, namespace, queue);
+  }
+
+  /// Like [#recheckLease], for a waiting call that needs only its own permission.
+  public void recheck(String namespace, String queue, Instant now) {
     AccessRefusal invalidity = caller.enforced() ? caller.rights().invalidity(now) : null;
     if (invalidity != null) {
       throw new ReplyException(invalidity);
     }
     check(namespace, queue);
-    check(Permission.QUEUE_LEASE, namespace, queue);
   }
 
   /// Records the namespace and name of the object that the call concerns, for the audit log.

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 public final class ChangingCalls {
   /// Matches the calls that only read.
   private static final Pattern READS =
-      Pattern.compile(".*\\.(list|stats|info|overview|explain|failures|find|search|me)");
+      Pattern.compile(".*\\.(list|stats|info|overview|explain|failures|find|search|me|wait|parts)");
 
   /// The calls of producers and workers, which are too frequent to log.
   private static final Set<Call<?, ?>> WORK =
@@ -21,6 +21,7 @@ public final class ChangingCalls {
           Call.QUEUE_RETRY,
           Call.QUEUE_EXTEND,
           Call.QUEUE_RELEASE,
+          Call.QUEUE_SPLIT,
           Call.QUEUE_NEXT);
 
   private static final Set<String> PATHS =

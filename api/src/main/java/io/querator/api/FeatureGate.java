@@ -62,6 +62,7 @@ public final class FeatureGate {
         Release.V0_1, "partitions cannot be moved", Call.PARTITIONS_MOVE, Call.STORAGES_DRAIN);
     gate.addVersion02();
     gate.addVersion03();
+    gate.addChains();
     gate.addSqsFields();
     for (Call<QueueInfo, ?> call : List.of(Call.QUEUES_CREATE, Call.QUEUES_UPDATE)) {
       gate.addQueueSettings(call, service.queues());
@@ -199,6 +200,30 @@ public final class FeatureGate {
           call,
           request -> SqsFields.usedBy(request).isPresent());
     }
+  }
+
+  private void addChains() {
+    Release since = Release.V0_3;
+    String done = "done cannot be used";
+    add(since, done, Call.QUEUE_COMPLETE, complete -> complete.getDoneCount() > 0);
+    add(since, done, Call.QUEUE_NEXT, next -> next.getDoneCount() > 0);
+    addCalls(
+        since,
+        "split, parts and wait cannot be used",
+        Call.QUEUE_SPLIT,
+        Call.QUEUE_PARTS,
+        Call.QUEUE_WAIT);
+    addCalls(
+        since, "subscriptions cannot be used", Call.SUBSCRIPTIONS_PUT, Call.SUBSCRIPTIONS_DELETE);
+    String keep = "keep and topic cannot be used";
+    add(since, keep, Call.QUEUES_CREATE, info -> info.hasKeep() || info.getTopic());
+    add(since, keep, Call.QUEUES_UPDATE, QueueInfo::hasKeep);
+    add(since, keep, Call.QUEUES_PUT, put -> put.hasKeep() || put.getTopic());
+    add(
+        since,
+        "newer_than and the state kept cannot be used",
+        Call.STORAGE_ITEMS_SEARCH,
+        search -> search.getState().equals("kept") || !search.getNewerThan().isEmpty());
   }
 
   /// Settings that a queue already has are not refused, because programs send them again at each

@@ -1,6 +1,9 @@
 package io.querator.api;
 
 import io.querator.api.field.Texts;
+import io.querator.client.Limits;
+import io.querator.client.Permission;
+import io.querator.client.RefusalCode;
 import io.querator.client.Text;
 import io.querator.service.NodeService;
 import io.querator.service.Queues;
@@ -32,6 +35,35 @@ public record QueueLookup(NodeService service) {
   public ServedQueue find(String name) {
     checkWritten(name);
     return existing(name);
+  }
+
+  /// Like [#find(String, CallAccess)], for a call that another permission also allows.
+  public ServedQueue find(String name, CallAccess access, Permission alternative) {
+    checkWritten(name);
+    ServedQueue queue = seek(name, true);
+    if (queue == null || !access.has(alternative, queue.record().namespace(), name)) {
+      return existing(name, access);
+    }
+    access.about(queue.record().namespace(), name);
+    access.check(alternative, queue.record().namespace(), name);
+    return queue;
+  }
+
+  /// Returns a queue that a call sends items to. The permission to produce is checked before the
+  /// caller learns whether the queue exists.
+  ///
+  /// @param field the request's field, for the error message
+  /// @param lookUp see [#seek]
+  public ServedQueue target(String field, String name, CallAccess access, boolean lookUp) {
+    Texts.checkSize(field + " queue name", name, Limits.QUEUE_NAME_BYTES_MAX);
+    access.checkName(Permission.QUEUE_PRODUCE, name);
+    ServedQueue queue = lookUp ? known(name) : queues().find(name);
+    if (queue == null) {
+      throw Refusals.invalid(
+          RefusalCode.NO_TARGET, field + " is invalid; no such queue named '" + name + "'");
+    }
+    access.check(Permission.QUEUE_PRODUCE, queue.record().namespace(), name);
+    return queue;
   }
 
   private static void checkWritten(String name) {

@@ -37,6 +37,8 @@ import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueuePartsRequest;
+import io.querator.client.message.QueuePartsResponse;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRedriveRequest;
@@ -45,8 +47,10 @@ import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
+import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.QueuesDeleteRequest;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesListRequest;
@@ -86,6 +90,10 @@ import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.client.message.StoragesDrainRequest;
+import io.querator.client.message.Subscription;
+import io.querator.client.message.SubscriptionsDeleteRequest;
+import io.querator.client.message.SubscriptionsListRequest;
+import io.querator.client.message.SubscriptionsListResponse;
 import io.querator.client.message.UserCreateRequest;
 import io.querator.client.message.UserCreateResponse;
 import io.querator.client.message.UsersDeleteRequest;
@@ -144,10 +152,13 @@ public record Call<Q extends Message, A extends Message>(
           QueueLeaseResponse.getDefaultInstance());
 
   public static final Call<QueueCompleteRequest, Reply> QUEUE_COMPLETE =
-      command(
+      new Call<>(
           "/v1/queue.complete",
           Permission.QUEUE_COMPLETE,
-          QueueCompleteRequest.getDefaultInstance());
+          QueueCompleteRequest.getDefaultInstance(),
+          Reply.getDefaultInstance(),
+          Limits.PRODUCE_BODY,
+          Repetition.HARMLESS);
 
   public static final Call<QueueRetryRequest, Reply> QUEUE_RETRY =
       command("/v1/queue.retry", Permission.QUEUE_RETRY, QueueRetryRequest.getDefaultInstance());
@@ -170,11 +181,54 @@ public record Call<Q extends Message, A extends Message>(
 
   /// Harmful as [#QUEUE_LEASE].
   public static final Call<QueueNextRequest, QueueLeaseResponse> QUEUE_NEXT =
-      harmful(
+      new Call<>(
           "/v1/queue.next",
           Permission.QUEUE_COMPLETE,
           QueueNextRequest.getDefaultInstance(),
-          QueueLeaseResponse.getDefaultInstance());
+          QueueLeaseResponse.getDefaultInstance(),
+          Limits.PRODUCE_BODY,
+          Repetition.HARMFUL);
+
+  public static final Call<QueueSplitRequest, Reply> QUEUE_SPLIT =
+      new Call<>(
+          "/v1/queue.split",
+          Permission.QUEUE_COMPLETE,
+          QueueSplitRequest.getDefaultInstance(),
+          Reply.getDefaultInstance(),
+          Limits.PRODUCE_BODY,
+          Repetition.HARMLESS);
+
+  /// `queue.stats` also allows this call.
+  public static final Call<QueuePartsRequest, QueuePartsResponse> QUEUE_PARTS =
+      harmless(
+          "/v1/queue.parts",
+          Permission.QUEUE_LEASE,
+          QueuePartsRequest.getDefaultInstance(),
+          QueuePartsResponse.getDefaultInstance());
+
+  public static final Call<QueueWaitRequest, QueueItem> QUEUE_WAIT =
+      harmless(
+          "/v1/queue.wait",
+          Permission.QUEUE_STATS,
+          QueueWaitRequest.getDefaultInstance(),
+          QueueItem.getDefaultInstance());
+
+  public static final Call<Subscription, Reply> SUBSCRIPTIONS_PUT =
+      command("/v1/subscriptions.put", Permission.QUEUE_LEASE, Subscription.getDefaultInstance());
+
+  public static final Call<SubscriptionsListRequest, SubscriptionsListResponse> SUBSCRIPTIONS_LIST =
+      harmless(
+          "/v1/subscriptions.list",
+          Permission.QUEUE_STATS,
+          SubscriptionsListRequest.getDefaultInstance(),
+          SubscriptionsListResponse.getDefaultInstance());
+
+  /// The permissions that putting the subscription needs also allow this call.
+  public static final Call<SubscriptionsDeleteRequest, Reply> SUBSCRIPTIONS_DELETE =
+      command(
+          "/v1/subscriptions.delete",
+          Permission.QUEUE_UPDATE,
+          SubscriptionsDeleteRequest.getDefaultInstance());
 
   public static final Call<QueuePauseRequest, Reply> QUEUE_PAUSE =
       command("/v1/queue.pause", Permission.QUEUE_UPDATE, QueuePauseRequest.getDefaultInstance());
@@ -546,6 +600,12 @@ public record Call<Q extends Message, A extends Message>(
           QUEUE_EXTEND,
           QUEUE_RELEASE,
           QUEUE_NEXT,
+          QUEUE_SPLIT,
+          QUEUE_PARTS,
+          QUEUE_WAIT,
+          SUBSCRIPTIONS_PUT,
+          SUBSCRIPTIONS_LIST,
+          SUBSCRIPTIONS_DELETE,
           QUEUE_PAUSE,
           QUEUE_RESUME,
           QUEUE_REDRIVE,

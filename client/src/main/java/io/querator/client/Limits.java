@@ -149,5 +149,20 @@ public final class Limits {
   /// The longest time for which an item can be `unique`.
   public static final Duration UNIQUE_MAX = Duration.ofHours(24);
 
+  /// The follow-ups or parts of one call.
+  public static final int FOLLOW_UPS_MAX = 10_000;
+
+  public static final int RESULT_BYTES_MAX = 65_536;
+  public static final int MEMO_BYTES_MAX = 4096;
+  public static final int PROGRESS_BYTES_MAX = 256;
+  public static final Duration KEEP_MAX = Duration.ofDays(3650);
+  public static final Duration TOPIC_KEEP_MIN = Duration.ofMinutes(1);
+
+  /// The subscriptions of one queue.
+  public static final int SUBSCRIPTIONS_MAX = 100;
+
+  /// The `kinds` of one subscription together.
+  public static final int SUBSCRIPTION_KINDS_BYTES_MAX = 4096;
+
   private Limits() {}
 }

@@ -1,8 +1,12 @@
 package io.querator.client;
 
 import com.google.protobuf.Message;
+import io.querator.client.message.QueueCompleteRequest;
+import io.querator.client.message.QueueInfo;
+import io.querator.client.message.QueueNextRequest;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.StorageItemsImportRequest;
@@ -25,9 +29,9 @@ public final class NewFields {
 
   /// Returns the name of such a field, if the request uses one.
   static Optional<String> usedBy(Message request) {
-    Optional<String> forSqs = SqsFields.usedBy(request);
-    if (forSqs.isPresent()) {
-      return forSqs;
+    Optional<String> other = SqsFields.usedBy(request).or(() -> forChains(request));
+    if (other.isPresent()) {
+      return other;
     }
     if (request instanceof QueueProduceRequest produce) {
       return used(
@@ -48,6 +52,24 @@ public final class NewFields {
       return used("cause", search.hasCause()).or(() -> used("sort", !search.getSort().isEmpty()));
     }
     return used("missing", request instanceof SchedulesListRequest list && list.getMissing());
+  }
+
+  private static Optional<String> forChains(Message request) {
+    if (request instanceof QueueCompleteRequest complete) {
+      return used("done", complete.getDoneCount() > 0);
+    }
+    if (request instanceof QueueNextRequest next) {
+      return used("done", next.getDoneCount() > 0);
+    }
+    if (request instanceof QueueInfo info) {
+      return used("keep", info.hasKeep()).or(() -> used("topic", info.getTopic()));
+    }
+    if (request instanceof QueuesPutRequest put) {
+      return used("keep", put.hasKeep()).or(() -> used("topic", put.getTopic()));
+    }
+    return used(
+        "newer_than",
+        request instanceof StorageItemsSearchRequest search && !search.getNewerThan().isEmpty());
   }
 
   private static Optional<String> used(String field, boolean isUsed) {

@@ -37,6 +37,8 @@ import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueuePartsRequest;
+import io.querator.client.message.QueuePartsResponse;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRedriveRequest;
@@ -45,8 +47,10 @@ import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
+import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.QueuesDeleteRequest;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesListRequest;
@@ -86,6 +90,10 @@ import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.client.message.StoragesDrainRequest;
+import io.querator.client.message.Subscription;
+import io.querator.client.message.SubscriptionsDeleteRequest;
+import io.querator.client.message.SubscriptionsListRequest;
+import io.querator.client.message.SubscriptionsListResponse;
 import io.querator.client.message.UserCreateRequest;
 import io.querator.client.message.UserCreateResponse;
 import io.querator.client.message.UsersDeleteRequest;
@@ -234,6 +242,44 @@ public final class QueratorClient implements AutoCloseable {
         request,
         request.getRequestTimeout(),
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Ends the lease of an item and sends its parts. The item is leased again when they have ended.
+  public void split(QueueSplitRequest request) {
+    timed(
+        Call.QUEUE_SPLIT,
+        request,
+        request.getRequestTimeout(),
+        (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Lists one page of the parts of an item that have ended.
+  public QueuePartsResponse parts(QueuePartsRequest request) {
+    return call(Call.QUEUE_PARTS, request);
+  }
+
+  /// Waits until an item has ended, up to the request's timeout, and returns its state. See also
+  /// [io.querator.client.work.Results].
+  public QueueItem waitFor(QueueWaitRequest request) {
+    return timed(
+        Call.QUEUE_WAIT,
+        request,
+        request.getRequestTimeout(),
+        (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Creates or changes a subscription, which copies completed items into another queue.
+  public void subscribe(Subscription request) {
+    call(Call.SUBSCRIPTIONS_PUT, request);
+  }
+
+  public SubscriptionsListResponse subscriptions(SubscriptionsListRequest request) {
+    return call(Call.SUBSCRIPTIONS_LIST, request);
+  }
+
+  /// Deletes a subscription, if it exists.
+  public void unsubscribe(SubscriptionsDeleteRequest request) {
+    call(Call.SUBSCRIPTIONS_DELETE, request);
   }
 
   /// Has a queue lease nothing, take nothing, or both, until it is resumed.

@@ -39,6 +39,9 @@ public enum RefusalCode {
   NO_QUEUE("no-queue", "queue does not exist"),
   /// The queue that is to be the dead queue does not exist.
   NO_DEAD_QUEUE("no-dead-queue", "dead_queue does not exist"),
+  /// The queue that is to get follow-ups, parts or copies does not exist.
+  NO_TARGET("no-target"),
+
   /// A queue of that name exists already.
   QUEUE_EXISTS("queue-exists", "invalid queue; '"),
   /// Another lease call with this client id waits on the queue.

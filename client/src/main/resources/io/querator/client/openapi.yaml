@@ -101,6 +101,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 queue_name is invalid; an item can name its queue only in 'then' and 'parts'
         - $ref: '#/components/x-messages/queueName'
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 request timeout is required; '5m' is recommended, 15m is the maximum
@@ -200,6 +201,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 queue is a topic; subscribe a queue to '<q>'
         - $ref: '#/components/x-messages/queueName'
         - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
         - 400 invalid client id; cannot be empty
@@ -223,11 +225,14 @@ paths:
     post:
       tags: [queue]
       operationId: queueComplete
-      summary: Completes (acknowledges) leased items, which deletes them.
+      summary: Completes (acknowledges) leased items.
       description: |
         The call is atomic. If one id is invalid, no item is completed, and `details.ids` of the error lists all invalid ids.
-      x-body-max-bytes: 256000
-      x-body-max-text: 250.0KiB
+
+        `done` completes items with a result and with follow-ups. Follow-ups are validated like the items of queue.produce, need
+        the permission `queue.produce` for their queues, and are added exactly once if this call completes their item.
+      x-body-max-bytes: 5000000
+      x-body-max-text: 5.0MB
       parameters:
         - $ref: '#/components/parameters/Accept'
       requestBody:
@@ -252,6 +257,16 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 done cannot be used; a node of the cluster is too old
+        - 400 done is invalid; '<id>' is listed twice
+        - 400 result is invalid; cannot be greater than '65536' bytes
+        - 400 result is invalid; cannot contain a NUL character
+        - 400 then is invalid; max_items is 10000 but received <n>
+        - 400 then is invalid; no such queue named '<q>'
+        - 400 then queue name is invalid; cannot be greater than '512' bytes
+        - 400 then queue name is invalid; cannot contain a NUL character
+        - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
+        - 400 done is invalid; cannot be given with 'follow'
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - 400 follow cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
@@ -363,6 +378,8 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 progress is invalid; cannot be greater than '256' bytes
+        - 400 progress is invalid; cannot contain a NUL character
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - 400 exact and follow cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
@@ -437,8 +454,8 @@ paths:
         arrives; the response is then 200 without items. Ids that are no longer leased are returned in `lost` and do not fail
         the call. While another partition has older items, one in 16 calls with a `request_timeout` leases from any partition,
         so that no partition is starved.
-      x-body-max-bytes: 256000
-      x-body-max-text: 250.0KiB
+      x-body-max-bytes: 5000000
+      x-body-max-text: 5.0MB
       parameters:
         - $ref: '#/components/parameters/Accept'
       requestBody:
@@ -473,6 +490,16 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 done cannot be used; a node of the cluster is too old
+        - 400 done is invalid; '<id>' is listed twice
+        - 400 result is invalid; cannot be greater than '65536' bytes
+        - 400 result is invalid; cannot contain a NUL character
+        - 400 then is invalid; max_items is 10000 but received <n>
+        - 400 then is invalid; no such queue named '<q>'
+        - 400 then queue name is invalid; cannot be greater than '512' bytes
+        - 400 then queue name is invalid; cannot contain a NUL character
+        - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
+        - 400 queue is a topic; subscribe a queue to '<q>'
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
         - 400 partition is invalid; '<p>' is not a valid partition
@@ -497,6 +524,297 @@ paths:
         - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
+  /v1/queue.split:
+    post:
+      tags: [queue]
+      operationId: queueSplit
+      summary: Ends the lease of an item and sends its parts. The item is leased again when they have ended.
+      description: |
+        The item continues once, when all parts have ended or its timeout is over. It then has a higher `step`, the `memo`, and
+        the counts in `parts`. Parts are validated like the items of queue.produce, and need the permission `queue.produce` for
+        their queues.
+      x-body-max-bytes: 5000000
+      x-body-max-text: 5.0MB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueSplitRequest'}
+            examples:
+              two-parts:
+                value: {"queue_name": "videos", "partition": 0, "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "parts": [{"queue_name": "segments", "utf8": "0"}, {"queue_name": "segments", "utf8": "1"}]}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueueSplitRequest
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 split, parts and wait cannot be used; a node of the cluster is too old
+        - 400 partition is invalid; '<p>' is not a valid partition
+        - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+        - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+        - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+        - 400 parts is invalid; max_items is 10000 but received <n>
+        - 400 parts is invalid; no such queue named '<q>'
+        - 400 parts queue name is invalid; cannot be greater than '512' bytes
+        - 400 parts queue name is invalid; cannot contain a NUL character
+        - 400 parts is invalid; a part cannot be unique
+        - 400 parts is invalid; a part cannot wait in the group of its own item
+        - 400 memo is invalid; cannot be greater than '4096' bytes
+        - 400 memo is invalid; cannot contain a NUL character
+        - '400 timeout is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 timeout is invalid; cannot be negative
+        - 400 timeout is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 timeout is invalid; cannot be less than '1s'
+        - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - 400 invalid storage id; '<id>' does not exist
+        - 400 item(s) cannot be split; '<id>' is not marked as leased
+        - 454 namespace quota exceeded; '<n>' allows <limit> items, try again later
+        - 454 request timeout; the request was not finished in time, try again
+        - $ref: '#/components/x-messages/partition'
+  /v1/queue.parts:
+    post:
+      tags: [queue]
+      operationId: queueParts
+      summary: Lists the parts of an item's last split that have ended.
+      description: |
+        The list lasts until the item ends or splits again. The permission `queue.stats` also allows this call.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueuePartsRequest'}
+            examples:
+              first-page:
+                value: {"queue_name": "videos", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueuePartsRequest
+      responses:
+        '200':
+          description: One page of parts.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueuePartsResponse'}
+              examples:
+                two-parts:
+                  value: {"items": [{"state": "completed", "result": "a.mp4"}, {"part": 1, "state": "failed", "reason": "rejected", "error": "no audio"}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.QueuePartsResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 split, parts and wait cannot be used; a node of the cluster is too old
+        - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - 400 invalid storage id; '<id>' does not exist
+        - 400 limit is invalid; must be 0 to 1000
+        - 400 pivot is invalid; cannot be negative
+        - $ref: '#/components/x-messages/partition'
+  /v1/queue.wait:
+    post:
+      tags: [queue]
+      operationId: queueWait
+      summary: Waits until an item has ended, and returns its state and result.
+      description: |
+        The queue must have `keep`. The call returns as soon as `state` is `completed`, `dead` or `gone`, and otherwise after
+        `request_timeout` with the current state. The item has no payload.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueWaitRequest'}
+            examples:
+              half-a-minute:
+                value: {"queue_name": "reports", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "request_timeout": "30s"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueueWaitRequest
+      responses:
+        '200':
+          description: The item's state.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueueItem'}
+              examples:
+                completed:
+                  value: {"state": "completed", "item": {"id": "38j2WTwJsQKcKBGiDlBIgMHJnMc", "origin": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "attempts": 1, "result": "12 pages"}, "seen": "5f0c1b7e9a3d2c48"}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.QueueItem
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 split, parts and wait cannot be used; a node of the cluster is too old
+        - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - '400 request timeout is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 request timeout is invalid; cannot be negative
+        - 400 request timeout is invalid; maximum is '15m0s' but '<d>' was requested
+        - 400 queue keeps nothing; set keep on '<q>'
+        - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
+        - $ref: '#/components/x-messages/partition'
+  /v1/subscriptions.put:
+    post:
+      tags: [queues]
+      operationId: subscriptionsPut
+      summary: Creates or changes a subscription, which copies completed items into another queue.
+      description: |
+        The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A call that changes nothing, or
+        only `kinds`, keeps the subscription's place. Any other change starts it again.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Subscription'}
+            examples:
+              orders:
+                value: {"queue_name": "events", "to": "mail", "kinds": ["order.*"]}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.Subscription
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 subscriptions cannot be used; a node of the cluster is too old
+        - 400 queue keeps nothing; set keep on '<q>'
+        - 400 to is invalid; cannot be empty
+        - 400 to is invalid; no such queue named '<q>'
+        - 400 to is invalid; '<q>' is a topic
+        - 400 to is invalid; a queue is copied into itself only with an until in the past
+        - 400 to queue name is invalid; cannot be greater than '512' bytes
+        - 400 to queue name is invalid; cannot contain a NUL character
+        - 400 name is invalid; cannot be greater than '512' bytes
+        - 400 name is invalid; cannot contain a NUL character
+        - 400 kinds is invalid; cannot be greater than '4096' bytes
+        - 400 kinds is invalid; cannot contain a NUL character
+        - 400 since is invalid; not within the years 1 to 9999
+        - 400 until is invalid; not within the years 1 to 9999
+        - 400 until is invalid; must be later than 'since'
+        - 400 subscription is invalid; a queue can have at most 100
+  /v1/subscriptions.list:
+    post:
+      tags: [queues]
+      operationId: subscriptionsList
+      summary: Lists the subscriptions of a queue, and how far each has come.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SubscriptionsListRequest'}
+            examples:
+              events:
+                value: {"queue_name": "events"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.SubscriptionsListRequest
+      responses:
+        '200':
+          description: All subscriptions, sorted by name.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SubscriptionsListResponse'}
+              examples:
+                one:
+                  value: {"items": [{"queue_name": "events", "to": "mail", "name": "mail", "kinds": ["order.*"], "copied": 120}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.SubscriptionsListResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - $ref: '#/components/x-messages/partition'
+  /v1/subscriptions.delete:
+    post:
+      tags: [queues]
+      operationId: subscriptionsDelete
+      summary: Deletes a subscription, if it exists.
+      description: |
+        Copies that were already made are still delivered. The permissions that subscriptions.put needs also allow this call.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SubscriptionsDeleteRequest'}
+            examples:
+              mail:
+                value: {"queue_name": "events", "name": "mail"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.SubscriptionsDeleteRequest
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 subscriptions cannot be used; a node of the cluster is too old
   /v1/queue.pause:
     post:
       tags: [queue]
@@ -763,6 +1081,7 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 queue_name is invalid; an item can name its queue only in 'then' and 'parts'
         - $ref: '#/components/x-messages/queueName'
         - 400 name is invalid; a schedule needs one, such as 'nightly'
         - 400 name is invalid; cannot contain a NUL character
@@ -1261,6 +1580,14 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/newQueue'
+        - 400 keep and topic cannot be used; a node of the cluster is too old
+        - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 keep is invalid; cannot be negative
+        - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
+        - 400 keep is invalid; a topic keeps its items for at least '1m'
+        - 400 flow is invalid; a topic has no flow control, set it on the queues that subscribe
+        - 400 dead_queue is invalid; '<q>' is a topic
+        - 400 keep is invalid; delete the subscriptions of the queue first
         - 400 queue does not exist; no such queue named '<n>'
         - 400 queues.put cannot be used; a node of the cluster is too old
         - 400 dead_queue is invalid; '<d>' belongs to another namespace
@@ -1298,6 +1625,13 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/newQueue'
+        - 400 keep and topic cannot be used; a node of the cluster is too old
+        - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 keep is invalid; cannot be negative
+        - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
+        - 400 keep is invalid; a topic keeps its items for at least '1m'
+        - 400 flow is invalid; a topic has no flow control, set it on the queues that subscribe
+        - 400 dead_queue is invalid; '<q>' is a topic
   /v1/queues.update:
     post:
       tags: [queues]
@@ -1333,6 +1667,14 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 keep and topic cannot be used; a node of the cluster is too old
+        - '400 keep is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 keep is invalid; cannot be negative
+        - 400 keep is invalid; maximum is '87600h0m0s' but '<d>' was requested
+        - 400 keep is invalid; a topic keeps its items for at least '1m'
+        - 400 flow is invalid; a topic has no flow control, set it on the queues that subscribe
+        - 400 dead_queue is invalid; '<q>' is a topic
+        - 400 keep is invalid; delete the subscriptions of the queue first
         - 400 queue name is invalid; cannot be greater than '512' characters
         - 400 queue name is invalid; queue name cannot be empty
         - 400 queue name is invalid; '<n>' cannot contain whitespace
@@ -1963,8 +2305,13 @@ paths:
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
         - $ref: '#/components/x-messages/transport'
+        - 400 newer_than and the state kept cannot be used; a node of the cluster is too old
+        - '400 newer_than is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 newer_than is invalid; cannot be negative
+        - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
+        - 400 sort is invalid; kept items are listed in the order in which they ended
         - $ref: '#/components/x-messages/queueName'
-        - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed'
+        - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'
         - 400 sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'
         - 400 cause, sort and the states retrying and delayed cannot be used; a node of the cluster is too old
         - 400 tenant is invalid; cannot contain a NUL character
@@ -3530,6 +3877,7 @@ components:
     quota: The queue's namespace uses as much as it may; `details.quota` says of what. Wait a moment.
     no-queue: With 400. There is no queue of that name.
     no-dead-queue: With 400. The queue that is to be the dead queue does not exist.
+    no-target: With 400. The queue that is to get follow-ups, parts or copies does not exist.
     queue-exists: With 400. A queue of that name exists already.
     duplicate-client: With 400. Another lease call with this client id waits on the queue.
     malformed-key: With 401. The header `Authorization` holds no API key.
@@ -3729,6 +4077,13 @@ components:
           format: go-duration
           x-protobuf-name: maxDelay
           x-protobuf-number: 125
+          x-protobuf-type: string
+        queue_name:
+          description: In `then` and `parts`, the queue that gets the item. Defaults to the queue of the call. Not allowed elsewhere.
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 140
           x-protobuf-type: string
         unique_key:
           description: The deduplication key. Items are duplicates if they have the same tenant, group and key. Without a key, any item of the same tenant and group is a duplicate. With a key, `unique` defaults to `waiting`, and `group` to the key.
@@ -3993,6 +4348,51 @@ components:
           x-protobuf-name: group
           x-protobuf-number: 122
           x-protobuf-type: string
+        parent_queue:
+          description: For a follow-up, a part or a subscription's copy, the queue of the item that it came from.
+          type: string
+          x-protobuf-name: parentQueue
+          x-protobuf-number: 140
+          x-protobuf-type: string
+        parent:
+          description: The origin of that item.
+          type: string
+          x-protobuf-name: parent
+          x-protobuf-number: 141
+          x-protobuf-type: string
+        part:
+          description: For a part, its number among the parts of the split, from 0.
+          type: integer
+          format: int32
+          x-protobuf-name: part
+          x-protobuf-number: 142
+          x-protobuf-type: int32
+        step:
+          description: How often the item has split.
+          type: integer
+          format: int32
+          x-protobuf-name: step
+          x-protobuf-number: 143
+          x-protobuf-type: int32
+        memo:
+          description: The memo of the last split.
+          type: string
+          x-protobuf-name: memo
+          x-protobuf-number: 144
+          x-protobuf-type: string
+        parts:
+          description: The parts of the last split.
+          $ref: '#/components/schemas/QueuePartCounts'
+          x-protobuf-name: parts
+          x-protobuf-number: 145
+          x-protobuf-type: querator.QueuePartCounts
+        failures:
+          description: In a queue with `keep`, the last ten failed attempts, oldest first.
+          type: array
+          items: {$ref: '#/components/schemas/QueueAttempt'}
+          x-protobuf-name: failures
+          x-protobuf-number: 146
+          x-protobuf-type: repeated querator.QueueAttempt
         unique_key:
           description: The value that the producer set.
           type: string
@@ -4081,7 +4481,6 @@ components:
         ids:
           type: array
           items: {type: string, format: ksuid}
-          minItems: 1
           maxItems: 1000
           x-protobuf-name: ids
           x-protobuf-number: 4
@@ -4092,6 +4491,14 @@ components:
           x-protobuf-name: partial
           x-protobuf-number: 100
           x-protobuf-type: bool
+        done:
+          description: Items to complete with a result or with follow-ups. At most 1000 together with `ids`.
+          type: array
+          items: {$ref: '#/components/schemas/QueueDone'}
+          maxItems: 1000
+          x-protobuf-name: done
+          x-protobuf-number: 140
+          x-protobuf-type: repeated querator.QueueDone
         follow:
           description: Also complete items whose lease has ended and that now wait or are leased under another id. This is best effort, and meant for items that were leased with a `lease_timeout`.
           type: boolean
@@ -4206,6 +4613,13 @@ components:
           format: go-duration
           x-protobuf-name: requestTimeout
           x-protobuf-number: 5
+          x-protobuf-type: string
+        progress:
+          description: The progress of all items in `ids`, such as `3/12`. It is not stored, and ends with the lease.
+          type: string
+          x-max-bytes: 256
+          x-protobuf-name: progress
+          x-protobuf-number: 140
           x-protobuf-type: string
         exact:
           description: The lease ends exactly after `lease_timeout`, even if that shortens it. With `0s`, it expires at once.
@@ -4372,6 +4786,14 @@ components:
           x-protobuf-name: failed
           x-protobuf-number: 7
           x-protobuf-type: repeated querator.QueueRetryItem
+        done:
+          description: Items to complete with a result or with follow-ups. At most 1000 together with `ids`.
+          type: array
+          items: {$ref: '#/components/schemas/QueueDone'}
+          maxItems: 1000
+          x-protobuf-name: done
+          x-protobuf-number: 140
+          x-protobuf-type: repeated querator.QueueDone
     QueuePauseRequest:
       type: object
       x-protobuf-message: querator.QueuePauseRequest
@@ -5120,6 +5542,20 @@ components:
           format: int32
           x-protobuf-name: scheduled
           x-protobuf-number: 7
+          x-protobuf-type: int32
+        outgoing:
+          description: Follow-ups, parts, copies and reports that have not reached their queues yet. They are in no other count.
+          type: integer
+          format: int32
+          x-protobuf-name: outgoing
+          x-protobuf-number: 140
+          x-protobuf-type: int32
+        kept:
+          description: Items that have ended and are kept. They are in no other count.
+          type: integer
+          format: int32
+          x-protobuf-name: kept
+          x-protobuf-number: 141
           x-protobuf-type: int32
         retrying:
           description: Items that have failed and wait for their back-off to end. They are also counted in `scheduled` or, if they belong to a group, as waiting.
@@ -6009,6 +6445,19 @@ components:
           x-protobuf-name: createOnly
           x-protobuf-number: 17
           x-protobuf-type: bool
+        keep:
+          description: How long completed and dead items are kept, with their results and errors. At most 87600h. `0s` keeps nothing.
+          type: string
+          format: go-duration
+          x-protobuf-name: keep
+          x-protobuf-number: 140
+          x-protobuf-type: string
+        topic:
+          description: Makes the queue a topic, whose items are not leased but copied to its subscriptions. A topic's `keep` is at least 1m, and defaults to its `expire_timeout`. Ignored for an existing queue.
+          type: boolean
+          x-protobuf-name: topic
+          x-protobuf-number: 141
+          x-protobuf-type: bool
         drop_expired:
           description: Defaults to false.
           type: boolean
@@ -6159,6 +6608,19 @@ components:
           x-protobuf-name: flow
           x-protobuf-number: 120
           x-protobuf-type: querator.QueueFlow
+        keep:
+          description: How long completed and dead items are kept, with their results and errors. At most 87600h. `0s` keeps nothing.
+          type: string
+          format: go-duration
+          x-protobuf-name: keep
+          x-protobuf-number: 140
+          x-protobuf-type: string
+        topic:
+          description: Makes the queue a topic, whose items are not leased but copied to its subscriptions. A topic's `keep` is at least 1m, and defaults to its `expire_timeout`. Ignored for an existing queue.
+          type: boolean
+          x-protobuf-name: topic
+          x-protobuf-number: 141
+          x-protobuf-type: bool
         drop_expired:
           description: If true, expired items are deleted instead of being dead-lettered. If it is absent in an update, it stays unchanged.
           type: boolean
@@ -6574,7 +7036,7 @@ components:
           x-protobuf-number: 14
           x-protobuf-type: int32
         notices:
-          description: 'Sorted by severity: `not_served`, `paused`, `no_consumer`, `stuck`, `failing`, `growing`, `retrying`, `late`, `held_back`.'
+          description: 'Sorted by severity: `not_served`, `paused`, `no_consumer`, `stuck`, `failing`, `growing`, `retrying`, `late`, `held_back`, `behind`.'
           type: array
           items: {type: string}
           x-protobuf-name: notices
@@ -6606,6 +7068,20 @@ components:
           x-protobuf-name: waited
           x-protobuf-number: 100
           x-protobuf-type: repeated int32
+        outgoing:
+          description: Follow-ups, parts, copies and reports that have not reached their queues yet. They are in no other count.
+          type: integer
+          format: int32
+          x-protobuf-name: outgoing
+          x-protobuf-number: 140
+          x-protobuf-type: int32
+        kept:
+          description: Items that have ended and are kept. They are in no other count.
+          type: integer
+          format: int32
+          x-protobuf-name: kept
+          x-protobuf-number: 141
+          x-protobuf-type: int32
         retrying:
           description: Items that have failed and wait for their back-off to end. They are also counted in `scheduled` or, if they belong to a group, as waiting.
           type: integer
@@ -6972,16 +7448,23 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: int32
         state:
-          description: One of `waiting`, `leased`, `scheduled`, `dead` (moving to the dead-letter queue) and `redriven` (moving out of it).
+          description: One of `waiting`, `leased`, `scheduled`, `split` (waiting for its parts), `completed`, `dead` (kept, or moving to the dead-letter queue), `redriven` (moving out of it) and `gone` (only from `queue.wait`).
           type: string
           x-protobuf-name: state
           x-protobuf-number: 2
           x-protobuf-type: string
         item:
+          description: For `gone`, only the id is set.
           $ref: '#/components/schemas/StorageItem'
           x-protobuf-name: item
           x-protobuf-number: 3
           x-protobuf-type: querator.StorageItem
+        seen:
+          description: From `queue.wait`, a token for the item's state, progress and parts.
+          type: string
+          x-protobuf-name: seen
+          x-protobuf-number: 140
+          x-protobuf-type: string
     StorageItemsSearchRequest:
       type: object
       x-protobuf-message: querator.StorageItemsSearchRequest
@@ -6993,7 +7476,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         state:
-          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, or `delayed` for scheduled items that are not retrying.'
+          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end.'
           type: string
           x-protobuf-name: state
           x-protobuf-number: 2
@@ -7051,6 +7534,13 @@ components:
           type: string
           x-protobuf-name: group
           x-protobuf-number: 122
+          x-protobuf-type: string
+        newer_than:
+          description: Only items that were added to the queue at most this long ago.
+          type: string
+          format: go-duration
+          x-protobuf-name: newerThan
+          x-protobuf-number: 140
           x-protobuf-type: string
         cause:
           description: Only items whose last error has this cause. An empty text selects items without an error.
@@ -7261,7 +7751,7 @@ components:
           x-protobuf-number: 110
           x-protobuf-type: string
         dead_reason:
-          description: 'In a dead-letter queue, why the item was moved there: `attempts`, `expired` or `rejected`.'
+          description: 'In a dead-letter queue, or for a kept item, why the item died: `attempts`, `expired`, `rejected` or `no_queue`.'
           type: string
           x-protobuf-name: deadReason
           x-protobuf-number: 111
@@ -7296,6 +7786,70 @@ components:
           x-protobuf-name: group
           x-protobuf-number: 122
           x-protobuf-type: string
+        parent_queue:
+          description: For a follow-up, a part or a subscription's copy, the queue of the item that it came from.
+          type: string
+          x-protobuf-name: parentQueue
+          x-protobuf-number: 140
+          x-protobuf-type: string
+        parent:
+          description: The origin of that item.
+          type: string
+          x-protobuf-name: parent
+          x-protobuf-number: 141
+          x-protobuf-type: string
+        part:
+          description: For a part, its number among the parts of the split, from 0.
+          type: integer
+          format: int32
+          x-protobuf-name: part
+          x-protobuf-number: 142
+          x-protobuf-type: int32
+        step:
+          description: How often the item has split.
+          type: integer
+          format: int32
+          x-protobuf-name: step
+          x-protobuf-number: 143
+          x-protobuf-type: int32
+        memo:
+          description: The memo of the last split.
+          type: string
+          x-protobuf-name: memo
+          x-protobuf-number: 144
+          x-protobuf-type: string
+        parts:
+          description: The parts of the last split.
+          $ref: '#/components/schemas/QueuePartCounts'
+          x-protobuf-name: parts
+          x-protobuf-number: 145
+          x-protobuf-type: querator.QueuePartCounts
+        failures:
+          description: In a queue with `keep`, the last ten failed attempts, oldest first.
+          type: array
+          items: {$ref: '#/components/schemas/QueueAttempt'}
+          x-protobuf-name: failures
+          x-protobuf-number: 146
+          x-protobuf-type: repeated querator.QueueAttempt
+        progress:
+          description: What the worker has last reported during the current lease.
+          type: string
+          x-protobuf-name: progress
+          x-protobuf-number: 147
+          x-protobuf-type: string
+        result:
+          description: The result of a kept item.
+          type: string
+          x-protobuf-name: result
+          x-protobuf-number: 148
+          x-protobuf-type: string
+        ended_at:
+          description: When a kept item was completed or died.
+          type: string
+          format: date-time
+          x-protobuf-name: endedAt
+          x-protobuf-number: 149
+          x-protobuf-type: google.protobuf.Timestamp
         unique_key:
           description: The value that the producer set. An import can set it, and is never deduplicated by it.
           type: string
@@ -8296,6 +8850,368 @@ components:
           x-protobuf-name: permissions
           x-protobuf-number: 2
           x-protobuf-type: repeated string
+    QueueDone:
+      description: A completed item.
+      type: object
+      x-protobuf-message: querator.QueueDone
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          format: ksuid
+          x-protobuf-name: id
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        result:
+          description: Goes to the item's parent if it is a part, and is kept if the queue has `keep`. Otherwise it is dropped.
+          type: string
+          x-max-bytes: 65536
+          x-protobuf-name: result
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        then:
+          description: Follow-ups, which are added exactly once if this call completes the item. At most 10,000 in one call.
+          type: array
+          items: {$ref: '#/components/schemas/QueueProduceItem'}
+          maxItems: 10000
+          x-protobuf-name: then
+          x-protobuf-number: 3
+          x-protobuf-type: repeated querator.QueueProduceItem
+    QueuePartCounts:
+      type: object
+      x-protobuf-message: querator.QueuePartCounts
+      additionalProperties: false
+      properties:
+        total:
+          type: integer
+          format: int32
+          x-protobuf-name: total
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        completed:
+          type: integer
+          format: int32
+          x-protobuf-name: completed
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        failed:
+          type: integer
+          format: int32
+          x-protobuf-name: failed
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+    QueueAttempt:
+      description: A failed attempt.
+      type: object
+      x-protobuf-message: querator.QueueAttempt
+      additionalProperties: false
+      properties:
+        attempt:
+          type: integer
+          format: int32
+          x-protobuf-name: attempt
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        at:
+          type: string
+          format: date-time
+          x-protobuf-name: at
+          x-protobuf-number: 2
+          x-protobuf-type: google.protobuf.Timestamp
+        error:
+          description: The first 500 characters of the worker's error, or `the lease ran out`.
+          type: string
+          x-protobuf-name: error
+          x-protobuf-number: 3
+          x-protobuf-type: string
+    QueueSplitRequest:
+      type: object
+      x-protobuf-message: querator.QueueSplitRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        partition:
+          type: integer
+          format: int32
+          minimum: 0
+          x-protobuf-name: partition
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        id:
+          description: The leased item.
+          type: string
+          format: ksuid
+          x-protobuf-name: id
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        parts:
+          description: Without parts, the item continues at once.
+          type: array
+          items: {$ref: '#/components/schemas/QueueProduceItem'}
+          maxItems: 10000
+          x-protobuf-name: parts
+          x-protobuf-number: 4
+          x-protobuf-type: repeated querator.QueueProduceItem
+        memo:
+          description: A text that the item has when it continues.
+          type: string
+          x-max-bytes: 4096
+          x-protobuf-name: memo
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        timeout:
+          description: How long the item waits for its parts. From 1s to 8760h. Defaults to the queue's `expire_timeout`.
+          type: string
+          format: go-duration
+          x-protobuf-name: timeout
+          x-protobuf-number: 6
+          x-protobuf-type: string
+        request_timeout:
+          description: More than 10ms and at most 15m. Defaults to `1m`.
+          type: string
+          format: go-duration
+          x-protobuf-name: requestTimeout
+          x-protobuf-number: 7
+          x-protobuf-type: string
+    QueuePartsRequest:
+      type: object
+      x-protobuf-message: querator.QueuePartsRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        id:
+          description: The origin or the current id of the item that has split.
+          type: string
+          format: ksuid
+          x-protobuf-name: id
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        pivot:
+          description: The number of the first part to list.
+          type: integer
+          format: int32
+          minimum: 0
+          x-protobuf-name: pivot
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        limit:
+          description: 0 means 1000.
+          type: integer
+          format: int32
+          minimum: 0
+          maximum: 1000
+          x-protobuf-name: limit
+          x-protobuf-number: 4
+          x-protobuf-type: int32
+    QueuePartsResponse:
+      type: object
+      x-protobuf-message: querator.QueuePartsResponse
+      additionalProperties: false
+      properties:
+        items:
+          description: The parts that have ended, by number. A page has at most 4 MiB, so only an empty page is the last.
+          type: array
+          items: {$ref: '#/components/schemas/QueuePart'}
+          x-protobuf-name: items
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.QueuePart
+    QueuePart:
+      type: object
+      x-protobuf-message: querator.QueuePart
+      additionalProperties: false
+      properties:
+        part:
+          type: integer
+          format: int32
+          x-protobuf-name: part
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        state:
+          description: '`completed` or `failed`.'
+          type: string
+          x-protobuf-name: state
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        result:
+          type: string
+          x-protobuf-name: result
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        reason:
+          description: 'Why the part failed: `attempts`, `expired`, `rejected`, `no_queue` or `removed`.'
+          type: string
+          x-protobuf-name: reason
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        error:
+          description: The last error of a failed part.
+          type: string
+          x-protobuf-name: error
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        origin:
+          description: The part's first id. Empty if the part never reached its queue.
+          type: string
+          x-protobuf-name: origin
+          x-protobuf-number: 6
+          x-protobuf-type: string
+    QueueWaitRequest:
+      type: object
+      x-protobuf-message: querator.QueueWaitRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        id:
+          description: The id that the produce returned.
+          type: string
+          format: ksuid
+          x-protobuf-name: id
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        request_timeout:
+          description: How long to wait for the item to end. At most 15m. Without it, the call returns the current state at once.
+          type: string
+          format: go-duration
+          x-protobuf-name: requestTimeout
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        seen:
+          description: The `seen` of an earlier response. The call then also returns when the state, progress or parts have changed.
+          type: string
+          x-protobuf-name: seen
+          x-protobuf-number: 4
+          x-protobuf-type: string
+    Subscription:
+      description: Copies the completed items that a queue keeps into another queue.
+      type: object
+      x-protobuf-message: querator.Subscription
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        to:
+          description: The queue that gets the copies.
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: to
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        name:
+          description: Defaults to `to`.
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: name
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        kinds:
+          description: Only items with one of these kinds are copied, where `*` matches any text. At most 4 KiB in all. Empty means all.
+          type: array
+          items: {type: string}
+          x-protobuf-name: kinds
+          x-protobuf-number: 4
+          x-protobuf-type: repeated string
+        since:
+          description: Copies the items that were completed at or after this time. Defaults to the time of the call.
+          type: string
+          format: date-time
+          x-protobuf-name: since
+          x-protobuf-number: 5
+          x-protobuf-type: google.protobuf.Timestamp
+        until:
+          description: Copies only the items that were completed before this time.
+          type: string
+          format: date-time
+          x-protobuf-name: until
+          x-protobuf-number: 6
+          x-protobuf-type: google.protobuf.Timestamp
+        copied:
+          type: integer
+          format: int32
+          readOnly: true
+          x-protobuf-name: copied
+          x-protobuf-number: 20
+          x-protobuf-type: int32
+        missed:
+          description: Matching items that `keep` removed before they were copied.
+          type: integer
+          format: int32
+          readOnly: true
+          x-protobuf-name: missed
+          x-protobuf-number: 21
+          x-protobuf-type: int32
+        behind_seconds:
+          description: How long ago the next item to copy was completed.
+          type: number
+          format: double
+          readOnly: true
+          x-protobuf-name: behindSeconds
+          x-protobuf-number: 22
+          x-protobuf-type: double
+        ended:
+          description: Whether everything before `until` has been copied.
+          type: boolean
+          readOnly: true
+          x-protobuf-name: ended
+          x-protobuf-number: 23
+          x-protobuf-type: bool
+    SubscriptionsDeleteRequest:
+      type: object
+      x-protobuf-message: querator.SubscriptionsDeleteRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        name:
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 2
+          x-protobuf-type: string
+    SubscriptionsListRequest:
+      type: object
+      x-protobuf-message: querator.SubscriptionsListRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+    SubscriptionsListResponse:
+      type: object
+      x-protobuf-message: querator.SubscriptionsListResponse
+      additionalProperties: false
+      properties:
+        items:
+          description: Sorted by name.
+          type: array
+          items: {$ref: '#/components/schemas/Subscription'}
+          x-protobuf-name: items
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.Subscription
     Protobuf:
       type: string
       format: binary

@@ -40,6 +40,9 @@ import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePartsRequest;
+import io.querator.client.message.QueuePartsResponse;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRedriveRequest;
@@ -48,8 +51,10 @@ import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
+import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.QueuesDeleteRequest;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesListRequest;
@@ -93,6 +98,10 @@ import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
 import io.querator.client.message.StoragesDrainRequest;
+import io.querator.client.message.Subscription;
+import io.querator.client.message.SubscriptionsDeleteRequest;
+import io.querator.client.message.SubscriptionsListRequest;
+import io.querator.client.message.SubscriptionsListResponse;
 import io.querator.client.message.User;
 import io.querator.client.message.UserCreateRequest;
 import io.querator.client.message.UserCreateResponse;
@@ -152,6 +161,35 @@ record ClientMethod<Q extends Message>(
             Call.QUEUE_COMPLETE,
             QueueCompleteRequest.newBuilder().setQueueName("q").addIds("a").build(),
             QueratorClient::complete),
+        command(
+            Call.QUEUE_SPLIT,
+            QueueSplitRequest.newBuilder().setQueueName("q").setId("a").build(),
+            QueratorClient::split),
+        new ClientMethod<>(
+            Call.QUEUE_PARTS,
+            QueuePartsRequest.newBuilder().setQueueName("q").setId("a").build(),
+            QueuePartsResponse.newBuilder().addItems(QueuePart.newBuilder().setPart(1)).build(),
+            QueratorClient::parts),
+        new ClientMethod<>(
+            Call.QUEUE_WAIT,
+            QueueWaitRequest.newBuilder().setQueueName("q").setId("a").build(),
+            QueueItem.newBuilder().setState("completed").build(),
+            QueratorClient::waitFor),
+        command(
+            Call.SUBSCRIPTIONS_PUT,
+            Subscription.newBuilder().setQueueName("q").setTo("t").build(),
+            QueratorClient::subscribe),
+        new ClientMethod<>(
+            Call.SUBSCRIPTIONS_LIST,
+            SubscriptionsListRequest.newBuilder().setQueueName("q").build(),
+            SubscriptionsListResponse.newBuilder()
+                .addItems(Subscription.newBuilder().setTo("t"))
+                .build(),
+            QueratorClient::subscriptions),
+        command(
+            Call.SUBSCRIPTIONS_DELETE,
+            SubscriptionsDeleteRequest.newBuilder().setQueueName("q").setName("t").build(),
+            QueratorClient::unsubscribe),
         command(
             Call.QUEUE_RETRY,
             QueueRetryRequest.newBuilder().setQueueName("q").build(),

@@ -2,6 +2,8 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.chain.Completion;
+import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.cron.CronRequest;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
@@ -26,11 +28,13 @@ import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.BatchId;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.SubscriptionCursor;
 import io.querator.storage.state.TransferSender;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// A request that a partition loop executes in a turn; see [Partition#call]. `R` is the type of the
@@ -128,10 +132,17 @@ public sealed interface Command<R> {
   /// @param partial whether to complete the other items if some are not leased; if false, nothing
   ///   changes in that case
   /// @param follow whether to also complete the items that the [Trail] finds under a later id
-  record Complete(List<ItemId> ids, boolean partial, boolean follow)
+  /// @param completions the results and follow-ups of some of `ids`
+  record Complete(
+      List<ItemId> ids, boolean partial, boolean follow, Map<ItemId, Completion> completions)
       implements Command<List<ItemId>> {
     public Complete {
       ids = List.copyOf(ids);
+      completions = Map.copyOf(completions);
+    }
+
+    public Complete(List<ItemId> ids, boolean partial, boolean follow) {
+      this(ids, partial, follow, Map.of());
     }
 
     public Complete(List<ItemId> ids, boolean partial) {
@@ -145,9 +156,34 @@ public sealed interface Command<R> {
 
     @Override
     public int items() {
-      return ids.size();
+      return ids.size() + Completion.items(completions);
+    }
+
+    @Override
+    public long bytes() {
+      return Completion.bytes(completions);
     }
   }
+
+  /// Ends the lease of an item, which then waits until its parts have ended. Returns false, and
+  /// changes nothing, if the item is not leased.
+  record Split(ItemId id, SplitRequest request) implements Command<Boolean> {
+    @Override
+    public int items() {
+      return 1 + request.parts().size();
+    }
+
+    @Override
+    public long bytes() {
+      return request.bytes();
+    }
+  }
+
+  /// Starts to watch the row at `position`; see [ItemWatches#watch].
+  record Watch(long position) implements Command<CompletableFuture<Boolean>> {}
+
+  /// Returns the cursors of the queue's subscriptions in this partition.
+  record Cursors() implements Command<List<SubscriptionCursor>> {}
 
   /// Retries leased items that have failed. Returns the ids that are not leased.
   ///
@@ -212,10 +248,15 @@ public sealed interface Command<R> {
   ///   timeout. A lease is not extended beyond its item's expiry time
   /// @param exact whether a lease may be shortened. It then ends without a grace period
   /// @param follow whether to look up the ids that are not leased in the [Trail]
-  record Extend(List<ItemId> ids, long leaseMicros, boolean exact, boolean follow)
+  /// @param progress the new progress of all items, or empty
+  record Extend(List<ItemId> ids, long leaseMicros, boolean exact, boolean follow, String progress)
       implements Command<List<Extended>> {
     public Extend {
       ids = List.copyOf(ids);
+    }
+
+    public Extend(List<ItemId> ids, long leaseMicros, boolean exact, boolean follow) {
+      this(ids, leaseMicros, exact, follow, "");
     }
 
     /// Creates a command that never shortens a lease.
@@ -277,17 +318,32 @@ public sealed interface Command<R> {
   /// must call [WaitingRoom#abandon].
   ///
   /// @param waiter must have been admitted with [WaitingRoom#admit]
-  record Next(List<ItemId> completed, List<RetryItem> failed, Waiter waiter)
+  /// @param completions the results and follow-ups of some of `completed`
+  record Next(
+      List<ItemId> completed,
+      List<RetryItem> failed,
+      Waiter waiter,
+      Map<ItemId, Completion> completions)
       implements Command<List<ItemId>> {
     public Next {
       completed = List.copyOf(completed);
       failed = List.copyOf(failed);
       requireNonNull(waiter, "waiter");
+      completions = Map.copyOf(completions);
+    }
+
+    public Next(List<ItemId> completed, List<RetryItem> failed, Waiter waiter) {
+      this(completed, failed, waiter, Map.of());
+    }
+
+    @Override
+    public long bytes() {
+      return Completion.bytes(completions);
     }
 
     @Override
     public int items() {
-      return Math.max(1, completed.size() + failed.size());
+      return Math.max(1, completed.size() + failed.size() + Completion.items(completions));
     }
   }
 
@@ -597,7 +653,9 @@ public sealed interface Command<R> {
   ///
   /// @param attempts the item's attempts, including this lease
   /// @param client the client that holds the lease, or empty for an imported lease
-  record LeaseState(long position, long leaseDeadline, int attempts, String client) {}
+  /// @param progress what the worker has last reported, or empty
+  record LeaseState(
+      long position, long leaseDeadline, int attempts, String client, String progress) {}
 
   /// Returns up to 100 clients that hold leases, the one with the oldest lease first.
   record Holders() implements Command<List<LeaseHolder>> {}

@@ -8,6 +8,9 @@ public enum DropReason {
   ATTEMPTS_EXHAUSTED,
   /// A client marked the item as dead in a retry request.
   RETRIED_AS_DEAD,
+
+  /// The item was a follow-up or a part, and its queue was deleted before it arrived.
+  NO_QUEUE,
   /// The item was waiting for its transfer when the dead-letter queue was removed from the queue's
   /// settings.
   DEAD_QUEUE_REMOVED

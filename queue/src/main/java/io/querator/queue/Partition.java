@@ -167,6 +167,11 @@ public final class Partition {
     return loop.usesBatches();
   }
 
+  /// Whether the partition has had kept items, follow-ups or parts.
+  public boolean usesChains() {
+    return loop.usesChains();
+  }
+
   /// Returns the commit times since the partition was opened.
   public CommitTimes commits() {
     return loop.commits();

@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.chain.ChainStats;
 import io.querator.queue.flow.FlowStats;
 import io.querator.storage.item.Subqueue;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,8 @@ public record PartitionStats(
     long leasesExpired,
     long expired,
     long dead,
-    long dropped) {
+    long dropped,
+    ChainStats chains) {
   public PartitionStats {
     requireNonNull(status, "status");
   }
@@ -91,7 +93,8 @@ public record PartitionStats(
         0,
         0,
         0,
-        0);
+        0,
+        ChainStats.NONE);
   }
 
   /// Returns the number of items that wait to be leased. Routing compares partitions by this

@@ -3,6 +3,7 @@ package io.querator.queue;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.flow.limit.LimitScope;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
@@ -31,7 +32,8 @@ public record QueueSettings(
     Flow flow,
     PauseHistory pauses,
     LimitScope scope,
-    boolean dropsExpired) {
+    boolean dropsExpired,
+    KeepRule keeping) {
   /// The back-off factor for a queue that sets a retry delay but no factor.
   private static final double FACTOR = 2;
 
@@ -63,7 +65,8 @@ public record QueueSettings(
         flow,
         PauseHistory.NONE,
         LimitScope.ALONE,
-        false);
+        false,
+        KeepRule.NONE);
   }
 
   public QueueSettings {
@@ -73,6 +76,22 @@ public record QueueSettings(
     requireNonNull(deadQueue, "deadQueue");
     requireNonNull(retries, "retries");
     requireNonNull(flow, "flow");
+  }
+
+  public QueueSettings withKeeping(KeepRule rule) {
+    return new QueueSettings(
+        queue,
+        leaseTimeout,
+        expireTimeout,
+        maxAttempts,
+        deadQueue,
+        retries,
+        paused,
+        flow,
+        pauses,
+        scope,
+        dropsExpired,
+        rule);
   }
 
   /// Whether an item that has been leased `attempts` times has no attempts left.

@@ -30,6 +30,7 @@ import io.querator.storage.Faults;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
@@ -262,7 +263,8 @@ final class History {
         new Flow(PATIENCE),
         pauses,
         LimitScope.ALONE,
-        false);
+        false,
+        KeepRule.NONE);
   }
 
   private long latestExpiry(ItemHead head) {

@@ -8,6 +8,7 @@ import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.flow.limit.LimitScope;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.FlowLimit;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
@@ -47,7 +48,8 @@ class PausesTest {
         flow,
         pauses,
         LimitScope.ALONE,
-        false);
+        false,
+        KeepRule.NONE);
   }
 
   /// @param what `queue`, a tenant's name, or `*` for all tenants

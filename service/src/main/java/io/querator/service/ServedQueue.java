@@ -76,6 +76,7 @@ public final class ServedQueue {
   private final AtomicInteger leasing = new AtomicInteger();
   private final AtomicInteger completing = new AtomicInteger();
   private final AtomicInteger retrying = new AtomicInteger();
+  private final AtomicInteger followUps = new AtomicInteger();
   private final WorkCounts work = new WorkCounts();
   private final PartitionsReader partitions;
   private volatile View view;
@@ -165,7 +166,8 @@ public final class ServedQueue {
         new LimitScope(
             Micros.of(record.updatedAt()),
             definition.flow().limit().limits() && record.partitions().size() > 1),
-        definition.options().dropExpired());
+        definition.options().dropExpired(),
+        definition.keeping());
   }
 
   public String name() {
@@ -297,6 +299,12 @@ public final class ServedQueue {
     return slot == null ? 0 : slot.index();
   }
 
+  /// Returns the index of each active partition in turn. Follow-ups are spread over all partitions,
+  /// because they are sent in batches, which cost the same on any node.
+  public int partitionForFollowUps() {
+    return Math.floorMod(followUps.getAndIncrement(), record().definition().partitions());
+  }
+
   // Calls
 
   /// Returns the operations for items that have a tenant or a group.
@@ -414,6 +422,11 @@ public final class ServedQueue {
   /// key of partition 0 identifies a queue, because that partition is never dropped or replaced.
   public boolean isDefinedBy(QueueRecord other) {
     return keyOfFirst(record()).equals(keyOfFirst(other));
+  }
+
+  /// Returns the key of partition 0, which distinguishes this queue from others with its name.
+  public PartitionKey anchor() {
+    return partitions().getFirst().key();
   }
 
   private static PartitionKey keyOfFirst(QueueRecord record) {

@@ -18,6 +18,7 @@ final class JsonToWire {
   private final WireWriter out;
   private final ListGate gate;
   private int listed;
+  private int nested;
 
   JsonToWire(JsonParser json, WireWriter out, ListGate gate) {
     this.json = json;
@@ -76,6 +77,8 @@ final class JsonToWire {
       value(field, next);
       if (outer && !gate.keep(++listed)) {
         out.rewind(mark);
+      } else if (!outer) {
+        gate.nested(++nested);
       }
     }
   }

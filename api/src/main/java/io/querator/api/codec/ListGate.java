@@ -13,6 +13,10 @@ public interface ListGate {
   /// May throw to give up the whole request.
   boolean keep(int count);
 
+  /// Is told of the element number `count`, from 1, of all the lists inside elements. These are
+  /// always kept. May throw to give up the whole request.
+  default void nested(int count) {}
+
   /// Keeps the first `max` elements and counts the others.
   static ListGate upTo(int max) {
     return count -> count <= max;

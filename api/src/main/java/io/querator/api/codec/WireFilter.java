@@ -11,6 +11,7 @@ final class WireFilter {
   private final MessageTable table;
   private int listed;
   private int kept;
+  private int nested;
   private boolean unknown;
 
   WireFilter(byte[] body, int length, MessageTable table) {
@@ -51,6 +52,8 @@ final class WireFilter {
       }
       if (outer && field != null && field.repeated() && gate.keep(++listed)) {
         kept++;
+      } else if (!outer && field != null && field.repeated()) {
+        gate.nested(++nested);
       }
     }
     if (in.position() != end) {

@@ -58,6 +58,7 @@ public record ExplainHandler(
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
     answer.addAllReasons(new ScheduleReasons(schedules).of(queue.name(), condition, context));
     answer.addAllReasons(OutboxReasons.of(queue.name(), outboxes.all(context)));
+    answer.addAllReasons(ChainReasons.ofQueue(queue, condition.stats().chains(), service.queues()));
     DrainReason.of(queue).ifPresent(answer::addReasons);
     new QueueDetails(queue, condition, service.router(), service.member().node())
         .write(lines(queues, queue, condition.stats(), context.access()), answer);

@@ -14,9 +14,12 @@ import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.Partition;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.browse.ItemTracker;
+import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
@@ -54,9 +57,16 @@ public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadli
     if (slot == null) {
       return answer(queue, ItemReason.gone(definition.deadQueue())).build();
     }
-    Optional<ItemLocation> found =
-        Refusals.value(slot.index(), located(queue, slot, id, deadlines.of(context, TIMEOUT)));
+    long deadline = deadlines.of(context, TIMEOUT);
     long now = Micros.of(service.clock().instant());
+    Optional<ListedItem> tracked = tracked(queue, slot, id, deadline);
+    Optional<QueueReason> chained = tracked.flatMap(item -> ChainReasons.ofItem(item, now));
+    if (chained.isPresent()) {
+      return answer(queue, chained.get()).build();
+    }
+    Optional<ItemLocation> found =
+        Refusals.value(
+            slot.index(), located(queue, slot, tracked.map(ListedItem::id).orElse(id), deadline));
     QueueExplainResponse.Builder answer =
         answer(queue, ItemReason.of(found, slot.index(), definition.deadQueue(), now));
     if (found.orElse(null) instanceof ItemLocation.InSubqueue subqueue) {
@@ -71,6 +81,16 @@ public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadli
         .setQueueName(queue.name())
         .setAnswer(reason.getText())
         .addReasons(reason);
+  }
+
+  /// Finds an item that has moved or ended, if its partition records that.
+  private Optional<ListedItem> tracked(
+      ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
+    Partition partition = slot.partitionNow();
+    return partition != null && partition.usesChains()
+        ? Refusals.value(
+            slot.index(), new ItemTracker(service.items()).find(queue, slot, id, deadline))
+        : Optional.empty();
   }
 
   private Outcome<Optional<ItemLocation>> located(

@@ -3,6 +3,7 @@ package io.querator.api.diagnose;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;
+import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,11 @@ enum Notice {
   /// The oldest deliverable item has waited for ten lease timeouts, and for at least five minutes.
   LATE(queue -> isLate(queue, queue.oldestSeconds())),
   /// The queue is growing or late because of limits or groups, so more workers would not help.
-  HELD_BACK(Notice::isHeldBack);
+  HELD_BACK(Notice::isHeldBack),
+
+  /// A subscription is behind by more than half of the time for which the queue keeps its items.
+  BEHIND(queue ->
+      queue.stats().chains().behindMicros() > Micros.of(queue.definition().keeping().keep()) / 2);
 
   private static final List<Notice> ALL = List.of(values());
   private static final int GROWTH_MIN = 10;
@@ -52,7 +57,7 @@ enum Notice {
   record Subject(
       QueueStats stats, QueueDefinition definition, int notServed, boolean dead, long now) {
     boolean isLeasedFrom() {
-      return !dead && !definition.pause().lease();
+      return !dead && !definition.keeping().topic() && !definition.pause().lease();
     }
 
     /// Returns the age of the oldest item that no limit or group holds back.

@@ -80,6 +80,8 @@ public record OverviewLines(
         .setLeased(clamped(stats.leased()))
         .setScheduled(clamped(stats.scheduled()))
         .setRetrying(clamped(stats.retrying().total()))
+        .setOutgoing(clamped(stats.chains().outgoing()))
+        .setKept(clamped(stats.chains().kept()))
         .setDelayed(clamped(stats.scheduled() - stats.retrying().scheduled()))
         .setOldestSeconds(stats.oldestSeconds(now))
         .setInRate(recent.perSecond(Kind.PRODUCED))
@@ -136,6 +138,9 @@ public record OverviewLines(
             .setRetrying(
                 clamped(lines.stream().mapToLong(QueueOverview.Builder::getRetrying).sum()))
             .setDelayed(clamped(lines.stream().mapToLong(QueueOverview.Builder::getDelayed).sum()))
+            .setOutgoing(
+                clamped(lines.stream().mapToLong(QueueOverview.Builder::getOutgoing).sum()))
+            .setKept(clamped(lines.stream().mapToLong(QueueOverview.Builder::getKept).sum()))
             .setDead(clamped(deadQueues.stream().mapToLong(this::items).sum()))
             .setPartitions(lines.stream().mapToInt(QueueOverview.Builder::getPartitions).sum())
             .setNotServed(lines.stream().mapToInt(QueueOverview.Builder::getNotServed).sum())

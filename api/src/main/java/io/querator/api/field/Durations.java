@@ -30,6 +30,11 @@ public final class Durations {
   /// @throws io.querator.api.ReplyException if the text is not a duration, is negative, or exceeds
   ///   the maximum delay
   public static Duration delay(String field, String text) {
+    return upTo(field, text, Limits.DELAY_MAX);
+  }
+
+  /// Like [#delay], with another maximum.
+  public static Duration upTo(String field, String text, Duration max) {
     if (text.isEmpty()) {
       return Duration.ZERO;
     }
@@ -37,10 +42,10 @@ public final class Durations {
     if (given.isNegative()) {
       throw Refusals.invalid(field + " is invalid; cannot be negative");
     }
-    if (given.compareTo(Limits.DELAY_MAX) > 0) {
+    if (given.compareTo(max) > 0) {
       throw Refusals.invalid(
           "%s is invalid; maximum is '%s' but '%s' was requested"
-              .formatted(field, GoDuration.format(Limits.DELAY_MAX), GoDuration.format(given)));
+              .formatted(field, GoDuration.format(max), GoDuration.format(given)));
     }
     return given;
   }

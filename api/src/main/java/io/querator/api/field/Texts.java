@@ -37,4 +37,13 @@ public final class Texts {
     }
     return text.substring(0, end);
   }
+
+  /// Rejects a text that has a NUL character, or more than `bytesMax` bytes in UTF-8.
+  public static void checkSize(String field, String text, int bytesMax) {
+    checkNoNul(field, text);
+    if (Text.utf8Bytes(text) > bytesMax) {
+      throw Refusals.invalid(
+          field + " is invalid; cannot be greater than '" + bytesMax + "' bytes");
+    }
+  }
 }

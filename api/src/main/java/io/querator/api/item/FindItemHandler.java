@@ -1,5 +1,7 @@
 package io.querator.api.item;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -87,7 +89,7 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
         .orElse(QueueItem.getDefaultInstance());
   }
 
-  private static QueueItem message(PartitionSlot slot, ListedItem item) {
+  static QueueItem message(PartitionSlot slot, ListedItem item) {
     return QueueItem.newBuilder()
         .setPartition(slot.index())
         .setState(state(item))
@@ -97,8 +99,13 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
 
   private static String state(ListedItem item) {
     ItemHead head = item.item().head();
+    if (item.partsUntil() != null) {
+      return "split";
+    }
     return switch (head.state()) {
-      case RowState.Queued _, RowState.CronSchedule _ ->
+      case RowState.Kept _ ->
+          requireNonNull(item.item().extra().chain().ending()).isCompleted() ? "completed" : "dead";
+      case RowState.Queued _, RowState.CronSchedule _, RowState.Chained _ ->
           item.lease() == null ? "waiting" : "leased";
       case RowState.Delayed _ -> "scheduled";
       case RowState.Redriven _ -> "redriven";

@@ -49,6 +49,8 @@ public final class ItemCalls {
     ItemFinder finder = new ItemFinder(wiring.service().items(), wiring.service().clock());
     FindItemHandler find = new FindItemHandler(wiring);
     SearchItemsHandler search = new SearchItemsHandler(wiring);
+    WaitHandler wait = new WaitHandler(wiring);
+    PartsHandler parts = new PartsHandler(wiring);
 
     registerList(wiring, Call.STORAGE_ITEMS_LIST, ItemReader.Kind.READY);
     registerList(wiring, Call.STORAGE_SCHEDULED_LIST, ItemReader.Kind.SCHEDULED);
@@ -70,6 +72,8 @@ public final class ItemCalls {
             Call.STORAGE_ITEMS_RUN,
             routes.toOwner(Call.STORAGE_ITEMS_RUN, RUN, new RunItemsHandler(queues, deadlines)))
         .on(Call.STORAGE_ITEMS_FIND, find, find.part())
+        .on(Call.QUEUE_WAIT, wait, wait.part())
+        .on(Call.QUEUE_PARTS, parts, parts.part())
         .on(Call.STORAGE_ITEMS_SEARCH, search, search.part());
   }
 

@@ -10,10 +10,12 @@ import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.MessageId;
 import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.queue.ItemId;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Micros;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ErrorCause;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.StoredItem;
@@ -21,14 +23,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The validated criteria of a `storage/items.search` request.
 ///
 /// @param texts the search strings, with one char for each of their UTF-8 bytes, so that they can
 ///   be matched against binary payloads
-/// @param cameBefore the latest creation time that matches, in microseconds since 1970
+/// @param cameBefore the latest creation time that matches, in microseconds since 1970. For kept
+///   items, the time of their end counts
+/// @param cameAfter likewise, the earliest time that matches
 record ItemQuery(
-    StorageItemsSearchRequest request, State state, List<String> texts, long cameBefore) {
+    StorageItemsSearchRequest request,
+    State state,
+    List<String> texts,
+    long cameBefore,
+    long cameAfter) {
   private static final int LIMIT_DEFAULT = 100;
   private static final int LIMIT_MAX = 1000;
   private static final int TEXTS_MAX = 10;
@@ -40,7 +49,9 @@ record ItemQuery(
     SCHEDULED,
     RETRYING,
     /// Scheduled, but not retrying.
-    DELAYED
+    DELAYED,
+
+    KEPT
   }
 
   static ItemQuery of(StorageItemsSearchRequest request, Instant now) {
@@ -58,6 +69,11 @@ record ItemQuery(
     ItemFlows.checkName("tenant", request.getTenant());
     ItemFlows.checkName("group", request.getGroup());
     Duration age = Durations.delay("older_than", request.getOlderThan());
+    Duration ageMax = Durations.upTo("newer_than", request.getNewerThan(), Limits.KEEP_MAX);
+    if (state == State.KEPT && !request.getSort().isEmpty()) {
+      throw Refusals.invalid(
+          "sort is invalid; kept items are listed in the order in which they ended");
+    }
     if (request.getLimit() < 0 || request.getLimit() > LIMIT_MAX) {
       throw Refusals.invalid("limit is invalid; must be 0 to " + LIMIT_MAX);
     }
@@ -67,7 +83,11 @@ record ItemQuery(
           "sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'");
     }
     return new ItemQuery(
-        request, state, texts, age.isZero() ? Long.MAX_VALUE : Micros.of(now.minus(age)));
+        request,
+        state,
+        texts,
+        age.isZero() ? Long.MAX_VALUE : Micros.of(now.minus(age)),
+        ageMax.isZero() ? Long.MIN_VALUE : Micros.of(now.minus(ageMax)));
   }
 
   private static State state(String text) {
@@ -77,9 +97,10 @@ record ItemQuery(
       case "scheduled" -> State.SCHEDULED;
       case "retrying" -> State.RETRYING;
       case "delayed" -> State.DELAYED;
+      case "kept" -> State.KEPT;
       default ->
           throw Refusals.invalid(
-              "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed'");
+              "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'");
     };
   }
 
@@ -104,7 +125,16 @@ record ItemQuery(
       case WAITING, LEASED -> ItemReader.Kind.READY;
       case SCHEDULED, DELAYED -> ItemReader.Kind.SCHEDULED;
       case RETRYING -> ItemReader.Kind.RETRYING;
+      case KEPT -> ItemReader.Kind.KEPT;
     };
+  }
+
+  /// Returns the id at which a search of the partition can start, or null to start at its first
+  /// row.
+  @Nullable ItemId start(PartitionKey partition) {
+    return state == State.KEPT && cameAfter != Long.MIN_VALUE
+        ? new ItemId(ItemId.of(partition, cameAfter, 0).second(), partition, 0)
+        : null;
   }
 
   boolean isSorted() {
@@ -118,6 +148,7 @@ record ItemQuery(
           case WAITING -> partition.waiting();
           case LEASED -> partition.leased();
           case SCHEDULED -> partition.scheduled();
+          case KEPT -> partition.chains().kept();
           case RETRYING -> partition.retrying().total();
           case DELAYED -> partition.scheduled() - partition.retrying().scheduled();
         };
@@ -127,7 +158,7 @@ record ItemQuery(
   /// @param listed an item from the listing that [#list] names
   boolean hasState(ListedItem listed) {
     return switch (state) {
-      case WAITING, SCHEDULED -> listed.lease() == null;
+      case WAITING, SCHEDULED, KEPT -> listed.lease() == null;
       case LEASED -> listed.lease() != null;
       case RETRYING -> listed.retryAt() != null;
       case DELAYED -> listed.retryAt() == null;
@@ -137,7 +168,9 @@ record ItemQuery(
   boolean matches(ListedItem listed) {
     StoredItem item = listed.item();
     ItemExtra extra = item.extra();
-    return item.head().createdAt() <= cameBefore
+    long came = state == State.KEPT ? item.head().placedAt() : item.head().createdAt();
+    return came <= cameBefore
+        && came >= cameAfter
         && item.content().kind().contains(request.getKind())
         && item.content().reference().contains(request.getReference())
         && ErrorCause.contains(extra.error(), request.getError())

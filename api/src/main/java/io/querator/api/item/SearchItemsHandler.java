@@ -178,7 +178,8 @@ final class SearchItemsHandler
             : new NameFilters(service).of(queue, request.getTenant(), request.getGroup());
     Selection selection = new Selection(query.list(), filter, leased);
     Findings findings = new Findings(slot.index(), query, new ReadBudget(service.clock()));
-    ItemId pivot = SearchCursor.of(request.getFrom()).pivot();
+    ItemId from = SearchCursor.of(request.getFrom()).pivot();
+    ItemId pivot = from == null ? query.start(slot.key()) : from;
     Refusals.value(
         slot.index(),
         service.items().list(queue, slot, selection, pivot, deadline, findings::take));

@@ -20,7 +20,7 @@ public final class StorageItems {
   public static FoundItem found(int partition, ListedItem item) {
     return FoundItem.newBuilder()
         .setPartition(partition)
-        .setItem(of(item).toBuilder().clearPayload().clearHeaders().clearAttributes())
+        .setItem(of(item).toBuilder().clearPayload().clearHeaders().clearResult().clearAttributes())
         .setPayloadBytes(item.item().content().payload().length)
         .setClientId(item.lease() == null ? "" : item.lease().client())
         .build();
@@ -54,6 +54,12 @@ public final class StorageItems {
             .setPayload(UnsafeByteOperations.unsafeWrap(listed.item().content().payload()));
     if (head.isScheduled()) {
       item.setEnqueueAt(Timestamps.of(head.delayedUntil()));
+    }
+    if (head.isKept()) {
+      item.setEndedAt(Timestamps.of(head.placedAt()));
+    }
+    if (lease != null) {
+      item.setProgress(lease.progress());
     }
     if (listed.retryAt() != null) {
       item.setRetryAt(Timestamps.of(listed.retryAt()));

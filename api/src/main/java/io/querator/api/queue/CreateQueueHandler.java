@@ -7,6 +7,7 @@ import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.FlowFields;
+import io.querator.api.field.KeepFields;
 import io.querator.api.quota.Quotas;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
@@ -75,7 +76,7 @@ public record CreateQueueHandler(
                 FlowFields.flow(info, Flow.NONE))
             .withOptions(OptionFields.of(info, QueueOptions.NONE));
     checks.definition(definition);
-    return definition;
+    return KeepFields.created(info, definition);
   }
 
   /// Queues keep referring to a dead-letter queue after it has been deleted. A new queue with that

@@ -22,6 +22,9 @@ public record DeleteQueueHandler(NodeService service, QueueLookup queues, Deadli
     boolean ifUnused = needsForce && !request.getForce();
     DefinitionResult result =
         service.definitions().delete(name, ifUnused, deadlines.ofDefinition());
+    if (result == DefinitionResult.DONE) {
+      SubscriptionChanges.targetDeleted(service, name, deadlines.ofDefinition());
+    }
     return Refusals.changed(name, result, service.queues().deadQueueOf(name));
   }
 }

@@ -14,6 +14,7 @@ public final class QueueCalls {
   private QueueCalls() {}
 
   public static void register(Wiring wiring) {
+    SubscriptionHandlers.register(wiring);
     NodeService service = wiring.service();
     QueueLookup queues = wiring.queues();
     Deadlines deadlines = wiring.deadlines();

@@ -146,6 +146,9 @@ public record QueueChecks(NodeService service) {
           "dead_queue",
           "name another queue, or set its dead_queue to \"\" first");
     }
+    if (dead.settings().keeping().topic()) {
+      throw Refusals.invalid("dead_queue is invalid; '" + deadQueue + "' is a topic");
+    }
     if (!dead.record().namespace().equals(namespace)) {
       // Dead-lettering must not put items into a queue that the caller cannot produce to.
       access.check(Permission.QUEUE_PRODUCE, dead.record().namespace(), deadQueue);

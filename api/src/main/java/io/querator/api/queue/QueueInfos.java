@@ -1,6 +1,7 @@
 package io.querator.api.queue;
 
 import io.querator.api.field.FlowFields;
+import io.querator.api.field.KeepFields;
 import io.querator.api.field.Timestamps;
 import io.querator.client.GoDuration;
 import io.querator.client.message.PartitionInfo;
@@ -34,6 +35,7 @@ public final class QueueInfos {
     }
     RetryRules.write(definition.retries(), info);
     FlowFields.write(definition.flow(), info);
+    KeepFields.write(definition.keeping(), info);
     OptionFields.write(definition.options(), info);
     Pause pause = definition.pause();
     if (!pause.equals(Pause.NONE)) {

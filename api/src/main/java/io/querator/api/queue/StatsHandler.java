@@ -100,6 +100,8 @@ public record StatsHandler(
         .setTotalLeased(stats.leased())
         .setScheduled(clamped(stats.scheduled()))
         .setRetrying(clamped(stats.retrying().total()))
+        .setOutgoing(clamped(stats.chains().outgoing()))
+        .setKept(clamped(stats.chains().kept()))
         .setFailures(stats.exact() ? 0 : NOT_READY)
         .setAverageAge(age(stats, now))
         .setAverageLeasedAge(timeLeft(stats, now))

@@ -125,6 +125,14 @@ public final class NamespaceQuota {
     return room;
   }
 
+  /// Returns whether the namespace holds at least twice as many items as its quota allows.
+  synchronized boolean isTwiceFull() {
+    if (quota.items() > 0 && clock.millis() - countedAt >= COUNT_MILLIS) {
+      countItems();
+    }
+    return quota.items() > 0 && others.items() + items >= 2L * quota.items();
+  }
+
   private boolean fits(int count) {
     return others.items() + items + count <= quota.items();
   }

@@ -46,6 +46,7 @@ public final class Quotas implements AutoCloseable {
     this.service = requireNonNull(service, "service");
     exchange = new QuotaExchange(others, this::limited);
     service.runs().limitBy(this::takesRun);
+    service.transfers().limitCopiesBy(this::takesFollowUps);
     access.onChange(this::follow);
     follow();
   }
@@ -87,7 +88,7 @@ public final class Quotas implements AutoCloseable {
     long items = 0;
     for (var slot : queue.partitions()) {
       PartitionStats stats = slot.stats();
-      items += stats == null ? 0 : stats.total() + stats.scheduled();
+      items += stats == null ? 0 : stats.total() + stats.scheduled() + stats.chains().rows();
     }
     return items;
   }
@@ -126,6 +127,22 @@ public final class Quotas implements AutoCloseable {
     if (quota != null && !quota.takesItems(count)) {
       throw exceeded(namespace, quota, QuotaKind.ITEMS);
     }
+  }
+
+  /// Checks the quota for a complete or split. Such calls are refused only at twice the quota, so
+  /// that producers stop first and work that has begun can end.
+  ///
+  /// @param added how many more items the call adds to the namespace than it completes there
+  public void checkFollowUps(String namespace, int added) {
+    NamespaceQuota quota = of(namespace);
+    if (quota != null && added > 0 && quota.isTwiceFull()) {
+      throw exceeded(namespace, quota, QuotaKind.ITEMS);
+    }
+  }
+
+  private boolean takesFollowUps(String namespace) {
+    NamespaceQuota quota = of(namespace);
+    return quota == null || !quota.isTwiceFull();
   }
 
   /// Returns whether the namespace's quota allows one more item, without counting that item.

@@ -16,7 +16,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// Handles `queue.complete`.
-public record CompleteHandler(QueueLookup queues, Deadlines deadlines, RefusedIds refusedIds)
+record CompleteHandler(
+    QueueLookup queues, Deadlines deadlines, RefusedIds refusedIds, FollowUps followUps)
     implements CallHandler<QueueCompleteRequest, Reply> {
   @Override
   public Reply handle(QueueCompleteRequest request, RequestContext context) {
@@ -27,9 +28,17 @@ public record CompleteHandler(QueueLookup queues, Deadlines deadlines, RefusedId
     RequestTimeout.checkAtMostMax(timeout);
     RequestTimeout.checkGiven(timeout);
     var ids = new RefusedIds.Request(queue, slot, "completed", deadlines.of(context, timeout));
+    if (request.getFollow() && request.getDoneCount() > 0) {
+      throw Refusals.invalid("done is invalid; cannot be given with 'follow'");
+    }
+    List<ItemId> all =
+        refusedIds.parse(ids, FollowUps.ids(request.getIdsList(), request.getDoneList()));
     Complete command =
         new Complete(
-            refusedIds.parse(ids, request.getIdsList()), request.getPartial(), request.getFollow());
+            all,
+            request.getPartial(),
+            request.getFollow(),
+            followUps.completions(queue, request.getDoneList(), all, context));
     List<ItemId> refused =
         Refusals.value(slot.index(), queue.complete(slot, command, ids.deadline()));
     if (!refused.isEmpty() && !request.getPartial()) {

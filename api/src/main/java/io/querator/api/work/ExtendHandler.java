@@ -7,6 +7,7 @@ import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
 import io.querator.api.field.RequestTimeout;
+import io.querator.api.field.Texts;
 import io.querator.api.field.Timestamps;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueExtendRequest;
@@ -30,13 +31,15 @@ public record ExtendHandler(
     Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
     Batches.check("ids", "max_extend_batch_size", context.listed());
     Duration lease = leaseTimeout(request, queue);
+    Texts.checkSize("progress", request.getProgress(), Limits.PROGRESS_BYTES_MAX);
     var ids = new RefusedIds.Request(queue, slot, "extended", deadlines.of(context, timeout));
     Extend command =
         new Extend(
             refusedIds.parse(ids, request.getIdsList()),
             Micros.of(lease),
             request.getExact(),
-            request.getFollow());
+            request.getFollow(),
+            request.getProgress());
     QueueExtendResponse.Builder answer = QueueExtendResponse.newBuilder();
     for (Extended item : Refusals.value(slot.index(), queue.call(slot, command, ids.deadline()))) {
       answer.addItems(message(item));

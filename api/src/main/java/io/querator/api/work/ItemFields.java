@@ -1,5 +1,6 @@
 package io.querator.api.work;
 
+import io.querator.api.Refusals;
 import io.querator.api.field.Timestamps;
 import io.querator.client.MessageId;
 import io.querator.client.message.QueueLeaseItem;
@@ -17,6 +18,10 @@ public final class ItemFields {
 
   /// Validates and reads an item of a produce or of a schedule. [ItemHeaders] adds its headers.
   static ItemExtra of(QueueProduceItem item) {
+    if (!item.getQueueName().isEmpty()) {
+      throw Refusals.invalid(
+          "queue_name is invalid; an item can name its queue only in 'then' and 'parts'");
+    }
     return ItemExtra.NONE
         .with(ItemFlows.of(item))
         .with(
@@ -48,6 +53,7 @@ public final class ItemFields {
         .setDeadAttempts(extra.death().attempts())
         .setIsolated(extra.isolatedAttempt() == item.getAttempts());
     copyAttributes(extra, item);
+    ChainFields.copy(extra.chain(), item);
     if (extra.priority() != Subqueue.PRIORITY_NORMAL) {
       item.setPriority(extra.priority());
     }
@@ -66,6 +72,7 @@ public final class ItemFields {
         .setDeadAttempts(extra.death().attempts())
         .setDeadReason(extra.death().reason());
     copyAttributes(extra, item.setMessageId(MessageId.of(item.getOrigin())));
+    ChainFields.copy(extra.chain(), item);
     if (extra.death().at() != 0) {
       item.setDeadAt(Timestamps.of(extra.death().at()));
     }

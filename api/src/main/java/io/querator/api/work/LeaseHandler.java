@@ -37,6 +37,7 @@ public record LeaseHandler(
   public QueueLeaseResponse handle(QueueLeaseRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     Duration timeout = RequestTimeout.parse(request.getRequestTimeout());
+    checkNotTopic(queue);
     checkClientId(request.getClientId());
     checkBatchSize(request.getBatchSize());
     if (request.getNoWait() && timeout.isZero()) {
@@ -118,6 +119,12 @@ public record LeaseHandler(
                   + " queue");
       case LeaseResult.Full _ -> Refusals.overloaded();
     };
+  }
+
+  static void checkNotTopic(ServedQueue queue) {
+    if (queue.settings().keeping().topic()) {
+      throw Refusals.invalid("queue is a topic; subscribe a queue to '" + queue.name() + "'");
+    }
   }
 
   static void checkClientId(String id) {

@@ -49,9 +49,16 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
   private final RefusedIds refusedIds;
   private final RetryItems retries;
   private final LeaseHandler leases;
+  private final FollowUps followUps;
   private final CallHandler<QueueNextRequest, QueueLeaseResponse> onOwner;
 
-  NextHandler(Wiring wiring, RefusedIds refusedIds, RetryItems retries, LeaseHandler leases) {
+  NextHandler(
+      Wiring wiring,
+      RefusedIds refusedIds,
+      RetryItems retries,
+      LeaseHandler leases,
+      FollowUps followUps) {
+    this.followUps = followUps;
     queues = wiring.queues();
     deadlines = wiring.deadlines();
     this.refusedIds = refusedIds;
@@ -72,6 +79,11 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
   @Override
   public QueueLeaseResponse handle(QueueNextRequest request, RequestContext context) {
     ServedQueue queue = check(request, context);
+    followUps.authorizeDone(
+        queue.name(),
+        request.getDoneList(),
+        request.getIdsCount() + request.getDoneCount(),
+        context);
     QueueLeaseResponse got = endItems(queue, request, context);
     return got.getItemsCount() > 0 ? got : wait(queue, request, context, got, context.listed() > 0);
   }
@@ -99,6 +111,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     context.access().check(Permission.QUEUE_LEASE, queue.record().namespace(), queue.name());
     QueueLookup.partition(queue, request.getPartition());
     timeout(request);
+    LeaseHandler.checkNotTopic(queue);
     LeaseHandler.checkClientId(request.getClientId());
     LeaseHandler.checkBatchSize(request.getBatchSize());
     Batches.checkAtMostMax("ids", "max_next_batch_size", context.listed());
@@ -154,12 +167,21 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     PartitionSlot slot = QueueLookup.partition(queue, request.getPartition());
     long deadline = deadlines.of(context, Limits.WORKER_TIMEOUT_DEFAULT);
     var ids = new RefusedIds.Request(queue, slot, "completed", deadline);
-    List<ItemId> completed = refusedIds.parse(ids, request.getIdsList());
+    List<ItemId> completed =
+        refusedIds.parse(ids, FollowUps.ids(request.getIdsList(), request.getDoneList()));
     List<ItemId> failed = refusedIds.parse(ids, RetryItems.ids(request.getFailedList()));
     List<RetryItem> retried = retries.of(request.getFailedList(), failed);
     Waiter waiter = new Waiter(request.getClientId(), request.getBatchSize());
     boolean waits = !RequestTimeout.parse(request.getRequestTimeout()).isZero();
-    return switch (queue.next(slot, new Next(completed, retried, waiter), waits, deadline)) {
+    return switch (queue.next(
+        slot,
+        new Next(
+            completed,
+            retried,
+            waiter,
+            followUps.completions(queue, request.getDoneList(), completed, context)),
+        waits,
+        deadline)) {
       case NextResult.Refused(var lease) -> throw LeaseHandler.refusal(lease);
       case NextResult.Executed(var outcome, var lease) -> {
         List<ItemId> lost = Refusals.value(slot.index(), outcome);

@@ -3,6 +3,7 @@ package io.querator.api.work;
 import com.google.protobuf.Message;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
+import io.querator.api.RequestContext;
 import io.querator.api.Wiring;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
@@ -14,7 +15,9 @@ import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSplitRequest;
 import java.time.InstantSource;
+import java.util.function.BiConsumer;
 
 /// Registers the calls of producers and consumers.
 public final class WorkCalls {
@@ -39,6 +42,13 @@ public final class WorkCalls {
           request ->
               RequestTimeout.orDefault(request.getRequestTimeout(), Limits.WORKER_TIMEOUT_DEFAULT));
 
+  private static final Address<QueueSplitRequest> SPLIT =
+      new Address<>(
+          QueueSplitRequest::getQueueName,
+          QueueSplitRequest::getPartition,
+          request ->
+              RequestTimeout.orDefault(request.getRequestTimeout(), Limits.WORKER_TIMEOUT_DEFAULT));
+
   private WorkCalls() {}
 
   public static void register(Wiring wiring) {
@@ -52,7 +62,8 @@ public final class WorkCalls {
     LeaseHandler lease =
         new LeaseHandler(
             queues, deadlines, messages, new LeaseWatch(wiring.access(), wiring.quotas(), clock));
-    NextHandler next = new NextHandler(wiring, refusedIds, retryItems, lease);
+    FollowUps followUps = new FollowUps(queues, wiring.quotas(), clock);
+    NextHandler next = new NextHandler(wiring, refusedIds, retryItems, lease, followUps);
 
     Placements placements = new Placements(wiring.service());
     OwnerCalls onOwner = new OwnerCalls(wiring, placements);
@@ -61,7 +72,18 @@ public final class WorkCalls {
         .on(Call.QUEUE_PRODUCE, produce, produce.part())
         .on(Call.QUEUE_LEASE, placements.ofLease(lease))
         .on(Call.QUEUE_NEXT, placements.ofLease(next), next::part);
-    onOwner.add(Call.QUEUE_COMPLETE, COMPLETE, new CompleteHandler(queues, deadlines, refusedIds));
+    onOwner.add(
+        Call.QUEUE_COMPLETE,
+        COMPLETE,
+        (request, context) ->
+            followUps.authorizeDone(
+                request.getQueueName(), request.getDoneList(), context.listed(), context),
+        new CompleteHandler(queues, deadlines, refusedIds, followUps));
+    onOwner.add(
+        Call.QUEUE_SPLIT,
+        SPLIT,
+        followUps::authorizeParts,
+        new SplitHandler(queues, deadlines, refusedIds, followUps));
     onOwner.add(
         Call.QUEUE_RETRY, RETRY, new RetryHandler(queues, deadlines, refusedIds, retryItems));
     onOwner.add(
@@ -73,8 +95,22 @@ public final class WorkCalls {
   private record OwnerCalls(Wiring wiring, Placements placements) {
     <Q extends Message, A extends Message> void add(
         Call<Q, A> call, Address<Q> address, CallHandler<Q, A> handler) {
+      add(call, address, (_, _) -> {}, handler);
+    }
+
+    /// @param check runs before the call is forwarded
+    <Q extends Message, A extends Message> void add(
+        Call<Q, A> call,
+        Address<Q> address,
+        BiConsumer<Q, RequestContext> check,
+        CallHandler<Q, A> handler) {
       CallHandler<Q, A> routed = wiring.routes().toOwner(call, address, handler);
-      wiring.calls().on(call, placements.ofRequest(address, routed));
+      CallHandler<Q, A> checked =
+          (request, context) -> {
+            check.accept(request, context);
+            return routed.handle(request, context);
+          };
+      wiring.calls().on(call, placements.ofRequest(address, checked));
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.api.diagnose.Notice.Subject;
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
@@ -57,7 +58,8 @@ class NoticeTest {
             0,
             NOW - oldest,
             flow,
-            false);
+            false,
+            ChainStats.NONE);
     QueueStats stats =
         new QueueStats(
             "queue",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.api.diagnose.QueueCondition.Unserved;
 import io.querator.client.message.QueueReason;
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.service.stats.PartitionReport;
@@ -54,7 +55,8 @@ class ReasonsTest {
             nextDue,
             NOW - 31 * MINUTE,
             null,
-            false);
+            false,
+            ChainStats.NONE);
     QueueStats stats = new QueueStats("queue", List.of(partition), leaseCalls, Set.of(), recent);
     return new Reasons(new QueueCondition(stats, pause, holders, NOW, unserved), List.of());
   }

@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.message.QueueDone;
 import java.time.Duration;
 import java.util.List;
 
@@ -30,6 +31,19 @@ record Batch(List<Held> items, Duration timeout) {
 
   List<String> ids() {
     return items.stream().map(held -> held.item.id()).toList();
+  }
+
+  /// Returns the ids of the completed items that have no result or follow-ups.
+  List<String> plainIds() {
+    return items.stream().filter(held -> !held.hasOutputs()).map(held -> held.item.id()).toList();
+  }
+
+  /// Returns the other completed items.
+  List<QueueDone> done() {
+    return items.stream()
+        .filter(Held::hasOutputs)
+        .map(held -> held.item.outputs().done(held.item.id()))
+        .toList();
   }
 
   /// By completing them: an item leaves its slot to the next of its group.

@@ -4,11 +4,14 @@ import io.querator.client.Limits;
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueExtendedItem;
+import java.time.Duration;
 import java.util.List;
 
 /// Extends the leases of the items in hand when a third of one is over, by one call a partition,
 /// and notices those that are lost. Owned by the [WorkLoop].
 record Extensions(Mailbox mailbox, Queues queues, Hand hand) {
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
   void turn() {
     List<Held> unsettled = hand.unsettled();
     for (Held held : unsettled) {
@@ -16,6 +19,11 @@ record Extensions(Mailbox mailbox, Queues queues, Hand hand) {
         hand.lose(held);
       } else if (mayExtend(held) && mailbox.due(held.extendAt)) {
         extend(unsettled, held);
+      } else if (held.ending == null
+          && mayExtend(held)
+          && held.item.outputs().hasNewProgress()
+          && mailbox.due(held.progressAt)) {
+        extend(List.of(held), held);
       }
     }
   }
@@ -30,16 +38,22 @@ record Extensions(Mailbox mailbox, Queues queues, Hand hand) {
 
   private void extend(List<Held> unsettled, Held due) {
     QueueCalls calls = queues.of(due);
+    // A call has one progress for all its items. It is repeated, because a failover forgets it.
+    String progress = due.item.outputs().takeProgress();
+    due.progressAt = progress.isEmpty() ? due.progressAt : mailbox.after(PROGRESS_INTERVAL);
     List<Held> all =
         unsettled.stream()
             .filter(held -> held.sharesPartitionWith(due) && mayExtend(held))
+            .filter(held -> held.equals(due) || held.item.outputs().progress().equals(progress))
             .toList();
     for (int from = 0; from < all.size(); from += Limits.COMPLETE_ITEMS_MAX) {
       List<Held> items = all.subList(from, Math.min(all.size(), from + Limits.COMPLETE_ITEMS_MAX));
       items.forEach(held -> held.extendAt = Mailbox.NEVER);
       Batch batch = Batch.of(items, mailbox.now());
       mailbox.call(
-          () -> calls.extend(batch), answer -> extended(items, answer), e -> failed(batch, e));
+          () -> calls.extend(batch, progress),
+          answer -> extended(items, answer),
+          e -> failed(batch, e));
     }
   }
 

@@ -23,6 +23,9 @@ final class FakeChecks {
     require(
         bytes <= Limits.PRODUCE_BODY.bytes(),
         "request body exceeds " + Limits.PRODUCE_BODY.text() + " limit");
+    require(
+        items.stream().allMatch(item -> item.message().getQueueName().isEmpty()),
+        "queue_name is invalid; an item can name its queue only in 'then' and 'parts'");
     items.forEach(item -> check(item.message()));
     require(key.isEmpty() || !Text.isBlank(key), "idempotency key is invalid; cannot be blank");
     require(

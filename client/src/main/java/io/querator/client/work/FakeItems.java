@@ -80,6 +80,12 @@ final class FakeItems {
     return next;
   }
 
+  /// Makes an item wait again whose parts have ended. It has blocked its group until now.
+  void resume(QueueLeaseItem item) {
+    running.remove(group(item));
+    waiting.add(group(item).isNone() ? waiting.size() : 0, item);
+  }
+
   void settle(QueueLeaseItem item, Ending ending) {
     running.remove(group(item));
     int place = group(item).isNone() ? waiting.size() : 0;

@@ -1,15 +1,22 @@
 package io.querator.client.work;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.Timestamp;
 import io.querator.client.Limits;
 import io.querator.client.QueratorException;
+import io.querator.client.message.QueueDone;
 import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePartCounts;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueSplitRequest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// A queue for tests, without a network: it records what is produced, and runs handlers on the
@@ -28,6 +35,31 @@ public final class FakeQueue implements Producer {
   private final Map<String, List<Produced>> byKey = new HashMap<>();
   private final Map<String, List<NewItem>> sentByKey = new HashMap<>();
   private final FakeItems open = new FakeItems();
+  private final Map<String, String> results = new HashMap<>();
+  private final String name;
+  private final FakeChains chains;
+
+  public FakeQueue() {
+    this(NAME, new FakeChains());
+  }
+
+  private FakeQueue(String name, FakeChains chains) {
+    this.name = name;
+    this.chains = chains;
+  }
+
+  /// Returns the fake queue that gets the follow-ups and parts for the queue `other`. An item that
+  /// has split waits until its parts have ended in the drains of those queues. Timeouts never pass.
+  public FakeQueue queue(String other) {
+    return other.equals(name) ? this : chains.queue(other, absent -> new FakeQueue(absent, chains));
+  }
+
+  /// Reads the result of a completed item as JSON. Returns empty if it has none yet.
+  public synchronized <R> Optional<R> result(String id, Class<R> type) {
+    return Optional.ofNullable(results.get(id))
+        .filter(text -> !text.isEmpty())
+        .map(text -> Json.decode(text.getBytes(UTF_8), type));
+  }
 
   /// Runs a handler once, and tells what a worker would do with the item.
   public static <T> Ending runItem(Handler<T> handler, T payload) {
@@ -50,7 +82,7 @@ public final class FakeQueue implements Producer {
   ///
   /// @return what has become of each, in order
   public List<Ending> drain(Worker worker) {
-    return drain(worker, NAME);
+    return drain(worker, name);
   }
 
   /// Like [#drain(Worker)], as if the items came from the queue of that name.
@@ -58,12 +90,61 @@ public final class FakeQueue implements Producer {
     List<Ending> endings = new ArrayList<>();
     for (QueueLeaseItem leased : waiting()) {
       if (lease(leased)) {
-        Ending ending = run(worker.handlers(), Item.of(queue, 0, leased));
-        settle(leased, ending);
+        Item<byte[]> item =
+            Item.of(queue, 0, leased, pivot -> chains.parts(queue, leased.getOrigin(), pivot));
+        Ending ending = run(worker.handlers(), item);
+        if (ending.kind() == Ending.Kind.COMPLETED && item.outputs().isSplit()) {
+          split(queue, leased, item.outputs().splitRequest(leased.getId()).build());
+        } else {
+          settle(leased, ending);
+          end(queue, leased, ending, item.outputs().done(leased.getId()));
+        }
         endings.add(ending);
       }
     }
     return endings;
+  }
+
+  private void split(String queue, QueueLeaseItem leased, QueueSplitRequest request) {
+    QueueLeaseItem next =
+        leased.toBuilder()
+            .setAttempts(1)
+            .setStep(leased.getStep() + 1)
+            .setMemo(request.getMemo())
+            .setParts(QueuePartCounts.newBuilder().setTotal(request.getPartsCount()))
+            .build();
+    chains.split(this, queue, next);
+    for (int i = 0; i < request.getPartsCount(); i++) {
+      send(queue, leased, request.getParts(i), QueueLeaseItem.newBuilder().setPart(i));
+    }
+    if (request.getPartsCount() == 0) {
+      resume(next);
+    }
+  }
+
+  private void end(String queue, QueueLeaseItem leased, Ending ending, QueueDone done) {
+    if (ending.kind() == Ending.Kind.COMPLETED) {
+      synchronized (this) {
+        results.put(leased.getOrigin(), done.getResult());
+      }
+      done.getThenList().forEach(item -> send(queue, leased, item, QueueLeaseItem.newBuilder()));
+      chains.ended(leased, QueuePart.newBuilder().setResult(done.getResult()));
+    } else if (ending.kind() == Ending.Kind.REJECTED) {
+      chains.ended(leased, QueuePart.newBuilder().setReason("rejected").setError(ending.error()));
+    }
+  }
+
+  private void send(
+      String queue, QueueLeaseItem parent, QueueProduceItem item, QueueLeaseItem.Builder relation) {
+    String to = item.getQueueName();
+    NewItem plain = NewItem.of(item.toBuilder().clearQueueName().build());
+    FakeChecks.check(List.of(plain), "");
+    FakeQueue target = to.isEmpty() || to.equals(queue) ? this : queue(to);
+    target.add(plain, relation.setParentQueue(queue).setParent(parent.getOrigin()).build());
+  }
+
+  synchronized void resume(QueueLeaseItem item) {
+    open.resume(item);
   }
 
   private synchronized List<QueueLeaseItem> waiting() {
@@ -112,7 +193,15 @@ public final class FakeQueue implements Producer {
   }
 
   private Produced add(NewItem item) {
-    Produced produced = open.add(leased(item.message(), items.size() + 1), item.message());
+    return add(item, QueueLeaseItem.getDefaultInstance());
+  }
+
+  /// @param relation has the fields about the item's parent
+  private synchronized Produced add(NewItem item, QueueLeaseItem relation) {
+    Produced produced =
+        open.add(
+            leased(item.message(), items.size() + 1).toBuilder().mergeFrom(relation).build(),
+            item.message());
     if (!produced.duplicate()) {
       items.add(item);
     }

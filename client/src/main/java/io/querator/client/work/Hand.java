@@ -106,7 +106,11 @@ final class Hand {
     Delivery delivery = new Delivery(mailbox);
     List<Held> taken = new ArrayList<>(answer.getItemsCount());
     for (QueueLeaseItem leased : answer.getItemsList()) {
-      Held held = new Held(Item.of(queue, answer.getPartition(), leased), delivery);
+      String id = leased.getId();
+      Item<byte[]> item =
+          Item.of(queue, answer.getPartition(), leased, pivot -> queues.of(queue).parts(id, pivot));
+      item.outputs().onProgress(() -> mailbox.post(() -> {}));
+      Held held = new Held(item, delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());
       items.add(held);
       if (!wanted) {
@@ -283,7 +287,8 @@ final class Hand {
   /// A group goes on only when the node has confirmed that an item is gone. Else that might come
   /// again after later ones were done.
   private void goOnBehind(Held held, Ending ending) {
-    if (ending.kind() != Ending.Kind.COMPLETED && ending.kind() != Ending.Kind.REJECTED) {
+    if (held.splits()
+        || (ending.kind() != Ending.Kind.COMPLETED && ending.kind() != Ending.Kind.REJECTED)) {
       followers.dropBehind(held);
     } else {
       Optional.ofNullable(followers.takeBehind(held)).ifPresent(this::admit);

@@ -4,7 +4,7 @@ package io.querator.client.work;
 ///
 /// | it | the item is | the attempt counts |
 /// |---|---|---|
-/// | returns | completed | |
+/// | returns | completed, or [split][Item#split] if the handler has asked for that | |
 /// | throws [RetryLater] | retried after that delay | yes |
 /// | throws [GiveBack] | released for any worker | no |
 /// | throws [Reject] | moved to the dead queue | yes |

@@ -45,6 +45,9 @@ final class Held {
   long leaseEndsAt;
   long extendAt;
 
+  /// The earliest time at which new progress is sent.
+  long progressAt;
+
   Held(Item<byte[]> item, Delivery delivery) {
     this.item = item;
     this.delivery = delivery;
@@ -66,6 +69,20 @@ final class Held {
 
   boolean sharesPartitionWith(Held other) {
     return item.partition() == other.item.partition() && item.queue().equals(other.item.queue());
+  }
+
+  /// Whether the handler has returned after it asked for a split.
+  boolean splits() {
+    return completes() && item.outputs().isSplit();
+  }
+
+  /// Whether the handler has returned with a result, follow-ups or parts.
+  boolean hasOutputs() {
+    return completes() && !item.outputs().isEmpty();
+  }
+
+  private boolean completes() {
+    return ending != null && ending.kind() == Ending.Kind.COMPLETED;
   }
 
   Ending decided() {

@@ -1,17 +1,26 @@
 package io.querator.client.work;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.Timestamp;
 import io.querator.client.Limits;
 import io.querator.client.http.Threads;
 import io.querator.client.message.ItemAttribute;
+import io.querator.client.message.QueueAttempt;
 import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.QueuePart;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A leased item, as its handler gets it. Thread-safe.
 public final class Item<T> {
@@ -20,7 +29,9 @@ public final class Item<T> {
   private final T payload;
   private final CompletableFuture<Cancellation> cancelled;
 
-  private record Source(String queue, int partition) {}
+  /// @param parts returns the page of the item's parts that starts at a number
+  private record Source(
+      String queue, int partition, Outputs outputs, IntFunction<List<QueuePart>> parts) {}
 
   private Item(
       Source source, QueueLeaseItem leased, T payload, CompletableFuture<Cancellation> cancelled) {
@@ -31,8 +42,13 @@ public final class Item<T> {
   }
 
   static Item<byte[]> of(String queue, int partition, QueueLeaseItem leased) {
+    return of(queue, partition, leased, pivot -> List.of());
+  }
+
+  static Item<byte[]> of(
+      String queue, int partition, QueueLeaseItem leased, IntFunction<List<QueuePart>> parts) {
     return new Item<>(
-        new Source(queue, partition),
+        new Source(queue, partition, new Outputs(), parts),
         leased.toBuilder().clearBytes().build(),
         leased.getBytes().toByteArray(),
         new CompletableFuture<>());
@@ -130,6 +146,96 @@ public final class Item<T> {
   public Instant createdAt() {
     Timestamp at = leased.getCreatedAt();
     return Instant.ofEpochSecond(at.getSeconds(), at.getNanos());
+  }
+
+  /// For a follow-up, a part or a subscription's copy, the [#origin()] of the item that it came
+  /// from. Otherwise empty.
+  public String parent() {
+    return leased.getParent();
+  }
+
+  /// The queue of the [#parent()], or empty.
+  public String parentQueue() {
+    return leased.getParentQueue();
+  }
+
+  /// For a part, its index in the split.
+  public OptionalInt part() {
+    return leased.hasPart() ? OptionalInt.of(leased.getPart()) : OptionalInt.empty();
+  }
+
+  /// How often the item has [#split].
+  public int step() {
+    return leased.getStep();
+  }
+
+  /// The memo of the last split as it was sent, or empty.
+  public String memoText() {
+    return leased.getMemo();
+  }
+
+  /// Reads the memo of the last split as JSON.
+  public <M> M memo(Class<M> type) {
+    return Json.decode(memoText().getBytes(UTF_8), type);
+  }
+
+  /// The parts of the last split.
+  public Parts parts() {
+    return new Parts(leased.getParts(), source.parts());
+  }
+
+  /// In a queue with `keep`, the last ten failed attempts, oldest first.
+  public List<QueueAttempt> failures() {
+    return leased.getFailuresList();
+  }
+
+  /// Reports progress, such as `3/12`, to those who wait for the result. It may have 256 bytes, and
+  /// is sent at most once a second.
+  public void progress(String text) {
+    outputs().progress(text);
+  }
+
+  /// Sets the result, as JSON of up to 64 KiB. Like [#then] and [#split], this takes effect only if
+  /// the handler then returns normally.
+  public void setResult(Object value) {
+    setResultText(new String(Json.encode(value), UTF_8));
+  }
+
+  /// Like [#setResult], but sends the text as it is.
+  public void setResultText(String text) {
+    outputs().result(text);
+  }
+
+  /// Adds follow-ups, which are produced exactly once if this attempt completes the item.
+  public void then(NewItem... followUps) {
+    then(List.of(followUps));
+  }
+
+  /// @param followUps at most 10,000 for one item
+  public void then(List<NewItem> followUps) {
+    outputs().then(followUps);
+  }
+
+  /// Makes the item wait for up to 10,000 parts, instead of completing it. It is delivered again
+  /// when they have ended, with the next [#step()].
+  public void split(List<NewItem> parts) {
+    split(parts, null, null);
+  }
+
+  /// @param memo is sent as JSON of up to 4 KiB, and becomes the [#memo] of the next step
+  /// @param timeout after which the item continues even if parts are missing. Null means the
+  ///   queue's expire timeout
+  public void split(List<NewItem> parts, @Nullable Object memo, @Nullable Duration timeout) {
+    splitWithText(parts, memo == null ? "" : new String(Json.encode(memo), UTF_8), timeout);
+  }
+
+  /// Like [#split(List, Object, Duration)], but sends the memo as it is.
+  public void splitWithText(List<NewItem> parts, String memo, @Nullable Duration timeout) {
+    outputs().split(parts, memo, timeout);
+  }
+
+  Outputs outputs() {
+    return source.outputs();
   }
 
   /// Why the handler is to end now; empty while it may go on.

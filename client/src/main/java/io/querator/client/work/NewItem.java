@@ -52,6 +52,12 @@ public final class NewItem {
         "");
   }
 
+  /// The queue that gets a [follow-up][Item#then] or [part][Item#split]. Without it, that is the
+  /// queue of the handler's item. A [Producer] refuses items that name a queue.
+  public NewItem queue(String value) {
+    return new NewItem(message.toBuilder().setQueueName(encodable("queue", value)), key);
+  }
+
   /// By which a worker chooses the handler.
   public NewItem kind(String value) {
     return new NewItem(message.toBuilder().setKind(encodable("kind", value)), key);
@@ -189,6 +195,10 @@ public final class NewItem {
           name + " contains half of a surrogate pair, as after a substring() inside an emoji");
     }
     return text;
+  }
+
+  static NewItem of(QueueProduceItem message) {
+    return new NewItem(message.toBuilder(), "");
   }
 
   QueueProduceItem message() {

@@ -12,8 +12,11 @@ import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePartsRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.Reply;
 import java.time.Duration;
@@ -38,7 +41,8 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
         QueueNextRequest.newBuilder()
             .setQueueName(queue)
             .setPartition(completed.partition())
-            .addAllIds(completed.ids())
+            .addAllIds(completed.plainIds())
+            .addAllDone(completed.done())
             .setClientId(order.clientId())
             .setBatchSize(order.items())
             .build();
@@ -64,12 +68,19 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
     }
   }
 
-  QueueExtendResponse extend(Batch batch) {
+  List<QueuePart> parts(String id, int pivot) {
+    return client
+        .parts(QueuePartsRequest.newBuilder().setQueueName(queue).setId(id).setPivot(pivot).build())
+        .getItemsList();
+  }
+
+  QueueExtendResponse extend(Batch batch, String progress) {
     QueueExtendRequest request =
         QueueExtendRequest.newBuilder()
             .setQueueName(queue)
             .setPartition(batch.partition())
             .addAllIds(batch.ids())
+            .setProgress(progress)
             .setRequestTimeout(GoDuration.format(batch.timeout()))
             .build();
     return client.call(Call.QUEUE_EXTEND, request, batch.timeout());
@@ -81,7 +92,7 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
     Ending ending = batch.items().get(0).decided();
     Reply reply =
         switch (ending.kind()) {
-          case COMPLETED -> complete(batch);
+          case COMPLETED -> batch.items().get(0).splits() ? split(batch) : complete(batch);
           case RETRIED, REJECTED -> retry(batch);
           case RELEASED -> release(batch, ending.delayText());
           case LOST -> throw new IllegalStateException("nothing is sent for a lost lease");
@@ -94,11 +105,33 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
         QueueCompleteRequest.newBuilder()
             .setQueueName(queue)
             .setPartition(batch.partition())
-            .addAllIds(batch.ids())
+            .addAllIds(batch.plainIds())
+            .addAllDone(batch.done())
             .setPartial(true)
             .setRequestTimeout(GoDuration.format(batch.timeout()))
             .build();
     return traced("complete", batch, Call.QUEUE_COMPLETE, request);
+  }
+
+  /// @param batch has one item
+  private Reply split(Batch batch) {
+    Item<byte[]> item = batch.items().get(0).item;
+    QueueSplitRequest request =
+        item.outputs()
+            .splitRequest(item.id())
+            .setQueueName(queue)
+            .setPartition(batch.partition())
+            .setRequestTimeout(GoDuration.format(batch.timeout()))
+            .build();
+    try {
+      return traced("complete", batch, Call.QUEUE_SPLIT, request);
+    } catch (QueratorException e) {
+      // A split names the id only if the item is not leased, as a partial complete does.
+      if (!e.details().containsKey("ids")) {
+        throw e;
+      }
+      return Reply.newBuilder().putAllDetails(e.details()).build();
+    }
   }
 
   private Reply retry(Batch batch) {

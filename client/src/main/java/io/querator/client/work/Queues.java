@@ -21,6 +21,10 @@ final class Queues {
 
   /// The calls for the queue that an item came from.
   QueueCalls of(Held held) {
-    return requireNonNull(byName.get(held.item.queue()));
+    return of(held.item.queue());
+  }
+
+  QueueCalls of(String queue) {
+    return requireNonNull(byName.get(queue));
   }
 }

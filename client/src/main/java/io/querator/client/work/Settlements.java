@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the node how attempts have ended: at once if no such call is under way, else together with
 /// all that end meanwhile. The quick ones of a [Delivery] wait for each other. Owned by the
@@ -23,6 +24,9 @@ final class Settlements {
   /// Between calls, while handlers have prefetched items to go on with.
   private static final Duration GATHER = Duration.ofMillis(25);
 
+  /// The results and follow-ups of several items share a call up to this size.
+  private static final int OUTPUT_BYTES_MAX = 1_000_000;
+
   private final Mailbox mailbox;
   private final Queues queues;
   private final Hand hand;
@@ -32,11 +36,26 @@ final class Settlements {
   private final Map<Lane, Long> closedUntil = new HashMap<>();
 
   /// What items have in common that may share a call.
-  private record Lane(QueueCalls calls, int partition, Ending.Kind kind, String delay) {
+  ///
+  /// @param sends whether the items have follow-ups. A quota can hold those up, but not other items
+  /// @param split the item if it splits, which takes a call of its own
+  private record Lane(
+      QueueCalls calls,
+      int partition,
+      Ending.Kind kind,
+      String delay,
+      boolean sends,
+      @Nullable Held split) {
     static Lane of(QueueCalls calls, Held held) {
       Ending ending = held.decided();
       String delay = ending.kind() == Ending.Kind.RELEASED ? ending.delayText() : "";
-      return new Lane(calls, held.item.partition(), ending.kind(), delay);
+      return new Lane(
+          calls,
+          held.item.partition(),
+          ending.kind(),
+          delay,
+          held.hasOutputs() && held.item.outputs().items() > 0,
+          held.splits() ? held : null);
     }
 
     int itemsMax() {
@@ -65,10 +84,26 @@ final class Settlements {
         ready.computeIfAbsent(lane, absent -> new ArrayList<>()).add(held);
       }
     }
-    ready.forEach((lane, items) ->
-        send(
-            lane,
-            Batch.of(items.subList(0, Math.min(items.size(), lane.itemsMax())), mailbox.now())));
+    ready.forEach(
+        (lane, items) -> send(lane, Batch.of(fitting(items, lane.itemsMax()), mailbox.now())));
+  }
+
+  /// Returns the first items that fit into one call, at least one.
+  private static List<Held> fitting(List<Held> items, int itemsMax) {
+    int count = 0;
+    long followUps = 0;
+    long bytes = 0;
+    for (Held held : items.subList(0, Math.min(items.size(), itemsMax))) {
+      if (held.hasOutputs()) {
+        followUps += held.item.outputs().items();
+        bytes += held.item.outputs().bytes();
+      }
+      if (count > 0 && (followUps > Limits.FOLLOW_UPS_MAX || bytes > OUTPUT_BYTES_MAX)) {
+        break;
+      }
+      count++;
+    }
+    return items.subList(0, count);
   }
 
   private boolean isOpen(Lane lane) {
@@ -80,7 +115,7 @@ final class Settlements {
   private void send(Lane lane, Batch batch) {
     closedUntil.put(lane, Mailbox.NEVER);
     Optional<Polls.Order> refill =
-        lane.kind() == Ending.Kind.COMPLETED
+        lane.kind() == Ending.Kind.COMPLETED && lane.split() == null
             ? polls.refill(batch.queue(), batch.slotsFreed())
             : Optional.empty();
     if (refill.isPresent()) {
@@ -128,7 +163,32 @@ final class Settlements {
     }
   }
 
+  /// Retries the items whose result, follow-ups or parts the node has refused, with its message.
+  ///
+  /// @return false if the failure is not about those
+  private static boolean retryRefused(Batch batch, QueratorException failure) {
+    if (!Failures.isOfContent(failure) && !Failures.isLasting(failure)) {
+      return false;
+    }
+    String named = failure.details().getOrDefault("ids", "");
+    List<Held> refused =
+        batch.items().stream()
+            .filter(
+                held -> held.hasOutputs() && (named.isEmpty() || named.contains(held.item.id())))
+            .toList();
+    for (Held held : refused) {
+      Log.warn(
+          "the node refuses what the handler has returned: " + failure.getMessage(), held.item);
+      held.ending = Ending.retried(String.valueOf(failure.getMessage()));
+    }
+    return !refused.isEmpty();
+  }
+
   private void failed(Lane lane, Batch batch, QueratorException failure) {
+    if (retryRefused(batch, failure)) {
+      closedUntil.remove(lane);
+      return;
+    }
     Log.warn("results not delivered", batch.queue(), failure);
     closedUntil.put(lane, batch.againAt(mailbox.now()));
     // A second release would take the items from whoever has leased them since.

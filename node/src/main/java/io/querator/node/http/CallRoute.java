@@ -38,7 +38,7 @@ final class CallRoute<Q extends Message, A extends Message> {
 
   /// Those that no client of the published API sends, and whose answers have messages that it has.
   private static final Set<String> LATER_CALLS =
-      Set.of(Call.QUEUE_NEXT.path(), Call.STORAGE_ITEMS_FIND.path());
+      Set.of(Call.QUEUE_NEXT.path(), Call.STORAGE_ITEMS_FIND.path(), Call.QUEUE_WAIT.path());
 
   /// One more than they allow: that there are too many is for the handler to say.
   private static final ListGate BATCH = ListGate.upTo(Limits.PRODUCE_ITEMS_MAX + 1);
@@ -61,7 +61,7 @@ final class CallRoute<Q extends Message, A extends Message> {
     this.api = api;
     this.call = call;
     bodyLimit =
-        call.path().equals(Call.QUEUE_PRODUCE.path()) ? settings.produceBody() : call.bodyLimit();
+        call.bodyLimit().equals(Limits.PRODUCE_BODY) ? settings.produceBody() : call.bodyLimit();
     requests = MessageCodec.of(call.request());
     answers = MessageCodec.of(call.answer());
     lists =
@@ -110,14 +110,22 @@ final class CallRoute<Q extends Message, A extends Message> {
   }
 
   private ListGate gate(ByteBudget.Share share) {
-    if (batch) {
-      return BATCH;
-    }
-    return count -> {
-      if (count % ELEMENTS_AT_ONCE == 0) {
-        share.take(ELEMENTS_AT_ONCE * ELEMENT_BYTES);
+    return new ListGate() {
+      @Override
+      public boolean keep(int count) {
+        if (batch) {
+          return BATCH.keep(count);
+        }
+        nested(count);
+        return true;
       }
-      return true;
+
+      @Override
+      public void nested(int count) {
+        if (count % ELEMENTS_AT_ONCE == 0) {
+          share.take(ELEMENTS_AT_ONCE * ELEMENT_BYTES);
+        }
+      }
     };
   }
 }

@@ -22,7 +22,15 @@ enum Count {
   DROPPED(
       "queue_items_dropped",
       "Items deleted that nobody had completed, for want of a dead queue.",
-      PartitionStats::dropped);
+      PartitionStats::dropped),
+  COPIED(
+      "queue_items_copied",
+      "Items that subscriptions have copied.",
+      stats -> stats.chains().copied()),
+  MISSED(
+      "queue_items_missed",
+      "Kept items that were deleted before a subscription could copy them.",
+      stats -> stats.chains().missed());
 
   private final String metric;
   private final String help;

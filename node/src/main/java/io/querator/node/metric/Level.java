@@ -10,6 +10,8 @@ final class Level {
   private long scheduled;
   private long retrying;
   private long mailbox;
+  private long kept;
+  private long outgoing;
   private long oldestAt = Long.MAX_VALUE;
 
   void add(PartitionReading partition) {
@@ -22,6 +24,8 @@ final class Level {
     scheduled += stats.scheduled();
     retrying += stats.retrying().total();
     mailbox += partition.mailboxItems();
+    kept += stats.chains().kept();
+    outgoing += stats.chains().outgoing();
     oldestAt = Math.min(oldestAt, stats.headPlacedAt());
   }
 
@@ -39,6 +43,14 @@ final class Level {
 
   long retrying() {
     return retrying;
+  }
+
+  long kept() {
+    return kept;
+  }
+
+  long outgoing() {
+    return outgoing;
   }
 
   long mailbox() {

@@ -43,6 +43,12 @@ final class QueueFamilies {
         "Items that have failed and wait for their back-off to end.",
         labels,
         level.retrying());
+    gauge("queue_kept_items", "Items that have ended and are kept.", labels, level.kept());
+    gauge(
+        "queue_outgoing_items",
+        "Follow-ups, parts, copies and reports that have not been delivered.",
+        labels,
+        level.outgoing());
     gauge("queue_mailbox_items", "Items in calls that wait for a turn.", labels, level.mailbox());
     gauge(
         "queue_oldest_waiting_seconds",

@@ -2,6 +2,7 @@ package io.querator.node.peer;
 
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
@@ -56,6 +57,10 @@ final class StatsCodec {
         .setRetryingScheduled(stats.retrying().scheduled())
         .setRetryingInGroups(stats.retrying().inGroups())
         .setDueSoon(stats.dueSoon())
+        .setKept(stats.chains().kept())
+        .setOutgoing(stats.chains().outgoing())
+        .setWaitsFor(stats.chains().waitsFor())
+        .setBehind(stats.chains().behindMicros())
         .setReturning(stats.returning())
         .build();
   }
@@ -119,7 +124,14 @@ final class StatsCodec {
         message.hasOldestFree()
             ? new PartitionReport.Flow(since(message.getOldestFree(), now), message.getHeldBack())
             : null,
-        message.getReturning());
+        message.getReturning(),
+        new ChainStats(
+            message.getKept(),
+            message.getOutgoing(),
+            message.getWaitsFor(),
+            0,
+            0,
+            message.getBehind()));
   }
 
   private static long since(long age, long now) {

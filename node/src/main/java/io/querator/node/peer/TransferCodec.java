@@ -93,6 +93,8 @@ final class TransferCodec {
               case DEAD_LETTER -> Wire.Transfer.Reason.DEAD_LETTER;
               case REDRIVE -> Wire.Transfer.Reason.REDRIVE;
               case CRON_RUN -> Wire.Transfer.Reason.CRON_RUN;
+              case FOLLOW_UP -> Wire.Transfer.Reason.FOLLOW_UP;
+              case REPORT -> Wire.Transfer.Reason.REPORT;
             })
         .setPartitionIndex(transfer.target().partition())
         .setItem(QueueCodec.message(transfer.item()))
@@ -105,6 +107,8 @@ final class TransferCodec {
           case DEAD_LETTER -> Transfer.Reason.DEAD_LETTER;
           case REDRIVE -> Transfer.Reason.REDRIVE;
           case CRON_RUN -> Transfer.Reason.CRON_RUN;
+          case FOLLOW_UP -> Transfer.Reason.FOLLOW_UP;
+          case REPORT -> Transfer.Reason.REPORT;
           case UNRECOGNIZED ->
               throw new IllegalArgumentException(
                   "unknown transfer reason " + message.getReasonValue());
@@ -119,6 +123,8 @@ final class TransferCodec {
     return switch (source) {
       case DEAD -> Wire.Accept.Source.DEAD;
       case REDRIVEN -> Wire.Accept.Source.REDRIVEN;
+      case OUTGOING -> Wire.Accept.Source.OUTGOING;
+      case REPORTS -> Wire.Accept.Source.REPORTS;
     };
   }
 
@@ -126,6 +132,8 @@ final class TransferCodec {
     return switch (message) {
       case DEAD -> TransferSource.DEAD;
       case REDRIVEN -> TransferSource.REDRIVEN;
+      case OUTGOING -> TransferSource.OUTGOING;
+      case REPORTS -> TransferSource.REPORTS;
       case UNRECOGNIZED -> throw new IllegalArgumentException("unknown transfer source");
     };
   }

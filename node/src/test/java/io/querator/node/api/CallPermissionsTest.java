@@ -48,19 +48,32 @@ class CallPermissionsTest {
   /// The calls whose permission has another name than they have.
   private static final Map<String, String> NEEDED_BY =
       Map.of(
-          "queue.create", "queues.put",
-          "queue.complete", "queue.extend queue.release queue.next",
-          "queue.produce", "storage/items.import schedules.run",
+          "queue.create",
+          "queues.put",
+          "queue.complete",
+          "queue.extend queue.release queue.next queue.split",
+          "queue.lease",
+          "queue.parts subscriptions.put",
+          "queue.produce",
+          "storage/items.import schedules.run",
           "queue.update",
-              "queue.reload queue.pause queue.resume schedules.put schedules.delete storage/items.run",
-          "queue.clear", "storage/items.delete queue.redrive redrives.stop",
+          "queue.reload queue.pause queue.resume schedules.put schedules.delete storage/items.run subscriptions.delete",
+          "queue.clear",
+          "storage/items.delete queue.redrive redrives.stop",
           "queue.stats",
-              "queues.info queue.explain partitions.list redrives.list schedules.list dead.overview"
-                  + " storage/items.list storage/scheduled.list storage/items.find"
-                  + " storage/items.search queue.failures",
-          "cluster.update", "partitions.move storages.drain cluster.drain cluster.undrain",
-          "system.health", "outboxes.list",
-          "apikey.list", "access.overview");
+          "queues.info queue.explain partitions.list redrives.list schedules.list dead.overview"
+              + " storage/items.list storage/scheduled.list storage/items.find"
+              + " storage/items.search queue.failures queue.wait subscriptions.list",
+          "cluster.update",
+          "partitions.move storages.drain cluster.drain cluster.undrain",
+          "system.health",
+          "outboxes.list",
+          "apikey.list",
+          "access.overview");
+
+  /// A second permission that also allows the call.
+  private static final Map<Call<?, ?>, String> ALTERNATIVES =
+      Map.of(Call.QUEUE_PARTS, "queue.stats", Call.SUBSCRIPTIONS_DELETE, "queue.lease");
 
   /// They concern the whole cluster.
   private static final Set<String> SYSTEM =
@@ -174,6 +187,7 @@ class CallPermissionsTest {
         Stream.of(Permission.values())
             .map(Permission::text)
             .filter(text -> !needed.contains(text))
+            .filter(text -> !text.equals(ALTERNATIVES.get(call)))
             .toList();
     String noun = permission(call).text().replaceAll("\\..*", "");
     boolean ofSystem = SYSTEM.contains(noun);

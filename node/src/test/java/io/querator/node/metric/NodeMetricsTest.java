@@ -10,6 +10,7 @@ import io.querator.node.metric.QueueReading.PartitionReading;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import io.querator.storage.Micros;
 import io.querator.storage.item.Subqueue;
 import java.lang.management.ManagementFactory;
@@ -256,7 +257,8 @@ class NodeMetricsTest {
             counted + 4,
             counted + 5,
             counted + 6,
-            counted + 7),
+            counted + 7,
+            ChainStats.NONE),
         mailbox);
   }
 }

@@ -95,9 +95,16 @@ final class BackgroundTasks {
       return false;
     }
     return switch (work) {
-      case REFILL, SCAN_EXPIRED, SCAN_GARBAGE, LOAD_DUE, LOAD_DEAD, LOAD_REDRIVEN ->
+      case REFILL,
+          SCAN_EXPIRED,
+          SCAN_GARBAGE,
+          LOAD_DUE,
+          LOAD_DEAD,
+          LOAD_REDRIVEN,
+          LOAD_OUTGOING,
+          LOAD_REPORTS ->
           sent.rangeGeneration() == memory.rangeGeneration();
-      case COUNT, DELIVER_DEAD, DELIVER_REDRIVEN -> true;
+      case COUNT, DELIVER_DEAD, DELIVER_REDRIVEN, DELIVER_OUTGOING, DELIVER_REPORTS -> true;
     };
   }
 
@@ -116,6 +123,8 @@ final class BackgroundTasks {
   void begin(PartitionMemory memory, QueueSettings settings, long now) {
     beginPassIfDue(memory.dead, now);
     beginPassIfDue(memory.redriven, now);
+    beginPassIfDue(memory.chains.items, now);
+    beginPassIfDue(memory.chains.reports, now);
     for (Work work : Work.values()) {
       if (wanted(work, memory, settings)
           && !underWay.contains(work)
@@ -128,6 +137,7 @@ final class BackgroundTasks {
   /// Returns when the next needed task is due, or [Long#MAX_VALUE].
   long nextBegin(PartitionMemory memory, QueueSettings settings) {
     long next = Math.min(nextPass(memory.dead), nextPass(memory.redriven));
+    next = Math.min(next, Math.min(nextPass(memory.chains.items), nextPass(memory.chains.reports)));
     for (Work work : Work.values()) {
       if (wanted(work, memory, settings) && !underWay.contains(work)) {
         next = Math.min(next, notBefore(work, memory));
@@ -168,6 +178,10 @@ final class BackgroundTasks {
       case DELIVER_DEAD -> TransferTasks.hasWork(memory.dead, settings);
       case LOAD_REDRIVEN -> memory.redriven.needsLoad();
       case DELIVER_REDRIVEN -> TransferTasks.hasWork(memory.redriven, settings);
+      case LOAD_OUTGOING -> memory.chains.items.needsLoad();
+      case DELIVER_OUTGOING -> TransferTasks.hasWork(memory.chains.items, settings);
+      case LOAD_REPORTS -> memory.chains.reports.needsLoad();
+      case DELIVER_REPORTS -> TransferTasks.hasWork(memory.chains.reports, settings);
     };
   }
 
@@ -191,6 +205,10 @@ final class BackgroundTasks {
       case DELIVER_DEAD -> transfer(memory.dead, memory, settings);
       case LOAD_REDRIVEN -> loadOutgoing(memory.redriven, memory);
       case DELIVER_REDRIVEN -> transfer(memory.redriven, memory, settings);
+      case LOAD_OUTGOING -> loadOutgoing(memory.chains.items, memory);
+      case DELIVER_OUTGOING -> transfer(memory.chains.items, memory, settings);
+      case LOAD_REPORTS -> loadOutgoing(memory.chains.reports, memory);
+      case DELIVER_REPORTS -> transfer(memory.chains.reports, memory, settings);
       case COUNT -> count(memory, now);
     }
   }

@@ -19,6 +19,12 @@ public final class ItemTotals {
   /// Dead items that were deleted because the queue has no dead-letter queue.
   public long dropped;
 
+  /// Items that subscriptions have copied.
+  public long copied;
+
+  /// Items that were deleted before a subscription could copy them.
+  public long missed;
+
   ItemTotals copy() {
     ItemTotals copy = new ItemTotals();
     copy.produced = produced;
@@ -29,6 +35,8 @@ public final class ItemTotals {
     copy.expired = expired;
     copy.dead = dead;
     copy.dropped = dropped;
+    copy.copied = copied;
+    copy.missed = missed;
     return copy;
   }
 }

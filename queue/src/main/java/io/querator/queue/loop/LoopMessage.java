@@ -105,14 +105,28 @@ public sealed interface LoopMessage {
     LOAD_DEAD,
     DELIVER_DEAD,
     LOAD_REDRIVEN,
-    DELIVER_REDRIVEN;
+    DELIVER_REDRIVEN,
+    LOAD_OUTGOING,
+    DELIVER_OUTGOING,
+    LOAD_REPORTS,
+    DELIVER_REPORTS;
 
     static Work load(TransferSource source) {
-      return source == TransferSource.DEAD ? LOAD_DEAD : LOAD_REDRIVEN;
+      return switch (source) {
+        case DEAD -> LOAD_DEAD;
+        case REDRIVEN -> LOAD_REDRIVEN;
+        case OUTGOING -> LOAD_OUTGOING;
+        case REPORTS -> LOAD_REPORTS;
+      };
     }
 
     static Work deliver(TransferSource source) {
-      return source == TransferSource.DEAD ? DELIVER_DEAD : DELIVER_REDRIVEN;
+      return switch (source) {
+        case DEAD -> DELIVER_DEAD;
+        case REDRIVEN -> DELIVER_REDRIVEN;
+        case OUTGOING -> DELIVER_OUTGOING;
+        case REPORTS -> DELIVER_REPORTS;
+      };
     }
   }
 }

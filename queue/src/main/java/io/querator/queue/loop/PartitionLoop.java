@@ -141,6 +141,11 @@ public final class PartitionLoop {
     return publisher.usesBatches();
   }
 
+  /// Whether the partition has had kept items, follow-ups or parts. Thread-safe.
+  public boolean usesChains() {
+    return publisher.usesChains();
+  }
+
   /// Returns the low-water mark, or null if the partition is not serving.
   public @Nullable LowWater lowWater() {
     PartitionMemory memory = current.orNull();
@@ -177,6 +182,7 @@ public final class PartitionLoop {
     long next = Math.min(memory.backlogs.expiresNotBefore(), memory.delayed.firstDue());
     next = Math.min(next, memory.leases.nextStep());
     next = Math.min(next, memory.endedLeases.due());
+    next = Math.min(next, memory.chains.nextStep(state.settings));
     if (memory.hasFlow()) {
       next = Math.min(next, memory.flow().nextStep());
       next = Math.min(next, memory.cron.nextStep());
@@ -268,7 +274,17 @@ public final class PartitionLoop {
       Turn turn =
           new Turn(
               store, memory, state.settings, state.totals, TurnPrefetch.NONE, now(), 0, context);
-      turn.cancelUndelivered();
+      try {
+        turn.cancelUndelivered();
+        turn.finishChains();
+      } catch (StorageException e) {
+        log.atDebug()
+            .addKeyValue("partition", key)
+            .setCause(e)
+            .log("undelivered leases are left to expire");
+        return;
+      }
+      memory.writeLowWaterRecords(turn.changes());
       turn.deleteEndedLeases();
       commit(batch(turn));
     }

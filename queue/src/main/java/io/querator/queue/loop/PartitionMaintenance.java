@@ -125,7 +125,7 @@ public final class PartitionMaintenance {
   }
 
   private static List<ItemHead> notCleared(List<ItemHead> rows, PartitionMemory memory) {
-    return rows.stream().filter(head -> !memory.isCleared(head)).toList();
+    return rows.stream().filter(head -> head.isChained() || !memory.isCleared(head)).toList();
   }
 
   // Low-water marks

@@ -24,19 +24,14 @@ final class RowCounts {
   private final List<Counting> queued = new ArrayList<>();
   private final List<Counting> notQueued = new ArrayList<>();
 
-  /// The rows of cron schedules. The query for subqueues counts them too, so they are subtracted.
-  private final ItemCounts schedules;
-
-  private RowCounts(long baseMillis) {
-    schedules = new ItemCounts(baseMillis);
-  }
+  private RowCounts() {}
 
   /// Starts the queries between two turns. Each takes its snapshot now, so that the changes of
   /// later turns can be added to its result.
   ///
   /// @throws StorageException if a query cannot be started now
   static RowCounts begin(PartitionStore store, PartitionMemory memory) {
-    RowCounts counts = new RowCounts(memory.counts.baseMillis());
+    RowCounts counts = new RowCounts();
     try {
       counts.takeSnapshots(store, memory);
     } catch (StorageException e) {
@@ -57,11 +52,6 @@ final class RowCounts {
         queued.add(
             store.count(
                 opened, new PositionRange(marks.subqueues(), -1), RowKind.IN_SUBQUEUE, base));
-        memory
-            .cron
-            .rows()
-            .filter(row -> row.position() >= marks.subqueues())
-            .forEach(schedules::add);
       }
       counts.restartTotal();
       memory.leases.forEach(head -> {
@@ -79,19 +69,10 @@ final class RowCounts {
 
   LoopMessage await() {
     try {
-      return new LoopMessage.Counted(withoutSchedules(sum(queued)), sum(notQueued));
+      return new LoopMessage.Counted(sum(queued), sum(notQueued));
     } finally {
       close();
     }
-  }
-
-  private @Nullable Counts withoutSchedules(@Nullable Counts rows) {
-    return rows == null
-        ? null
-        : new Counts(
-            rows.items() - schedules.total(),
-            rows.createdSumMillis() - schedules.createdSumMillis(),
-            rows.retrying());
   }
 
   private static @Nullable Counts sum(List<Counting> parts) {

@@ -22,6 +22,7 @@ final class StatsPublisher {
   private volatile PartitionStats stats = PartitionStats.of(Status.OPENING);
   private volatile @Nullable DelayedItems delayed;
   private volatile boolean usesBatches;
+  private volatile boolean usesChains;
   private volatile long nextReturn = Long.MAX_VALUE;
   private volatile OptionalLong freeSince = OptionalLong.empty();
 
@@ -47,6 +48,10 @@ final class StatsPublisher {
     return nextReturn;
   }
 
+  boolean usesChains() {
+    return usesChains;
+  }
+
   long firstDue() {
     DelayedItems published = delayed;
     return published == null ? Long.MAX_VALUE : published.firstDue();
@@ -62,8 +67,13 @@ final class StatsPublisher {
   ///   requests do not wake this partition
   void publish(Status status, @Nullable PartitionMemory memory, ItemTotals totals, boolean paused) {
     delayed = memory == null ? null : memory.delayed;
-    if (!usesBatches && memory != null && memory.transfers.usesBatches()) {
+    if (!usesBatches
+        && memory != null
+        && (memory.transfers.usesBatches() || memory.chains.isInUse())) {
       usesBatches = true;
+    }
+    if (!usesChains && memory != null && memory.chains.isInUse()) {
+      usesChains = true;
     }
     if (memory != null && memory.hasFlow()) {
       freeSince = OptionalLong.of(FlowInspector.freeSince(memory));
@@ -113,7 +123,8 @@ final class StatsPublisher {
         totals.leasesExpired,
         totals.expired,
         totals.dead,
-        totals.dropped);
+        totals.dropped,
+        memory.chains.stats(totals));
   }
 
   /// Requests another turn if items are ready although a lease request is waiting. A new request

@@ -2,6 +2,7 @@ package io.querator.queue.loop;
 
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.chain.FollowUp;
 import io.querator.queue.flow.affinity.ArrivalKeys;
 import io.querator.queue.flow.dedup.UniqueProduce;
 import io.querator.queue.memory.PartitionMemory;
@@ -90,8 +91,18 @@ public record TurnPrefetch(
           accept
               .transfers()
               .forEach(one -> {
-                keys.add(ItemMoves.sourceKey(one.item().sourceId()));
-                addUniqueKey(one.item().content(), keys);
+                switch (one.reason()) {
+                  case DEAD_LETTER, REDRIVE, CRON_RUN -> {
+                    keys.add(ItemMoves.sourceKey(one.item().sourceId()));
+                    addUniqueKey(one.item().content(), keys);
+                  }
+                  case FOLLOW_UP ->
+                      addKeys(
+                          new Command.Produce(
+                              List.of(FollowUp.arrived(one.item().content())), 0, null),
+                          keys);
+                  case REPORT -> {}
+                }
               });
       case Command.AcceptOutbox accept -> addKeys(accept.produce(), keys);
       case Command.LegacyTakeDead(var dead) ->
@@ -110,6 +121,9 @@ public record TurnPrefetch(
       case Command.FindKey(var key) -> keys.add(key);
       case Command.Complete _,
           Command.Retry _,
+          Command.Split _,
+          Command.Watch _,
+          Command.Cursors _,
           Command.Release _,
           Command.Extend _,
           Command.Next _,

@@ -77,6 +77,7 @@ public final class MemoryLoader {
       }
       leases(leases.stream().filter(lease -> !GroupHeadMarker.is(lease)).toList());
       groupHeads(leases);
+      memory.chains.load(store);
       memory.transfers.load(store, memory);
       releases();
       for (PriorityBacklog backlog : memory.backlogs.all()) {

@@ -2,6 +2,7 @@ package io.querator.queue.memory;
 
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.chain.ChainMemory;
 import io.querator.queue.cron.CronSchedules;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.affinity.LayoutRecord;
@@ -43,6 +44,7 @@ public final class PartitionMemory {
   public final CronSchedules cron;
   public final TransferQueue dead;
   public final TransferQueue redriven;
+  public final ChainMemory chains;
   public final TransferState transfers = new TransferState();
 
   public final LocalLimit limit = new LocalLimit();
@@ -110,6 +112,7 @@ public final class PartitionMemory {
     cron = new CronSchedules(opened.lowWater(), clockOffset);
     dead = new TransferQueue(TransferSource.DEAD, limits.scheduledItems());
     redriven = new TransferQueue(TransferSource.REDRIVEN, limits.scheduledItems());
+    chains = new ChainMemory(this, limits.scheduledItems());
     lowWater = opened.lowWater();
     PositionRange stored = new PositionRange(lowWater.ready(), positions.last());
     backlogs =
@@ -131,7 +134,12 @@ public final class PartitionMemory {
   }
 
   public TransferQueue outgoing(TransferSource source) {
-    return source == TransferSource.DEAD ? dead : redriven;
+    return switch (source) {
+      case DEAD -> dead;
+      case REDRIVEN -> redriven;
+      case OUTGOING -> chains.items;
+      case REPORTS -> chains.reports;
+    };
   }
 
   // Positions and times
@@ -202,6 +210,11 @@ public final class PartitionMemory {
       pauses = settings.pauses();
       recheckExpiry();
     }
+  }
+
+  /// Returns when the last turn began.
+  public long turnBegan() {
+    return now;
   }
 
   /// Rechecks expiry after the pauses have changed, because no timer runs for paused items.
@@ -348,6 +361,8 @@ public final class PartitionMemory {
 
   /// Releases the memory and lease budgets. This object must not be used afterwards.
   public void discard() {
+    chains.watches.allChanged();
+    chains.watches.signal();
     if (flow != null) {
       flow.discard();
     }

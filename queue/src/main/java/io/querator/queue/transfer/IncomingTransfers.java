@@ -1,6 +1,7 @@
 package io.querator.queue.transfer;
 
 import io.querator.queue.Command;
+import io.querator.queue.chain.FollowUp;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunItems;
 import io.querator.queue.flow.affinity.Admission;
@@ -10,6 +11,7 @@ import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.BatchId;
 import io.querator.storage.state.OutboxReceipt;
+import io.querator.storage.state.PartReport;
 import io.querator.storage.state.TransferReceipt;
 import io.querator.storage.state.TransferSender;
 import java.util.ArrayList;
@@ -101,15 +103,21 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     List<Transfer> transfers = command.transfers();
     incoming.prepare(transfers.stream().map(transfer -> transfer.item().content()));
     List<BatchDecision.Run> runs = new ArrayList<>();
+    List<Command.NewItem> followUps = new ArrayList<>();
     for (int i = 0; i < transfers.size(); i++) {
       TransferItem item = transfers.get(i).item();
       switch (transfers.get(i).reason()) {
         case DEAD_LETTER, REDRIVE -> incoming.addTransferred(item);
+        case FOLLOW_UP -> followUps.add(FollowUp.arrived(item.content()));
+        case REPORT -> moves.chain.arrived(PartReport.decode(item.content()));
         case CRON_RUN -> {
           CronRun.Ended run = new RunItems(moves, incoming).add(item);
           runs.add(new BatchDecision.Run(i, run.id().toString(), run.skipped()));
         }
       }
+    }
+    if (!followUps.isEmpty()) {
+      moves.chain.arrived(followUps, incoming);
     }
     return new BatchDecision(command.batch(), true, runs);
   }

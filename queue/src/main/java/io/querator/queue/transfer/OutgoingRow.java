@@ -1,6 +1,11 @@
 package io.querator.queue.transfer;
 
+import static java.util.Objects.requireNonNull;
+
+import io.querator.storage.PartitionKey;
 import io.querator.storage.item.AffinityKey;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import java.util.List;
 
@@ -11,6 +16,12 @@ public record OutgoingRow(ItemHead head, Transfer transfer) {
 
   Sequence sequence() {
     return new Sequence(transfer.target().queue(), AffinityKey.of(transfer.item().content()));
+  }
+
+  /// See [ItemChain.Send#anchor].
+  PartitionKey anchor() {
+    ItemChain chain = ItemExtra.decode(transfer.item().content().extra()).chain();
+    return new PartitionKey(requireNonNull(chain.send(), "send").anchor());
   }
 
   TransferEvent held() {

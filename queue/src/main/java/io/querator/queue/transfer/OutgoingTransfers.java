@@ -3,6 +3,7 @@ package io.querator.queue.transfer;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.Command;
+import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionContext;
@@ -20,6 +21,7 @@ import io.querator.storage.state.TransferSender;
 import io.querator.storage.state.TransferSource;
 import io.querator.storage.state.TransferStart;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +71,8 @@ public final class OutgoingTransfers {
   public boolean isSettled(PartitionKey target) {
     // Only a commit shows that no newer owner has opened one.
     moves.changes.lowWater(memory.lowWater());
-    return memory.dead.batchFor(target) == null && memory.redriven.batchFor(target) == null;
+    return Arrays.stream(TransferSource.values())
+        .allMatch(source -> memory.outgoing(source).batchFor(target) == null);
   }
 
   /// Applies the result of one background task.
@@ -86,7 +89,7 @@ public final class OutgoingTransfers {
         }
         case TransferEvent.Answered answered -> answered(queue, answered);
         case TransferEvent.Held row -> held.add(row);
-        case TransferEvent.Blocked(var position) -> queue.skip(position, moves.now + RETRY_MICROS);
+        case TransferEvent.Blocked(var position) -> blocked(queue, position);
         case TransferEvent.Undeliverable(var position) ->
             queue.skip(position, moves.now + REJECTED_RETRY_MICROS);
         case TransferEvent.Unavailable(var target) -> pause(queue, target, RETRY_MICROS);
@@ -96,6 +99,20 @@ public final class OutgoingTransfers {
     }
     held.sort(Comparator.comparingLong(TransferEvent.Held::position));
     held.forEach(row -> queue.hold(row, context.limits().deadItems()));
+  }
+
+  /// Skips the rows that wait for an unavailable queue. Follow-ups and parts expire while they
+  /// wait.
+  private void blocked(TransferQueue queue, long position) {
+    if (queue.source().isChained()) {
+      giveUp(queue, queue.expiredUpTo(position, moves.now), DropReason.EXPIRED);
+    }
+    queue.skip(position, moves.now + RETRY_MICROS);
+  }
+
+  private void giveUp(TransferQueue queue, List<ItemHead> rows, DropReason reason) {
+    rows.forEach(row -> queue.remove(row.position()));
+    moves.chain.undeliverable(rows, reason);
   }
 
   /// Whether rows were deleted, or the dead-letter queue was changed, while they were routed.
@@ -151,6 +168,7 @@ public final class OutgoingTransfers {
       return;
     }
     if (decision.accepted()) {
+      memory.chains.delivered(batch.stored.queue());
       Map<Long, CronRun.Ended> runs = new HashMap<>();
       for (BatchDecision.Run run : decision.runs()) {
         runs.put(
@@ -168,6 +186,7 @@ public final class OutgoingTransfers {
 
   private void failed(TransferQueue queue, OpenBatch batch) {
     queue.markFailed(batch, moves.now + RETRY_MICROS);
+    noteWaiting(queue, batch.stored.queue());
     if (isDeadQueue(queue, batch.stored.queue())) {
       queue.stop();
     }
@@ -194,6 +213,10 @@ public final class OutgoingTransfers {
       if (queue.remove(row.position()) == null) {
         memory.touchRange();
       }
+      if (row.isChained()) {
+        moves.chain.delivered(row);
+        continue;
+      }
       moves.removeNotReady(row);
       CronRun.Ended run = runs.get(row.position());
       if (run != null) {
@@ -212,15 +235,26 @@ public final class OutgoingTransfers {
 
   private void pause(TransferQueue queue, String target, long micros) {
     queue.markUnavailable(target, moves.now + micros);
+    noteWaiting(queue, target);
     if (isDeadQueue(queue, target)) {
       queue.stop();
     }
   }
 
-  /// Dead items wait for their dead-letter queue, and redriven items become ready again.
+  private void noteWaiting(TransferQueue queue, String target) {
+    if (queue.source().isChained()) {
+      memory.chains.waitsFor(target);
+    }
+  }
+
+  /// Dead items wait for their dead-letter queue, redriven items become ready again, and follow-ups
+  /// die.
   private void missing(TransferQueue queue, TransferEvent.NoSuchQueue missing) {
     if (queue.source() == TransferSource.DEAD) {
       pause(queue, missing.queue(), queue.wasWoken() ? RETRY_MICROS : MISSING_RETRY_MICROS);
+    } else if (queue.source().isChained()) {
+      memory.chains.delivered(missing.queue());
+      giveUp(queue, missing.rows(), DropReason.NO_QUEUE);
     } else {
       turn.time().refused(missing.rows());
     }

@@ -3,6 +3,7 @@ package io.querator.queue.transfer;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.cron.RunLabel;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.TransferSource;
@@ -16,7 +17,13 @@ public record Transfer(Reason reason, TransferTarget target, TransferItem item) 
     /// The item was in a dead-letter queue, and is to be processed again.
     REDRIVE,
     /// A cron schedule has created the item, and its tenant or group may be in another partition.
-    CRON_RUN
+    CRON_RUN,
+
+    /// The item is a follow-up, a part, or a subscription's copy.
+    FOLLOW_UP,
+
+    /// The payload is a [io.querator.storage.state.PartReport].
+    REPORT
   }
 
   public Transfer {
@@ -37,6 +44,13 @@ public record Transfer(Reason reason, TransferTarget target, TransferItem item) 
           new TransferItem(sourceId, row.content()));
     }
     ItemExtra extra = row.extra();
+    if (source.isChained()) {
+      ItemChain.Send send = requireNonNull(extra.chain().send(), "send");
+      return new Transfer(
+          source == TransferSource.REPORTS ? Reason.REPORT : Reason.FOLLOW_UP,
+          new TransferTarget(send.queue(), send.partition()),
+          new TransferItem(sourceId, row.content()));
+    }
     return new Transfer(
         RunLabel.is(sourceId) ? Reason.CRON_RUN : Reason.REDRIVE,
         TransferTarget.of(extra.redrivenTo()),

@@ -158,6 +158,18 @@ public final class TransferQueue {
     return batches.get(target);
   }
 
+  /// Returns the next rows of the pass, up to `position`, that have expired and are in no batch.
+  List<ItemHead> expiredUpTo(long position, long now) {
+    return position <= skippedUpTo
+        ? List.of()
+        : heads.subMap(skippedUpTo, false, position, true).values().stream()
+            .filter(row -> row.expireAt() <= now)
+            .filter(row ->
+                batches.values().stream()
+                    .noneMatch(batch -> batch.rows.containsKey(row.position())))
+            .toList();
+  }
+
   void close(OpenBatch batch) {
     batches.remove(batch.stored.target());
   }

@@ -3,6 +3,7 @@ package io.querator.queue.transfer;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
@@ -85,8 +86,12 @@ record TransferReader(
         .toList();
   }
 
-  private static String targetQueue(byte @Nullable [] extra) {
-    return TransferTarget.of(ItemExtra.decode(extra).redrivenTo()).queue();
+  private String targetQueue(byte @Nullable [] encoded) {
+    ItemExtra extra = ItemExtra.decode(encoded);
+    ItemChain.Send send = extra.chain().send();
+    return source.isChained() && send != null
+        ? send.queue()
+        : TransferTarget.of(extra.redrivenTo()).queue();
   }
 
   /// The first of `heads` that fit into a batch; empty if the very first is no longer stored.

@@ -50,7 +50,7 @@ public final class TransferState {
     for (StateEntry entry : readAll(store, opened, StateKind.TRANSFER_START)) {
       start = TransferStart.decode(entry);
     }
-    if (start != null) {
+    if (start != null || memory.chains.isInUse()) {
       for (StateEntry entry : readAll(store, opened, StateKind.TRANSFER_BATCH)) {
         loadBatch(TransferBatch.decode(entry), store, memory);
       }
@@ -64,7 +64,7 @@ public final class TransferState {
     long[] positions = batch.positions().stream().mapToLong(Long::longValue).toArray();
     List<ItemHead> rows =
         store.heads(memory.opened(), positions).stream()
-            .filter(head -> !memory.isCleared(head))
+            .filter(head -> head.isChained() || !memory.isCleared(head))
             .toList();
     memory.outgoing(batch.source()).open(new OpenBatch(batch, rows, null));
   }
@@ -102,7 +102,8 @@ public final class TransferState {
   /// An owner that has been replaced can still read the rows that its successor has queued. It must
   /// not deliver them this way, because this protocol sends without committing first.
   boolean isLegacy(ItemHead row, Epoch epoch) {
-    return (start == null || row.position() < start.position())
+    return !row.isChained()
+        && (start == null || row.position() < start.position())
         && Position.epoch(row.position()).compareTo(epoch) <= 0;
   }
 

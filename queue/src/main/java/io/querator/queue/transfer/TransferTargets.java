@@ -25,6 +25,20 @@ public interface TransferTargets {
   /// Chooses a partition of `queue` for each item. Blocks.
   Routing route(String queue, List<Transfer> transfers);
 
+  /// Finds out whether follow-ups or reports can be sent to a queue. May block.
+  ///
+  /// @param anchor see [io.querator.storage.item.ItemChain.Send#anchor]
+  default Availability availability(String queue, PartitionKey anchor) {
+    return Availability.OPEN;
+  }
+
+  /// Chooses the partition for a subscription's next copies. Must not block.
+  ///
+  /// @return the partition's index, or -1 if the queue does not accept copies now
+  default int partitionForCopies(String queue, PartitionKey anchor) {
+    return 0;
+  }
+
   /// Sends each offer once, and waits for the outcomes. [Outcome.Reason#DELETED] means that the
   /// target partition is gone for certain.
   ///
@@ -36,6 +50,19 @@ public interface TransferTargets {
 
   /// Reports items that were deleted because their queue has no dead-letter queue. Must not block.
   void dropped(PartitionKey partition, Map<DropReason, Integer> counts);
+
+  /// The result of [#availability].
+  enum Availability {
+    OPEN,
+
+    /// The queue is paused for produce.
+    PAUSED,
+
+    /// The queue, or the anchor, certainly does not exist.
+    GONE,
+
+    UNKNOWN
+  }
 
   /// The result of [#route].
   sealed interface Routing {

@@ -2,6 +2,7 @@ package io.querator.queue.transfer;
 
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionContext;
+import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.legacy.LegacyDeliveries;
@@ -12,7 +13,10 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.TransferSender;
 import io.querator.storage.state.TransferSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -23,6 +27,8 @@ import java.util.stream.Stream;
 public record TransferTasks(PartitionStore store, PartitionContext context) {
   /// Cancellations are small, but each takes a thread while it waits for its target.
   private static final int OFFERS_MAX = 1_000;
+
+  private static final int CHAINED_ITEMS_MAX = 1_000;
 
   public static boolean hasWork(TransferQueue queue, QueueSettings settings) {
     boolean hasTarget = queue.source() != TransferSource.DEAD || !settings.deadQueue().isEmpty();
@@ -43,7 +49,7 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
       return () -> send(offers);
     }
     Opened opened = memory.opened();
-    List<ItemHead> next = queue.next(context.limits().deadItems());
+    List<ItemHead> next = queue.next(batchItems(queue, context.limits()));
     boolean legacy = memory.transfers.isLegacy(next.getFirst(), opened.epoch());
     List<ItemHead> rows =
         next.stream()
@@ -52,9 +58,19 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
     TransferQueue.Obstacles obstacles = queue.obstacles();
     TransferReader reader =
         new TransferReader(store, opened, queue.source(), settings.deadQueue(), obstacles);
+    if (queue.source().isChained()) {
+      return () -> reader.read(rows, some -> routeChained(some, obstacles.partitions()));
+    }
     return legacy
         ? () -> reader.read(rows, new LegacyDeliveries(context.transfers().legacy())::send)
         : () -> reader.read(rows, some -> route(some, obstacles.partitions()));
+  }
+
+  /// Follow-ups need no key for each item in their target, so their batches can be larger.
+  static int batchItems(TransferQueue queue, PartitionLimits limits) {
+    return queue.source().isChained()
+        ? Math.min(CHAINED_ITEMS_MAX, 10 * limits.deadItems())
+        : limits.deadItems();
   }
 
   private List<TransferEvent> send(List<TransferTargets.Offer> offers) {
@@ -74,6 +90,34 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
           List.of(new TransferEvent.NoSuchQueue(queue, OutgoingRow.heads(rows)));
       case TransferTargets.Routing.Unavailable _ -> List.of(new TransferEvent.Unavailable(queue));
     };
+  }
+
+  /// Routes the follow-ups or reports for one queue name. Some of them may be meant for an earlier
+  /// queue with that name.
+  private List<TransferEvent> routeChained(List<OutgoingRow> rows, Set<PartitionKey> busy) {
+    Map<PartitionKey, List<OutgoingRow>> byAnchor = new LinkedHashMap<>();
+    rows.forEach(row -> byAnchor.computeIfAbsent(row.anchor(), _ -> new ArrayList<>()).add(row));
+    List<TransferEvent> events = new ArrayList<>();
+    byAnchor.forEach((anchor, some) -> events.addAll(routeChained(anchor, some, busy)));
+    return events;
+  }
+
+  private List<TransferEvent> routeChained(
+      PartitionKey anchor, List<OutgoingRow> rows, Set<PartitionKey> busy) {
+    Transfer first = rows.getFirst().transfer();
+    String queue = first.target().queue();
+    TransferTargets.Availability availability = context.transfers().availability(queue, anchor);
+    if (availability == TransferTargets.Availability.GONE) {
+      return List.of(new TransferEvent.NoSuchQueue(queue, OutgoingRow.heads(rows)));
+    }
+    if (first.reason() == Transfer.Reason.REPORT
+        && availability != TransferTargets.Availability.UNKNOWN) {
+      List<Integer> all = IntStream.range(0, rows.size()).boxed().toList();
+      return routed(queue, new TransferTargets.Route(anchor, all, null), rows, busy).toList();
+    }
+    return availability == TransferTargets.Availability.OPEN
+        ? route(rows, busy)
+        : List.of(new TransferEvent.Unavailable(queue));
   }
 
   private static Stream<TransferEvent> routed(

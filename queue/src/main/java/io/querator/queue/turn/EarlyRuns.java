@@ -30,6 +30,12 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
     return skipped;
   }
 
+  /// Ends the delay of items that wait for their parts.
+  void run(List<ItemHead> delayed) {
+    delayed.stream().filter(ItemHead::isQueued).forEach(this::endGroupDelay);
+    wake(delayed.stream().filter(ItemHead::isScheduled).toList());
+  }
+
   private @Nullable ItemHead find(ItemId id) {
     ItemHead head = id.partition().equals(moves.memory.key()) ? rows.unleased(id.position()) : null;
     return head != null && id.names(head) ? head : null;
@@ -41,6 +47,7 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
     GroupHeadMarker delay = memory.hasFlow() ? memory.flow().groups.delayOf(head.position()) : null;
     if (delay != null) {
       memory.flow().endDelay(delay, moves.changes);
+      memory.chains.watches.changed(head.position());
     }
     return delay != null;
   }

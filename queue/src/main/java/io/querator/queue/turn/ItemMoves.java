@@ -4,6 +4,9 @@ import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.chain.ChainTurn;
+import io.querator.queue.chain.Completion;
+import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.flow.TurnRows;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.loop.ItemTotals;
@@ -14,11 +17,14 @@ import io.querator.queue.transfer.TransferQueue;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.AffinityKey;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.FirstTimes;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemExtra.Death;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
+import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.ImportRecord;
 import io.querator.storage.state.KeyEntry;
@@ -53,6 +59,8 @@ public final class ItemMoves {
 
   final TurnTrail trail;
 
+  public final ChainTurn chain;
+
   private @Nullable Map<DropReason, Integer> dropped;
 
   private final PartitionStore store;
@@ -85,6 +93,7 @@ public final class ItemMoves {
     this.settings = settings;
     this.totals = totals;
     this.now = now;
+    chain = new ChainTurn(store, this);
   }
 
   public TurnRows rows() {
@@ -145,6 +154,7 @@ public final class ItemMoves {
     }
     Lease lease = memory.leases.get(head.position());
     trail.leaseEnded(head, lease);
+    memory.chains.watches.leaseEnded(head.position());
     if (memory.hasFlow()) {
       memory.flow().ended(head, lease.since);
     }
@@ -171,9 +181,11 @@ public final class ItemMoves {
   private void requeue(ItemHead head, int attempts, long readyAt, Failure failure) {
     boolean later = readyAt > now + IMMEDIATE_MICROS;
     if (head.hasGroup()) {
-      keepPlace(head, attempts, later ? readyAt : Command.AT_ONCE, failure);
+      long until = later ? readyAt : Command.AT_ONCE;
+      boolean outlasts = until - now > settings.expireMicros();
+      keepPlace(head, attempts, until, outlasts ? until + settings.expireMicros() : null, failure);
     } else if (later) {
-      postpone(head, attempts, readyAt, failure);
+      postpone(head, attempts, readyAt, null, failure);
     } else {
       arrived(toTail(head.withAttempts(attempts), head.subqueue(), null, failure));
     }
@@ -191,12 +203,12 @@ public final class ItemMoves {
   }
 
   /// Requeues an item of a group. The row moves like any other, so that a late worker cannot
-  /// complete it under the old id, and a [GroupHeadMarker] keeps its place in the group. The item
-  /// keeps its expiry time, unless the delay alone is longer than the expire timeout.
-  private void keepPlace(ItemHead head, int attempts, long until, Failure failure) {
+  /// complete it under the old id, and a [GroupHeadMarker] keeps its place in the group.
+  ///
+  /// @param expireAt the new expiry time, or null to keep the current one
+  private void keepPlace(
+      ItemHead head, int attempts, long until, @Nullable Long expireAt, Failure failure) {
     long place = memory.flow().groups.place(head.position());
-    boolean outlasts = until - now > settings.expireMicros();
-    Long expireAt = outlasts ? until + settings.expireMicros() : null;
     ItemHead moved = toTail(head.withAttempts(attempts), head.subqueue(), expireAt, failure);
     memory.flow().addMarker(moved, place, until, changes);
     arrived(moved);
@@ -251,10 +263,11 @@ public final class ItemMoves {
     }
   }
 
-  private void postpone(ItemHead head, int attempts, long dueAt, Failure failure) {
+  private void postpone(
+      ItemHead head, int attempts, long dueAt, @Nullable Long expireAt, Failure failure) {
     pin(head, dueAt);
     ItemExtra newExtra = newExtra(head, failure);
-    Move move = move(head, memory.nextNotReady(), dueAt, attempts, null, null, newExtra);
+    Move move = move(head, memory.nextNotReady(), dueAt, attempts, null, expireAt, newExtra);
     changes.move(move);
     trail.moved(head, head.after(move));
     memory.delayed.add(head.after(move));
@@ -276,6 +289,70 @@ public final class ItemMoves {
     memory.counts.add(head);
   }
 
+  /// Makes an item wait for its parts. This is a retry with the timeout as its delay, after which
+  /// the item's attempts and expiry start again.
+  void split(ItemHead head, SplitRequest request) {
+    chain.split(head, request);
+    boolean waits = !request.parts().isEmpty();
+    long timeout = request.timeoutMicros() == 0 ? settings.expireMicros() : request.timeoutMicros();
+    long until = waits ? now + timeout : Command.AT_ONCE;
+    long expireAt = Math.max(now, until) + settings.expireMicros();
+    if (head.hasGroup()) {
+      keepPlace(head, 0, until, expireAt, Failure.NONE);
+    } else if (waits) {
+      // An item whose expiry time has passed gets a new one when it wakes.
+      postpone(head, 0, until, now, Failure.NONE);
+    } else {
+      arrived(toTail(head.withAttempts(0), head.subqueue(), expireAt, Failure.NONE));
+    }
+  }
+
+  void complete(ItemHead head, Completion completion) {
+    totals.completed++;
+    chain.followUp(head, completion.then());
+    chain.ended(head, ItemChain.Ending.completed(completion.result()), "");
+    keepOrRemove(head, "");
+  }
+
+  /// Deletes an item that has ended, or moves it among the kept rows if its queue keeps such items.
+  /// [ChainTurn#finish] then sets the row's final due time.
+  private void keepOrRemove(ItemHead head, String error) {
+    if (settings.keeping().keeps()) {
+      // Only a late complete can end an item that this turn has already moved.
+      ItemHead stored = changes.writes(head.position()) ? unmove(head) : head;
+      ItemExtra newExtra = newExtra(stored, error, Death.NONE);
+      changes.move(
+          move(
+              stored,
+              memory.nextNotReady(),
+              ChainRows.kept(0),
+              head.attempts(),
+              null,
+              null,
+              newExtra));
+    } else {
+      chain.removed(head);
+      changes.remove(head.position());
+      leavePosition(head);
+    }
+    forgetSource(head);
+    if (head.isQueued()) {
+      memory.counts.remove(head);
+    } else {
+      memory.counts.removeScheduled(head);
+    }
+  }
+
+  /// Cancels this turn's move to the position of `head`, because a row can move only once in a
+  /// turn.
+  ///
+  /// @return the row as it is stored
+  private ItemHead unmove(ItemHead head) {
+    leavePosition(head);
+    long from = changes.unmove(head.position());
+    return rows().heads(new PositionRange(from, from), 1).getFirst();
+  }
+
   /// Marks an item for transfer to the dead-letter queue, or deletes it if the queue has none.
   public void deadLetter(ItemHead head, DropReason reason) {
     deadLetter(head, reason, "");
@@ -286,14 +363,15 @@ public final class ItemMoves {
   /// @param error why the item failed, or empty
   public void deadLetter(ItemHead head, DropReason reason, String error) {
     totals.dead++;
+    chain.ended(head, ItemChain.Ending.failed(text(reason)), error);
     if (reason == DropReason.EXPIRED && settings.dropsExpired()) {
       totals.dropped++; // The queue asks for this, so it is not logged as a warning.
-      removeReady(head);
+      keepOrRemove(head, error);
       return;
     }
     if (settings.deadQueue().isEmpty()) {
       countDropped(reason);
-      removeReady(head);
+      keepOrRemove(head, error);
       return;
     }
     forgetSource(head);
@@ -308,6 +386,22 @@ public final class ItemMoves {
     memory.counts.remove(head);
     memory.counts.addScheduled(head.after(move));
     queueForTransfer(memory.dead, head.after(move));
+  }
+
+  /// Dead-letters a follow-up or part that could not be delivered to `queue`.
+  public void deadLetterOutgoing(ItemHead row, String queue, DropReason reason) {
+    totals.dead++;
+    if (settings.deadQueue().isEmpty()) {
+      countDropped(reason);
+      changes.remove(row.position());
+      return;
+    }
+    ItemExtra newExtra =
+        newExtra(row, "", new Death(queue, text(reason), now + memory.clockOffset, 0));
+    Move move = move(row, memory.nextNotReady(), ItemHead.NEVER, 0, id(row), null, newExtra);
+    changes.move(move);
+    memory.counts.addScheduled(row.after(move));
+    queueForTransfer(memory.dead, row.after(move));
   }
 
   private ItemExtra newExtra(ItemHead head, Failure failure) {
@@ -336,6 +430,7 @@ public final class ItemMoves {
 
   /// Marks a waiting item for transfer to `queue`, and resets its attempts.
   void redrive(ItemHead head, String queue) {
+    chain.ended(head, ItemChain.Ending.REMOVED, "");
     pin(head, now);
     forgetSource(head);
     ItemExtra newExtra = newExtra(head, "", Death.NONE).redriven(queue);
@@ -355,11 +450,13 @@ public final class ItemMoves {
     }
   }
 
-  private static String text(DropReason reason) {
+  /// Returns the reason as it is stored.
+  public static String text(DropReason reason) {
     return switch (reason) {
       case EXPIRED -> "expired";
       case ATTEMPTS_EXHAUSTED -> "attempts";
       case RETRIED_AS_DEAD -> "rejected";
+      case NO_QUEUE -> "no_queue";
       case DEAD_QUEUE_REMOVED -> throw new IllegalArgumentException("such items are deleted");
     };
   }
@@ -377,7 +474,10 @@ public final class ItemMoves {
       @Nullable Long expireAt,
       ItemExtra newExtra) {
     long placedAt = memory.placedAt(now);
-    return new Move(head.position(), to, placedAt, dueAt, attempts, sourceId, expireAt, newExtra);
+    Move move =
+        new Move(head.position(), to, placedAt, dueAt, attempts, sourceId, expireAt, newExtra);
+    chain.moved(head, move);
+    return move;
   }
 
   void countDropped(DropReason reason) {
@@ -392,6 +492,7 @@ public final class ItemMoves {
 
   /// Deletes a waiting or leased item and its keys.
   void removeReady(ItemHead head) {
+    chain.removed(head);
     changes.remove(head.position());
     memory.counts.remove(head);
     forgetKeys(head);
@@ -399,6 +500,7 @@ public final class ItemMoves {
 
   /// Deletes an item that is delayed or waits for a transfer.
   public void removeNotReady(ItemHead head) {
+    chain.removed(head);
     changes.remove(head.position());
     memory.counts.removeScheduled(head);
   }

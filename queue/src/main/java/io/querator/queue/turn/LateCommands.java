@@ -48,15 +48,19 @@ final class LateCommands {
   }
 
   private void completeWaiting(ItemHead head) {
-    removals.deleteUnleased(head);
-    moves.totals.completed++;
+    removals.completeUnleased(head);
   }
 
   List<Extended> extend(Command.Extend extend) {
     follow(extend.ids());
     List<Extended> current =
         leases.extend(
-            new Command.Extend(current(extend.ids()), extend.leaseMicros(), extend.exact(), false));
+            new Command.Extend(
+                current(extend.ids()),
+                extend.leaseMicros(),
+                extend.exact(),
+                false,
+                extend.progress()));
     List<Extended> results = new ArrayList<>(current.size());
     for (int i = 0; i < current.size(); i++) {
       ItemId id = extend.ids().get(i);

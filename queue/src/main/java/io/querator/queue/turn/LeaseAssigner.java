@@ -16,6 +16,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -93,8 +94,12 @@ public final class LeaseAssigner {
     }
     int assigned = 0;
     try {
-      assigned =
+      int given =
           wanted <= Math.min(budget, ready) ? assignConsecutive(budget) : assignRoundRobin(budget);
+      if (memory.chains.isInUse()) {
+        addCountsOfParts();
+      }
+      assigned = given;
     } finally {
       memory.leases.budget().release(budget - assigned);
     }
@@ -103,6 +108,13 @@ public final class LeaseAssigner {
     }
     long now = clock.getAsLong();
     assignments.forEach(assignment -> lease(assignment, now));
+  }
+
+  private void addCountsOfParts() {
+    Iterator<StoredItem> counted =
+        turn.withCounts(assignments.stream().flatMap(one -> one.items.stream()).toList())
+            .iterator();
+    assignments.forEach(assignment -> assignment.items.replaceAll(_ -> counted.next()));
   }
 
   /// Returns the reserved requests to the waiting room, because the turn was not committed.
@@ -192,6 +204,7 @@ public final class LeaseAssigner {
     for (StoredItem item : assignment.items) {
       ItemHead head = item.head().withAttempts(item.head().attempts() + 1);
       heads.add(head);
+      memory.chains.watches.changed(head.position());
       ItemId id = ItemId.of(memory.key(), head);
       ItemContent content = item.released(memory.releases.of(item.position())).content();
       answer.add(new LeasedItem(id, head.attempts(), deadline, head.createdAt(), content));

@@ -5,6 +5,7 @@ import io.querator.queue.Command.Extended;
 import io.querator.queue.Command.RetryItem;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
+import io.querator.queue.chain.Completion;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
@@ -44,7 +45,7 @@ final class LeaseCommands {
   List<ItemId> complete(Command.Complete complete) {
     List<ItemId> lost = lost(complete.ids());
     if (lost.isEmpty() || complete.partial()) {
-      complete.ids().forEach(this::complete);
+      complete(complete.ids(), complete.completions());
     }
     return lost;
   }
@@ -76,7 +77,7 @@ final class LeaseCommands {
   List<ItemId> next(Command.Next next) {
     List<ItemId> lost = lost(next.completed());
     List<ItemId> lostToo = lost(ids(next.failed()));
-    next.completed().forEach(this::complete);
+    complete(next.completed(), next.completions());
     next.failed().forEach(this::retry);
     return lostToo.isEmpty() ? lost : Stream.concat(lost.stream(), lostToo.stream()).toList();
   }
@@ -95,13 +96,23 @@ final class LeaseCommands {
     return id.partition().equals(memory.key()) ? memory.leases.find(id) : null;
   }
 
-  private void complete(ItemId id) {
-    ItemHead head = find(id);
-    if (head != null) { // Otherwise its lease has ended, or the command lists it twice.
-      moves.endLease(head);
-      moves.removeReady(head);
-      moves.totals.completed++;
+  private void complete(List<ItemId> ids, Map<ItemId, Completion> completions) {
+    for (ItemId id : ids) {
+      ItemHead head = find(id);
+      if (head != null) { // Otherwise its lease has ended, or the command lists it twice.
+        moves.endLease(head);
+        moves.complete(head, completions.getOrDefault(id, Completion.NONE));
+      }
     }
+  }
+
+  boolean split(Command.Split split) {
+    ItemHead head = find(split.id());
+    if (head != null) {
+      moves.endLease(head);
+      moves.split(head, split.request());
+    }
+    return head != null;
   }
 
   private void retry(RetryItem item) {
@@ -111,6 +122,7 @@ final class LeaseCommands {
     }
     moves.endLease(head);
     moves.totals.retried++;
+    moves.chain.failed(head, item.error());
     if (item.dead()) {
       moves.deadLetter(head, DropReason.RETRIED_AS_DEAD, item.error());
     } else if (moves.settings.retries().counted() && moves.settings.isExhausted(head.attempts())) {
@@ -204,6 +216,7 @@ final class LeaseCommands {
     for (ItemId id : extend.ids()) {
       if (find(id) != null && wanted.add(id.position())) {
         leases.add(memory.leases.get(id.position()));
+        memory.chains.watches.progress(id.position(), extend.progress());
       }
     }
     leases.forEach(lease -> extend(lease, wanted, moves.now + micros, extend.exact()));
@@ -256,7 +269,13 @@ final class LeaseCommands {
       Lease lease = memory.leases.find(position);
       if (lease != null) {
         int attempts = lease.head(position).attempts();
-        states.add(new Command.LeaseState(position, lease.deadline, attempts, lease.client));
+        states.add(
+            new Command.LeaseState(
+                position,
+                lease.deadline,
+                attempts,
+                lease.client,
+                memory.chains.watches.progress(position)));
       }
       int released = memory.releases.of(position);
       if (released > 0) {

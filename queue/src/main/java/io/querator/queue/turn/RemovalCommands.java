@@ -2,12 +2,14 @@ package io.querator.queue.turn;
 
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.chain.Completion;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PriorityBacklog;
 import io.querator.queue.transfer.TransferQueue;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.item.Subqueue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +35,14 @@ public final class RemovalCommands {
           memory.leases.forEach(head -> memory.flow().ended(head, Lease.BEFORE_MEMORY));
         }
         memory.leases.clear();
+        memory.chains.watches.leasesCleared();
       }
       memory.clearQueued(moves.changes);
     }
     if (clear.scheduled()) {
       memory.clearNotQueued();
     }
+    memory.chains.watches.allChanged();
     moves.changes.lowWater(memory.lowWater());
     return true;
   }
@@ -100,9 +104,39 @@ public final class RemovalCommands {
       moves.removeReady(leased);
       return;
     }
+    ItemHead row = stored.get(position);
+    if (row != null && row.isKept() && id.names(row) && !moves.changes.takes(position)) {
+      moves.chain.deleteKept(row);
+      return;
+    }
     ItemHead head = memory.leases.holds(position) ? null : unleased(position);
     if (head != null && id.names(head)) {
       deleteUnleased(head);
+    }
+  }
+
+  /// Completes an item that is waiting or delayed.
+  void completeUnleased(ItemHead head) {
+    if (head.isQueued()) {
+      takeFromWindow(head);
+    } else if (memory.delayed.remove(head.position()) == null) {
+      memory.touchRange();
+    }
+    moves.complete(head, Completion.NONE);
+  }
+
+  /// Completes up to `max` waiting items of a topic. An item that this turn has added must be
+  /// stored before it can move, so it is left to the next turn, with all items behind it.
+  void completeWaiting(int max) {
+    int left = max;
+    for (int priority = Subqueue.PRIORITY_FIRST; priority <= Subqueue.PRIORITY_LAST; priority++) {
+      for (; left > 0; left--) {
+        ItemHead head = memory.flow().first(priority);
+        if (head == null || moves.changes.writes(head.position())) {
+          break;
+        }
+        completeUnleased(head);
+      }
     }
   }
 

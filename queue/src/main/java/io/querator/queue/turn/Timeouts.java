@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 /// available, and deletes cleared rows. Owned by the partition loop; lives for one turn.
 public final class Timeouts {
 
+  /// The error in the history of an attempt whose lease has expired.
+  private static final String LEASE_EXPIRED = "the lease ran out";
+
   private final ItemMoves moves;
   private final PartitionMemory memory;
   private final int rowsMax;
@@ -69,6 +72,9 @@ public final class Timeouts {
     for (ItemHead head : lapsed) {
       moves.totals.leasesExpired++;
       moves.endLease(head);
+      if (!notBegun.contains(head.position())) {
+        moves.chain.failed(head, LEASE_EXPIRED);
+      }
       boolean exhausted = moves.settings.isExhausted(head.attempts());
       if (notBegun.contains(head.position())) {
         moves.requeue(head, Math.max(0, head.attempts() - 1));
@@ -115,12 +121,15 @@ public final class Timeouts {
     }
   }
 
-  /// Deletes the rows that are below their low-water mark, except leased rows and cron schedules.
+  /// Deletes the rows that are below their low-water mark, except leased rows, cron schedules and
+  /// chain rows.
   public void removeGarbage(List<ItemHead> found) {
     for (ItemHead head : found) {
       if (memory.isCleared(head)
           && !memory.leases.holds(head.position())
+          && !head.isChained()
           && !memory.cron.holds(head)) {
+        moves.chain.removed(head);
         moves.changes.remove(head.position());
         moves.forgetKeys(head);
       }

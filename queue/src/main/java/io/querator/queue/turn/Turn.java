@@ -22,6 +22,7 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.LowWater;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,6 +127,7 @@ public final class Turn {
   /// Sends all responses. Must be called only after the commit.
   public void release() {
     moves.trail.commit();
+    memory().chains.watches.signal();
     replies.forEach(Runnable::run);
   }
 
@@ -181,12 +183,25 @@ public final class Turn {
       memory().flow().uniqueKeys.step(moves);
       memory().flow().pins.step(moves);
     }
+    moves.chain.advanceTime(context.transfers());
     cancelUndelivered();
     time.run(subqueues);
     leased.releaseFollowers();
     if (memory().cron.nextStep() <= moves.now) {
       cron().runDue();
     }
+  }
+
+  /// Completes the waiting items of a topic.
+  void completeTopicItems(int max) {
+    if (settings().keeping().topic() && !settings().paused()) {
+      removals.completeWaiting(max);
+    }
+  }
+
+  /// See [ChainTurn#finish].
+  public void finishChains() {
+    moves.chain.finish(complete -> new EarlyRuns(this, moves, removals).run(complete));
   }
 
   /// Writes affinity pins and updates which items are leasable. Must be called after the commands.
@@ -225,6 +240,9 @@ public final class Turn {
           case Command.FindKey(var key) -> Optional.ofNullable(incoming.known(key));
           case Command.Complete complete when complete.follow() -> late().complete(complete);
           case Command.Complete complete -> leased.complete(complete);
+          case Command.Split split -> leased.split(split);
+          case Command.Watch(var position) -> memory().chains.watches.watch(position);
+          case Command.Cursors _ -> memory().chains.cursors();
           case Command.Retry retry -> leased.retry(retry);
           case Command.Release release -> leased.release(release);
           case Command.Extend extend -> extend(extend);
@@ -272,6 +290,11 @@ public final class Turn {
   /// See [ItemMoves#beginLease].
   void beginLease(Lease lease) {
     moves.beginLease(lease);
+  }
+
+  /// See [ChainTurn#withCounts].
+  List<StoredItem> withCounts(List<StoredItem> items) {
+    return moves.chain.withCounts(items);
   }
 
   boolean isExpired(ItemHead head) {

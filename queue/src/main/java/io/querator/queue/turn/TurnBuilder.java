@@ -65,6 +65,8 @@ public final class TurnBuilder {
     if (turn.settings().deadQueue().isEmpty() && !turn.memory().dead.isEmpty()) {
       turn.time().removeDead(limits.turnItems());
     }
+    turn.completeTopicItems(limits.turnItems());
+    turn.finishChains();
     for (PriorityBacklog backlog : turn.memory().backlogs.all()) {
       bringBack(turn, backlog);
     }

@@ -64,6 +64,20 @@ public final class TurnChanges {
     take(move.from());
   }
 
+  /// Replaces this turn's move to the same position.
+  public void amend(Move move) {
+    moves.set(indexOf(move.to(), moves, Move::to), move);
+  }
+
+  /// Cancels this turn's move to `position`. The caller must move or delete the row afterwards.
+  ///
+  /// @return the position at which the row is stored
+  long unmove(long position) {
+    taken().add(position);
+    expectedRemovals--;
+    return moves.remove(indexOf(position, moves, Move::to)).from();
+  }
+
   /// Deletes a row. If this turn would have written the row, that write is dropped instead.
   public void remove(long position) {
     if (writes(position)) {

@@ -8,6 +8,7 @@ import io.querator.queue.Outcome;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunTargets;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
+import io.querator.storage.Faults;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.state.BatchDecision;
@@ -15,9 +16,11 @@ import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.TransferSender;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -26,6 +29,9 @@ import java.util.random.RandomGenerator;
 final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTargets {
   /// The target queues that exist.
   final Map<String, SimulatedQueue> queues = new TreeMap<>();
+
+  /// The queues that are paused for produce.
+  final Set<String> paused = new HashSet<>();
 
   boolean reliable;
   boolean supportsBatches;
@@ -65,6 +71,26 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
     }
   }
 
+  /// Returns the storage faults of a history, which end together with those of the network.
+  Faults untilReliable(Faults seeded) {
+    return new Faults() {
+      @Override
+      public CommitFault commit() {
+        return reliable ? CommitFault.NONE : seeded.commit();
+      }
+
+      @Override
+      public OpenFault open() {
+        return reliable ? OpenFault.NONE : seeded.open();
+      }
+
+      @Override
+      public boolean read() {
+        return !reliable && random.nextInt(4) == 0 && seeded.read();
+      }
+    };
+  }
+
   private boolean fails() {
     return !reliable && random.nextInt(5) == 0;
   }
@@ -102,6 +128,22 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
       return new Routing.NoSuchQueue();
     }
     return (fails() ? outdated.getOrDefault(name, queue) : queue).route(transfers, this::call);
+  }
+
+  @Override
+  public Availability availability(String name, PartitionKey anchor) {
+    if (fails()) {
+      return Availability.UNKNOWN;
+    }
+    if (find(anchor).isEmpty()) {
+      return Availability.GONE;
+    }
+    return paused.contains(name) ? Availability.PAUSED : Availability.OPEN;
+  }
+
+  @Override
+  public int partitionForCopies(String name, PartitionKey anchor) {
+    return paused.contains(name) ? -1 : random.nextInt(3);
   }
 
   @Override

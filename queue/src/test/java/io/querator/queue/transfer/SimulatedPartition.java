@@ -6,6 +6,7 @@ import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.chain.ChainReader;
 import io.querator.queue.loop.Mailbox;
 import io.querator.queue.loop.PartitionLoop;
 import io.querator.queue.loop.Submission;
@@ -20,6 +21,7 @@ import io.querator.storage.item.PageLimit;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
+import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.LowWater;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
@@ -119,6 +121,14 @@ final class SimulatedPartition {
     return truth.items(reader(), all, new PageLimit(10_000, Integer.MAX_VALUE)).stream()
         .filter(row -> row.head().dueAt() != Subqueue.SCHEDULES)
         .toList();
+  }
+
+  List<KeyEntry> keys() {
+    return truth.keysAfter(reader(), null, PartitionStore.KEYS_MAX);
+  }
+
+  ChainReader chains() {
+    return new ChainReader(truth, reader());
   }
 
   List<StateEntry> state(StateKind kind) {

@@ -123,23 +123,7 @@ final class TransferHistory {
   }
 
   private Faults faults(double rate) {
-    Faults seeded = Faults.seeded(random.split(), rate);
-    return new Faults() {
-      @Override
-      public CommitFault commit() {
-        return network.reliable ? CommitFault.NONE : seeded.commit();
-      }
-
-      @Override
-      public OpenFault open() {
-        return network.reliable ? OpenFault.NONE : seeded.open();
-      }
-
-      @Override
-      public boolean read() {
-        return !network.reliable && random.nextInt(4) == 0 && seeded.read();
-      }
-    };
+    return network.untilReliable(Faults.seeded(random.split(), rate));
   }
 
   /// Only targets reject poisoned items, and they accept them in the end.

@@ -8,6 +8,7 @@ import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Outcome.Unknown;
 import io.querator.queue.Partition;
+import io.querator.queue.chain.ChainReader;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -45,7 +46,11 @@ public final class ItemFinder {
   /// @throws io.querator.storage.StorageException if the partition's storage is unavailable
   public Outcome<Optional<ListedItem>> find(
       ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
-    Outcome<Optional<ListedItem>> there = items.find(queue, slot, id, deadline);
+    Partition partition = slot.partitionNow();
+    Outcome<Optional<ListedItem>> there =
+        partition != null && partition.usesChains()
+            ? new ItemTracker(items).find(queue, slot, id, deadline)
+            : items.find(queue, slot, id, deadline);
     if (!(there instanceof Done<Optional<ListedItem>>(var item)) || item.isPresent()) {
       return there;
     }
@@ -87,12 +92,20 @@ public final class ItemFinder {
     if (partition == null || moved.isEmpty()) {
       return queue.call(slot, new Delete(ids), deadline);
     }
+    // The scan does not read kept rows.
+    List<ItemId> known = new ArrayList<>(ids);
+    if (partition.usesChains()) {
+      ChainReader reader = new ChainReader(partition.store(), partition.opened());
+      for (ItemId origin : moved) {
+        reader.kept(origin).ifPresent(row -> known.add(ItemId.of(slot.key(), row.head())));
+      }
+    }
     return searching(
         slot,
         moved,
         deadline,
         search -> {
-          List<ItemId> targets = new ArrayList<>(ids);
+          List<ItemId> targets = new ArrayList<>(known);
           while (true) {
             boolean first = !targets.isEmpty();
             Outcome<List<ItemId>> more = search.more();

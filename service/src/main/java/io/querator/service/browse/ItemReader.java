@@ -10,6 +10,7 @@ import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
+import io.querator.queue.chain.ChainReader;
 import io.querator.queue.cron.CronSchedules;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.service.ServedQueue;
@@ -21,6 +22,7 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.alarm.LimitedWait;
 import io.querator.storage.catalog.PauseHistory;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PositionRange;
@@ -70,12 +72,16 @@ public final class ItemReader {
     SCHEDULED,
     /// Items that wait for their backoff to end, and possibly other items that have failed. Only
     /// [ListedItem#retryAt] shows which are retrying.
-    RETRYING;
+    RETRYING,
+
+    /// Items that have ended, in the order in which they did.
+    KEPT;
 
     /// Whether the row is an item that may be of this kind.
     boolean admits(ItemHead head) {
       return switch (this) {
-        case READY -> head.isQueued() && !CronSchedules.isRow(head);
+        case READY -> head.isQueued() && !CronSchedules.isRow(head) && !head.isChained();
+        case KEPT -> head.isKept();
         case SCHEDULED -> !head.isQueued();
         case RETRYING -> head.isRetrying() || (head.attempts() > 0 && READY.admits(head));
       };
@@ -162,7 +168,7 @@ public final class ItemReader {
   /// Returns the item that currently has this id, if there is one.
   ///
   /// @throws StorageException if the partition's storage is unavailable
-  Outcome<Optional<ListedItem>> find(
+  public Outcome<Optional<ListedItem>> find(
       ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
     long[] position = {id.position()};
     Partition partition = slot.partition(deadline);
@@ -194,7 +200,8 @@ public final class ItemReader {
     String tenant = ItemExtra.waitsWith(item.content().extra()).tenant();
     long expiry = pauses.expiry(item.head(), tenant, Micros.of(clock.instant()));
     StoredItem shown = new StoredItem(item.head().withExpireAt(expiry), item.content());
-    return new ListedItem(listed.id(), shown, listed.lease(), listed.retryAt());
+    return new ListedItem(
+        listed.id(), shown, listed.lease(), listed.retryAt(), listed.partsUntil());
   }
 
   private static long[] positions(List<StoredItem> rows) {
@@ -218,23 +225,43 @@ public final class ItemReader {
     Map<Long, LeaseState> leases = byPosition(now);
     long[] unleased =
         rows.stream()
-            .filter(
-                row -> !leases.containsKey(row.position()) && !now.marks().isCleared(row.head()))
+            .filter(row -> !leases.containsKey(row.position()) && isItem(row.head(), now))
             .mapToLong(StoredItem::position)
             .sorted()
             .toArray();
     Set<Long> there =
         store.heads(opened, unleased).stream().map(ItemHead::position).collect(Collectors.toSet());
     List<ListedItem> items = new ArrayList<>(rows.size());
-    for (StoredItem row : rows) {
+    for (StoredItem row : new ChainReader(store, opened).withCounts(rows)) {
       LeaseState lease = leases.get(row.position());
       if (lease != null || there.contains(row.position())) {
         StoredItem item = row.released(now.releases().getOrDefault(row.position(), 0));
         items.add(
-            new ListedItem(ItemId.of(key, row.head()), item, lease, retryAt(row.head(), now)));
+            new ListedItem(
+                ItemId.of(key, row.head()),
+                item,
+                lease,
+                retryAt(row.head(), now),
+                partsUntil(row, now)));
       }
     }
     return items;
+  }
+
+  private static boolean isItem(ItemHead head, Description now) {
+    return head.isKept() || !now.marks().isCleared(head);
+  }
+
+  private static @Nullable Long partsUntil(StoredItem row, Description now) {
+    ItemChain.Split split =
+        ItemChain.mayHaveSplit(row.content().extra()) ? row.extra().chain().split() : null;
+    if (split == null || split.join() != row.position()) {
+      return null;
+    }
+    if (row.head().isScheduled()) {
+      return row.head().delayedUntil();
+    }
+    return now.groupDelays().get(row.position());
   }
 
   private static @Nullable Long retryAt(ItemHead head, Description now) {
@@ -279,7 +306,8 @@ public final class ItemReader {
 
   private static ItemLocation stored(ItemHead head, ItemLocation.NotInMemory beyond) {
     return switch (head.state()) {
-      case RowState.Queued _, RowState.CronSchedule _ -> beyond.waiting(head.priority());
+      case RowState.Queued _, RowState.CronSchedule _, RowState.Kept _, RowState.Chained _ ->
+          beyond.waiting(head.priority());
       case RowState.Delayed(var until) -> new ItemLocation.Scheduled(until, head.attempts());
       case RowState.Redriven _ -> new ItemLocation.Redriven();
       case RowState.Dead _ -> new ItemLocation.Dying();

@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lease the item's active lease, or null if it is not leased
 /// @param retryAt when its backoff ends, in microseconds since 1970, or null unless it is retrying
+/// @param partsUntil until when it waits for its parts, or null unless it does
 public record ListedItem(
-    ItemId id, StoredItem item, @Nullable LeaseState lease, @Nullable Long retryAt) {
+    ItemId id,
+    StoredItem item,
+    @Nullable LeaseState lease,
+    @Nullable Long retryAt,
+    @Nullable Long partsUntil) {
   public ListedItem {
     requireNonNull(id, "id");
     requireNonNull(item, "item");

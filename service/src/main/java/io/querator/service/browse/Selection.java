@@ -40,6 +40,12 @@ public record Selection(
           .toList();
     }
     PartitionStats stats = partition.stats();
+    HeadPages heads = new HeadPages(partition.store(), partition.opened());
+    RowPages pages = new RowPages(partition.store(), partition.opened(), marks);
+    if (kind == Kind.KEPT) {
+      PositionRange range = new PositionRange(from.applyAsLong(PositionRange.NOT_READY), -1);
+      return List.of(pages.of(heads.byPosition(range).where(ItemHead::isKept)));
+    }
     if (kind == Kind.RETRYING) {
       // An item of a group waits for its back-off among the queued items.
       return Stream.of(Kind.SCHEDULED, Kind.READY)
@@ -52,10 +58,16 @@ public record Selection(
     if (kind == Kind.SCHEDULED && onlySubqueues) {
       return List.of();
     }
-    RowPages pages = new RowPages(partition.store(), partition.opened(), marks);
     if (filter != null) {
-      return candidates(filter, new HeadPages(partition.store(), partition.opened()), from).stream()
+      return candidates(filter, heads, from).stream()
           .map(rows -> pages.of(filter.among(rows, partition)))
+          .toList();
+    }
+    if (kind == Kind.SCHEDULED && stats.chains().rows() > 0) {
+      // Millions of kept rows may be stored between the scheduled rows, so use the index.
+      long first = from.applyAsLong(PositionRange.NOT_READY);
+      return HeadPages.NOT_QUEUED.stream()
+          .map(range -> pages.of(heads.byPosition(range, first)))
           .toList();
     }
     if (kind == Kind.SCHEDULED) {

@@ -5,6 +5,7 @@ import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
+import io.querator.queue.chain.ChainReader;
 import io.querator.queue.loop.Seal;
 import io.querator.queue.memory.LowWaterMarks;
 import io.querator.queue.transfer.ReceiptCheck;
@@ -184,6 +185,7 @@ public final class PartitionDrains implements OwnerTask {
     Opened opened = partition.opened();
     PositionRange notReady = new PositionRange(Math.min(marks.subqueues(), marks.notQueued()), -1);
     return store.heads(opened, new PositionRange(marks.ready(), Long.MAX_VALUE), 1).isEmpty()
+        && !(marks.hasSubqueues() && new ChainReader(store, opened).hasRows())
         && RowPages.first(store, opened, notReady, head -> !marks.isCleared(head)) == null;
   }
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A 0.1.0 node has no flow control, so it would neither lease items from subqueues nor enforce
 /// limits. A 0.2.0 node has no transfer batches, so it can neither accept a batch nor open a
-/// partition that has sent or received one.
+/// partition that has sent or received one, or that keeps items.
 ///
 /// This rule cannot be part of the ownership table, because seed nodes of older versions must
 /// compute the same table. Each process is drained only once, so that an operator can undrain it in
@@ -91,9 +91,10 @@ public final class OlderNodes {
 
   /// Checks only the partitions that are open on this node, because every node runs this check.
   private static boolean usesBatches(ServedQueue queue) {
-    return queue.partitions().stream()
-        .map(PartitionSlot::partitionNow)
-        .anyMatch(partition -> partition != null && partition.usesBatches());
+    return queue.settings().keeping().keeps()
+        || queue.partitions().stream()
+            .map(PartitionSlot::partitionNow)
+            .anyMatch(partition -> partition != null && partition.usesBatches());
   }
 
   private static boolean usesFlow(ServedQueue queue) {

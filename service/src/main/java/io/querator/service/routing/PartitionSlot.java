@@ -144,7 +144,8 @@ public final class PartitionSlot {
               schedules ? partition.firstDue() : PartitionReport.NEVER,
               stats.headSince(),
               free.isEmpty() ? null : new PartitionReport.Flow(free.getAsLong(), !stats.hasReady()),
-              returning);
+              returning,
+              stats.chains());
       case FAILING -> PartitionReport.notServed(index());
       case OPENING, CLOSED -> null;
     };
@@ -173,7 +174,10 @@ public final class PartitionSlot {
   }
 
   private static boolean showsNoItems(PartitionStats stats) {
-    return stats.exact() && stats.total() == 0 && stats.scheduled() == 0;
+    return stats.exact()
+        && stats.total() == 0
+        && stats.scheduled() == 0
+        && stats.chains().rows() == 0;
   }
 
   /// Returns how many items wait in the partition's mailbox.

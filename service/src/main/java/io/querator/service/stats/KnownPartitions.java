@@ -1,6 +1,7 @@
 package io.querator.service.stats;
 
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import java.util.List;
 
 /// The reports of a queue's partitions, and their totals. [PartitionReport] describes the fields.
@@ -22,7 +23,8 @@ public record KnownPartitions(
     long headSince,
     long freeSince,
     long heldBack,
-    boolean stalled) {
+    boolean stalled,
+    ChainStats chains) {
   static KnownPartitions of(List<PartitionReport> each) {
     long waiting = 0;
     long leased = 0;
@@ -34,6 +36,7 @@ public record KnownPartitions(
     long freeSince = PartitionReport.NEVER;
     long heldBack = 0;
     boolean stalled = false;
+    ChainStats chains = ChainStats.NONE;
     for (PartitionReport one : each) {
       waiting += one.waiting();
       leased += one.leased();
@@ -45,6 +48,7 @@ public record KnownPartitions(
       freeSince = Math.min(freeSince, one.freeSince());
       heldBack += one.isHeldBack() ? one.waiting() : 0;
       stalled |= one.stalled();
+      chains = chains.plus(one.chains());
     }
     return new KnownPartitions(
         List.copyOf(each),
@@ -57,6 +61,7 @@ public record KnownPartitions(
         headSince,
         freeSince,
         heldBack,
-        stalled);
+        stalled,
+        chains);
   }
 }

@@ -1,6 +1,7 @@
 package io.querator.service.stats;
 
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a partition's statistics, from its owner. Times are microseconds since 1970, by
@@ -36,7 +37,8 @@ public record PartitionReport(
     long nextDue,
     long headSince,
     @Nullable Flow flow,
-    boolean returning) {
+    boolean returning,
+    ChainStats chains) {
   /// One minute. This is long enough for an autoscaler that polls every 30 s to start workers
   /// before the items are due.
   public static final long SOON_MICROS = 60_000_000;
@@ -49,7 +51,21 @@ public record PartitionReport(
 
   public static PartitionReport notServed(int index) {
     return new PartitionReport(
-        index, 0, false, true, false, 0, 0, 0, RetryCounts.NONE, 0, NEVER, NEVER, null, false);
+        index,
+        0,
+        false,
+        true,
+        false,
+        0,
+        0,
+        0,
+        RetryCounts.NONE,
+        0,
+        NEVER,
+        NEVER,
+        null,
+        false,
+        ChainStats.NONE);
   }
 
   /// Returns whether the counts include all of the partition's items.

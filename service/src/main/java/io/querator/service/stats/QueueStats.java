@@ -3,6 +3,7 @@ package io.querator.service.stats;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -99,6 +100,10 @@ public record QueueStats(
 
   public long scheduled() {
     return known.scheduled();
+  }
+
+  public ChainStats chains() {
+    return known.chains();
   }
 
   public RetryCounts retrying() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class TransferCalls implements TransferTargets {
   private final DroppedItems droppedItems;
   private final BooleanSupplier supportsBatches;
   private final LegacyTransfers legacy;
+  private volatile Predicate<String> hasRoomForCopies = _ -> true;
   private volatile BiPredicate<String, BatchId> outboxes = (_, _) -> true;
 
   /// @param supportsBatches see [TransferTargets#supportsBatches]
@@ -74,6 +76,31 @@ public final class TransferCalls implements TransferTargets {
       return directory.isGone(name) ? new Routing.NoSuchQueue() : new Routing.Unavailable();
     }
     return queue.affinityKeys().route(transfers, deadline());
+  }
+
+  @Override
+  public Availability availability(String name, PartitionKey anchor) {
+    ServedQueue queue = directory.find(name);
+    if (queue == null || queue.partition(anchor) == null) {
+      return directory.isGone(name, anchor) ? Availability.GONE : Availability.UNKNOWN;
+    }
+    return queue.record().definition().pause().produce() ? Availability.PAUSED : Availability.OPEN;
+  }
+
+  @Override
+  public int partitionForCopies(String name, PartitionKey anchor) {
+    ServedQueue queue = directory.find(name);
+    boolean accepts =
+        queue != null
+            && queue.anchor().equals(anchor)
+            && !queue.record().definition().pause().produce()
+            && hasRoomForCopies.test(queue.record().namespace());
+    return queue != null && accepts ? queue.partitionForFollowUps() : -1;
+  }
+
+  /// Sets the check of whether a namespace's quota allows more copies.
+  public void limitCopiesBy(Predicate<String> hasRoom) {
+    hasRoomForCopies = hasRoom;
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.querator.queue.Command.Produce;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.RetryCounts;
+import io.querator.queue.chain.ChainStats;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.WaitingRoom;
 import io.querator.service.OpenPartition;
@@ -56,7 +57,8 @@ class QueueStatsTest {
         PartitionReport.NEVER,
         NOW - waiting * 1_000_000,
         null,
-        false);
+        false,
+        ChainStats.NONE);
   }
 
   private static QueueStats stats(Set<Long> consumers, PartitionReport... partitions) {

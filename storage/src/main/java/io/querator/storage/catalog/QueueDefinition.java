@@ -28,7 +28,8 @@ public record QueueDefinition(
     @Nullable Redrive redrive,
     Flow flow,
     PauseHistory pauses,
-    QueueOptions options) {
+    QueueOptions options,
+    KeepRule keeping) {
   /// As a user gives it, without a history.
   public QueueDefinition(
       String deadQueue,
@@ -53,7 +54,8 @@ public record QueueDefinition(
         redrive,
         flow,
         PauseHistory.NONE,
-        QueueOptions.NONE);
+        QueueOptions.NONE,
+        KeepRule.NONE);
   }
 
   /// Nothing was put back from it, and nothing is said of its flow.
@@ -103,7 +105,8 @@ public record QueueDefinition(
         redrive,
         flow,
         pauses,
-        options);
+        options,
+        keeping);
   }
 
   public QueueDefinition withPauses(PauseHistory changed) {
@@ -119,7 +122,8 @@ public record QueueDefinition(
         redrive,
         flow,
         changed,
-        options);
+        options,
+        keeping);
   }
 
   public QueueDefinition withOptions(QueueOptions changed) {
@@ -135,6 +139,24 @@ public record QueueDefinition(
         redrive,
         flow,
         pauses,
+        changed,
+        keeping);
+  }
+
+  public QueueDefinition withKeeping(KeepRule changed) {
+    return new QueueDefinition(
+        deadQueue,
+        reference,
+        leaseTimeout,
+        expireTimeout,
+        maxAttempts,
+        partitions,
+        retries,
+        pause,
+        redrive,
+        flow,
+        pauses,
+        options,
         changed);
   }
 
@@ -151,7 +173,8 @@ public record QueueDefinition(
         changed,
         flow,
         pauses,
-        options);
+        options,
+        keeping);
   }
 
   /// What happens to an item that its consumer retries without naming a time. The n-th time it

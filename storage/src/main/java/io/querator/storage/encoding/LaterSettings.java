@@ -3,6 +3,7 @@ package io.querator.storage.encoding;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.querator.storage.StorageException;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
@@ -32,7 +33,8 @@ public record LaterSettings(
     @Nullable Redrive filteredRedrive,
     @JsonUnwrapped Flow flow,
     @JsonUnwrapped PauseHistory pauses,
-    @JsonUnwrapped QueueOptions options) {
+    @JsonUnwrapped QueueOptions options,
+    @JsonUnwrapped KeepRule keeping) {
   private static final byte[] EMPTY = "{}".getBytes(StandardCharsets.UTF_8);
 
   public static LaterSettings of(QueueDefinition definition) {
@@ -45,7 +47,8 @@ public record LaterSettings(
         filtered ? redrive : null,
         definition.flow(),
         definition.pauses(),
-        definition.options());
+        definition.options(),
+        definition.keeping());
   }
 
   /// The latest redrive, or null.

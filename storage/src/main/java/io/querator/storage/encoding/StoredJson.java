@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -52,6 +53,20 @@ public final class StoredJson {
   public static <T extends Record> T read(byte[] json, Class<T> type) {
     try {
       return MAPPER.readValue(json, type);
+    } catch (IOException e) {
+      throw new StorageException.Corrupt("stored JSON is not a valid " + type.getName(), e);
+    }
+  }
+
+  /// Returns `value` as a part of a larger JSON document.
+  public static JsonNode tree(Record value) {
+    return MAPPER.valueToTree(value);
+  }
+
+  /// @throws StorageException.Corrupt if `json` is not such a record
+  public static <T extends Record> T read(JsonNode json, Class<T> type) {
+    try {
+      return MAPPER.treeToValue(json, type);
     } catch (IOException e) {
       throw new StorageException.Corrupt("stored JSON is not a valid " + type.getName(), e);
     }

@@ -38,7 +38,8 @@ public record ItemExtra(
     ItemFlow flow,
     int isolatedAttempt,
     ItemAttributes attributes,
-    FirstTimes firstTimes) {
+    FirstTimes firstTimes,
+    ItemChain chain) {
   public static final ItemExtra NONE = of(Map.of());
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -77,7 +78,8 @@ public record ItemExtra(
         ItemFlow.PLAIN,
         0,
         ItemAttributes.NONE,
-        FirstTimes.NONE);
+        FirstTimes.NONE,
+        ItemChain.NONE);
   }
 
   /// How an item came to a dead queue.
@@ -126,7 +128,8 @@ public record ItemExtra(
             json.path(UNIQUE_KEY).asText()),
         json.path(ISOLATED_ATTEMPT).asInt(),
         ItemAttributes.read(json),
-        FirstTimes.read(json));
+        FirstTimes.read(json),
+        ItemChain.read(json));
   }
 
   /// Where an item waits to be leased: the number of its subqueue, or [ItemHead#READY]. Dead items
@@ -174,7 +177,8 @@ public record ItemExtra(
         flow,
         isolatedAttempt,
         attributes,
-        firstTimes);
+        firstTimes,
+        chain);
   }
 
   public ItemExtra with(ItemFlow given) {
@@ -188,7 +192,8 @@ public record ItemExtra(
         given,
         isolatedAttempt,
         attributes,
-        firstTimes);
+        firstTimes,
+        chain);
   }
 
   public ItemExtra with(ItemAttributes given) {
@@ -202,7 +207,8 @@ public record ItemExtra(
         flow,
         isolatedAttempt,
         given,
-        firstTimes);
+        firstTimes,
+        chain);
   }
 
   public ItemExtra with(FirstTimes given) {
@@ -216,13 +222,39 @@ public record ItemExtra(
         flow,
         isolatedAttempt,
         attributes,
+        given,
+        chain);
+  }
+
+  public ItemExtra with(ItemChain given) {
+    return new ItemExtra(
+        headers,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases,
+        flow,
+        isolatedAttempt,
+        attributes,
+        firstTimes,
         given);
   }
 
   /// The same with another [#isolatedAttempt].
   public ItemExtra isolating(int attempt) {
     return new ItemExtra(
-        headers, origin, error, death, redrivenTo, releases, flow, attempt, attributes, firstTimes);
+        headers,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases,
+        flow,
+        attempt,
+        attributes,
+        firstTimes,
+        chain);
   }
 
   /// The same on its way to `queue`.
@@ -237,13 +269,24 @@ public record ItemExtra(
         flow,
         isolatedAttempt,
         attributes,
-        firstTimes);
+        firstTimes,
+        chain);
   }
 
   /// The same in a queue where it is to be tried again.
   public ItemExtra revived() {
     return new ItemExtra(
-        headers, origin, error, Death.NONE, "", releases, flow, 0, attributes, FirstTimes.NONE);
+        headers,
+        origin,
+        error,
+        Death.NONE,
+        "",
+        releases,
+        flow,
+        0,
+        attributes,
+        FirstTimes.NONE,
+        chain.revived());
   }
 
   /// The same after `more` releases.
@@ -258,7 +301,8 @@ public record ItemExtra(
         flow,
         isolatedAttempt,
         attributes,
-        firstTimes);
+        firstTimes,
+        chain);
   }
 
   /// @return null if there is nothing to keep
@@ -290,6 +334,7 @@ public record ItemExtra(
     ObjectNode json = JSON.createObjectNode();
     put(json, ERROR, error);
     put(json, REDRIVEN_TO, redrivenTo);
+    chain.write(json);
     put(json, DEAD_FROM, death.from());
     put(json, DEAD_REASON, death.reason());
     if (isolatedAttempt != 0) {

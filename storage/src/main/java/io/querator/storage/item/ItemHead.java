@@ -45,8 +45,8 @@ public record ItemHead(
     return RowState.of(dueAt);
   }
 
-  /// Whether the row is [RowState.Queued]. This is also true for a [RowState.CronSchedule], because
-  /// those rows are stored in a subqueue of their own.
+  /// Whether the row is [RowState.Queued]. This is also true for cron schedules and [ChainRows],
+  /// because those rows are stored in subqueues of their own.
   public boolean isQueued() {
     return dueAt == READY || Subqueue.is(dueAt);
   }
@@ -95,6 +95,15 @@ public record ItemHead(
 
   public boolean isCronSchedule() {
     return dueAt == Subqueue.SCHEDULES;
+  }
+
+  /// Whether this is one of the [ChainRows].
+  public boolean isChained() {
+    return ChainRows.is(dueAt);
+  }
+
+  public boolean isKept() {
+    return ChainRows.isKept(dueAt);
   }
 
   /// Whether the row is stored in a subqueue, which includes the rows of schedules.

@@ -3,7 +3,7 @@ package io.querator.storage.item;
 /// Which rows of a range are counted.
 public enum RowKind {
   ALL,
-  /// Those of any [Subqueue].
+  /// Those of a [Subqueue] whose items are leased.
   IN_SUBQUEUE,
   /// Those that are neither ready nor in a subqueue: scheduled, or on their way to another queue.
   NOT_QUEUED

@@ -8,6 +8,8 @@ public sealed interface RowState {
   RowState CRON_SCHEDULE = new CronSchedule();
   RowState REDRIVEN = new Redriven();
   RowState DEAD = new Dead();
+  RowState KEPT = new Kept();
+  RowState CHAINED = new Chained();
 
   static RowState of(long dueAt) {
     if (dueAt == ItemHead.READY) {
@@ -18,6 +20,9 @@ public sealed interface RowState {
     }
     if (dueAt == Subqueue.SCHEDULES) {
       return CRON_SCHEDULE;
+    }
+    if (ChainRows.is(dueAt)) {
+      return ChainRows.isKept(dueAt) ? KEPT : CHAINED;
     }
     if (Subqueue.is(dueAt)) {
       return new Queued(dueAt);
@@ -44,4 +49,10 @@ public sealed interface RowState {
 
   /// An item on its way to the dead-letter queue.
   record Dead() implements RowState {}
+
+  /// An item that has ended, in a queue that keeps such items.
+  record Kept() implements RowState {}
+
+  /// Any other of the [ChainRows]. It is not an item of this queue.
+  record Chained() implements RowState {}
 }

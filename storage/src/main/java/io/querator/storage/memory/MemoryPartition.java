@@ -325,7 +325,7 @@ final class MemoryPartition {
   private static boolean isOf(RowKind kind, ItemHead head) {
     return switch (kind) {
       case ALL -> true;
-      case IN_SUBQUEUE -> Subqueue.is(head.dueAt());
+      case IN_SUBQUEUE -> head.isInSubqueue() && head.dueAt() <= Subqueue.LAST;
       case NOT_QUEUED -> !head.isQueued();
     };
   }

@@ -194,7 +194,8 @@ public final class MongoCatalogue implements Catalogue {
             later.redrive(),
             later.flow(),
             later.pauses(),
-            later.options()),
+            later.options(),
+            later.keeping()),
         document.getArray("partitions").stream().map(MongoCatalogue::partition).toList(),
         intAt(document, "previous_partitions"),
         instant(document, "repartitioned_at"));

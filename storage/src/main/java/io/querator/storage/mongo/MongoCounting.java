@@ -114,7 +114,7 @@ final class MongoCounting implements Counting {
       case ALL -> rows;
       case IN_SUBQUEUE ->
           Filters.and(
-              rows, Filters.gte("due_at", Subqueue.MIN), Filters.lte("due_at", Subqueue.MAX));
+              rows, Filters.gte("due_at", Subqueue.MIN), Filters.lte("due_at", Subqueue.LAST));
       case NOT_QUEUED ->
           Filters.and(
               rows,

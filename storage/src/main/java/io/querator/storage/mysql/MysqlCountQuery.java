@@ -30,7 +30,7 @@ final class MysqlCountQuery implements CountQuery {
     sql.add(baseMicros).add(") / 1000)), 0), COUNT(IF(attempts > 0 AND due_at < ");
     sql.add(Subqueue.MIN).add(", 1, NULL)) FROM ").add(table);
     sql.add(" WHERE position BETWEEN ").add(range.from()).add(" AND ").add(range.to());
-    sql.add(CountQuery.only(kind, Subqueue.MIN + " AND " + Subqueue.MAX));
+    sql.add(CountQuery.only(kind, Subqueue.MIN + " AND " + CountQuery.lastSubqueue(kind)));
     return sql.single(
         connection,
         row -> new Counts(row.getLong(1), row.getBigDecimal(2).longValueExact(), row.getLong(3)));

@@ -53,7 +53,8 @@ final class PostgresCountQuery implements CountQuery {
                 range.from(),
                 range.to()));
     if (kind != RowKind.ALL) {
-      parameters.addAll(List.of(Times.parameter(Subqueue.MIN), Times.parameter(Subqueue.MAX)));
+      parameters.addAll(
+          List.of(Times.parameter(Subqueue.MIN), Times.parameter(CountQuery.lastSubqueue(kind))));
     }
     return Query.of(sql, parameters.toArray())
         .single(connection, row -> new Counts(row.getLong(1), row.getLong(2), row.getLong(3)));

@@ -3,6 +3,7 @@ package io.querator.storage.sql;
 import io.querator.storage.Counting.Counts;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.RowKind;
+import io.querator.storage.item.Subqueue;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -18,9 +19,14 @@ public interface CountQuery {
       Connection connection, String table, PositionRange range, RowKind kind, long baseMicros)
       throws SQLException;
 
+  /// Returns the highest due time in the condition for `kind`.
+  static long lastSubqueue(RowKind kind) {
+    return kind == RowKind.IN_SUBQUEUE ? Subqueue.LAST : Subqueue.MAX;
+  }
+
   /// What follows a condition so that it holds for rows of `kind` only.
   ///
-  /// @param subqueues the lowest and the highest number of a subqueue, joined by `AND`
+  /// @param subqueues [Subqueue#MIN] and [#lastSubqueue], joined by `AND`
   static String only(RowKind kind, String subqueues) {
     return switch (kind) {
       case ALL -> "";

@@ -170,7 +170,8 @@ public final class SqlCatalogue implements Catalogue {
             later.redrive(),
             later.flow(),
             later.pauses(),
-            later.options()),
+            later.options(),
+            later.keeping()),
         layout.partitions(row),
         row.getInt(12),
         times.read(row, 13));

@@ -16,6 +16,15 @@ public enum KeyKind implements StoredKind {
   RECEIVED('d', 0),
   /// See [ReceivedRecord].
   RECEIVED_LATE('l', 0),
+  /// See [JoinRecord].
+  JOIN('j', 0),
+
+  /// See [FinishedJoinRecord].
+  FINISHED_JOIN('\0', 0xFFFF_FFF0),
+
+  /// See [LocationRecord].
+  LOCATION('o', 0xFFFF_FFF1),
+
   /// See [UniqueRecord].
   UNIQUE_KEY('k', 0xFFFF_FFFC),
   /// See [AffinityPinRecord].

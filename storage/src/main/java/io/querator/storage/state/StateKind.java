@@ -13,7 +13,13 @@ public enum StateKind implements StoredKind {
   TRANSFER_START(3),
 
   /// The last batch that this partition accepted or declined from one outbox.
-  OUTBOX_RECEIPT(4);
+  OUTBOX_RECEIPT(4),
+
+  /// The counts of this partition's kept and outgoing rows.
+  CHAIN_SUMMARY(5),
+
+  /// How far one subscription has copied this partition's kept items.
+  SUBSCRIPTION_CURSOR(6);
 
   private final int number;
 

@@ -2,15 +2,22 @@ package io.querator.storage.state;
 
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemHead;
 
-/// The two kinds of rows that wait to be transferred to another partition. Each kind is sent
-/// independently of the other.
+/// The kinds of rows that wait to be transferred to another partition. Each kind is sent
+/// independently of the others.
 public enum TransferSource {
   /// Items on their way to the dead-letter queue.
   DEAD(ItemHead.NEVER, "dead"),
   /// Redriven items and cron runs. Each of these rows names its own target.
-  REDRIVEN(ItemHead.REDRIVEN, "redriven");
+  REDRIVEN(ItemHead.REDRIVEN, "redriven"),
+
+  /// Follow-ups, parts, and the copies that subscriptions make.
+  OUTGOING(ChainRows.OUTGOING, "outgoing"),
+
+  /// Reports about ended parts. A queue that is paused for produce still accepts them.
+  REPORTS(ChainRows.REPORTS, "reports");
 
   private final long dueAt;
   private final String storedName;
@@ -23,6 +30,11 @@ public enum TransferSource {
   /// The [ItemHead#dueAt] of these rows.
   public long dueAt() {
     return dueAt;
+  }
+
+  /// Whether these are [ChainRows], which are always sent in numbered batches.
+  public boolean isChained() {
+    return ChainRows.is(dueAt);
   }
 
   /// The name of a state record that belongs to this source and to `partition`.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.FlowLimit;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.PauseHistory;
@@ -88,7 +89,8 @@ public abstract class CatalogueContract {
             flow(partitions),
             partitions == 0 ? PauseHistory.NONE : PAUSES,
             new QueueOptions(
-                true, Map.of("Team", "a 😀", "empty", ""), Map.of("DelaySeconds", "5"))),
+                true, Map.of("Team", "a 😀", "empty", ""), Map.of("DelaySeconds", "5")),
+            new KeepRule(Duration.ofHours(partitions), false, List.of())),
         records,
         partitions + 1,
         Instant.EPOCH);

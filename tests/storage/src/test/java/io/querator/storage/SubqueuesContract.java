@@ -8,9 +8,11 @@ import static io.querator.storage.Samples.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemAttributes;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
@@ -175,16 +177,68 @@ abstract class SubqueuesContract extends ContractPart {
             .items(
                 item(opened, 1),
                 scheduled(opened, 2, Subqueue.MIN),
-                scheduled(opened, 3, Subqueue.MAX),
+                scheduled(opened, 3, Subqueue.LAST),
                 scheduled(opened, 4, Subqueue.MIN - 1),
                 scheduled(opened, 5, ItemHead.REDRIVEN),
-                scheduled(opened, 6, ItemHead.NEVER)));
+                scheduled(opened, 6, ItemHead.NEVER),
+                scheduled(opened, 7, ChainRows.MIN),
+                scheduled(opened, 8, Subqueue.MAX)));
 
     PositionRange all = new PositionRange(Long.MIN_VALUE, Long.MAX_VALUE);
     assertThat(count(opened, all, RowKind.IN_SUBQUEUE)).isEqualTo(2);
     assertThat(count(opened, all, RowKind.NOT_QUEUED)).isEqualTo(3);
     assertThat(count(opened, new PositionRange(at(opened, 3), -1), RowKind.IN_SUBQUEUE))
         .isEqualTo(1);
+  }
+
+  /// MySQL merges nested JSON objects where the other databases replace them.
+  @Test
+  void replacesTheChainOfAnItemWithEachMove() {
+    Opened opened = opened();
+    ItemChain.Failure failure = new ItemChain.Failure(1, NOW, "a \"quoted\" error");
+    ItemChain first =
+        ItemChain.NONE.plus(failure).with(new ItemChain.Split(1, "memo", at(opened, 2), 3, 2, 1));
+    ItemChain last =
+        first
+            .plus(failure)
+            .with(new ItemChain.Split(2, "", Long.MIN_VALUE + 1, 0, 0, 0))
+            .with(ItemChain.Ending.completed("é\n😀"));
+    long kept = ChainRows.kept(Long.MAX_VALUE);
+    committed(batch(opened).items(scheduled(opened, 1, Subqueue.MIN)));
+
+    committed(
+        batch(opened)
+            .moves(
+                new Move(
+                    at(opened, 1),
+                    at(opened, 2),
+                    NOW,
+                    NOW,
+                    0,
+                    null,
+                    null,
+                    ItemExtra.NONE.with(first))));
+    committed(
+        batch(opened)
+            .moves(
+                new Move(
+                    at(opened, 2),
+                    at(opened, 3),
+                    NOW,
+                    kept,
+                    0,
+                    null,
+                    null,
+                    ItemExtra.NONE.with(last))));
+
+    List<StoredItem> rows = store().subqueue(opened, start(kept), ALL);
+    assertThat(rows).hasSize(1);
+    assertThat(rows.getFirst().head().dueAt()).isEqualTo(kept);
+    assertThat(rows.getFirst().extra().chain()).isEqualTo(last);
+    assertThat(
+            ItemExtra.decode(store().extras(opened, new long[] {at(opened, 3)}).get(at(opened, 3)))
+                .chain())
+        .isEqualTo(last);
   }
 
   private long count(Opened opened, PositionRange range, RowKind kind) {

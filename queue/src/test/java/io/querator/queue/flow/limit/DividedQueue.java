@@ -11,6 +11,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.flow.FlowStats;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.FlowLimit;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
@@ -60,7 +61,8 @@ final class DividedQueue {
         new Flow(Duration.ZERO, limit, 0, List.of()),
         PauseHistory.NONE,
         scope,
-        false);
+        false,
+        KeepRule.NONE);
   }
 
   FlowLimit limit() {

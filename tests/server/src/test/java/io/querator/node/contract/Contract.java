@@ -497,7 +497,7 @@ record Contract(
     Rules.Builder rules =
         onQueue(Call.STORAGE_ITEMS_SEARCH, "")
             .refuses(
-                "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed'",
+                "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'",
                 "{'state':'dead'}")
             .refuses(
                 "texts is invalid; at most 10 texts of 256 bytes each",

@@ -109,6 +109,18 @@ final class DatabaseKindsIT {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void keepsSplitsAndCopiesItems(Kind kind) {
+    try (TestServer server = on(kind)) {
+      ChainsIT chains = new ChainsIT(server);
+      chains.keepsTheResultAndHistoryOfAnItem();
+      chains.keepsADeadItemUntilKeepIsShortened();
+      chains.continuesAnItemWhenItsPartsHaveEnded();
+      chains.copiesTheItemsOfATopicAndReplaysThem();
+    }
+  }
+
   @Test
   void deadLettersMoreBytesAtOnceThanMariadbTakesInOnePacket() {
     try (TestMysqlServer mariadb =

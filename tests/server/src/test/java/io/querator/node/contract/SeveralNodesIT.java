@@ -2,8 +2,10 @@ package io.querator.node.contract;
 
 import static org.awaitility.Awaitility.await;
 
+import io.querator.client.QueratorClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,6 +53,23 @@ class SeveralNodesIT {
   class Workers extends SeveralNodesWorkers {
     Workers() {
       super(SeveralNodesIT.cluster);
+    }
+  }
+
+  @Nested
+  class Chains extends ChainsContract {
+    private final List<QueratorClient> clients =
+        Stream.of("a", "b", "c").map(node -> QueratorClient.to(cluster.node(node).uri())).toList();
+    private int next;
+
+    @Override
+    ChainCalls calls() {
+      return new ChainCalls(clients.get(next++ % clients.size()));
+    }
+
+    @AfterEach
+    void closeClients() {
+      clients.forEach(QueratorClient::close);
     }
   }
 

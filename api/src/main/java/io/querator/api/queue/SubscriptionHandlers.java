@@ -1,0 +1,155 @@
+package io.querator.api.queue;
+
+import io.querator.api.CallAccess;
+import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
+import io.querator.api.RequestContext;
+import io.querator.api.Wiring;
+import io.querator.api.field.Deadlines;
+import io.querator.api.field.KeepFields;
+import io.querator.api.route.PartitionCall;
+import io.querator.client.Call;
+import io.querator.client.Limits;
+import io.querator.client.Permission;
+import io.querator.client.message.Reply;
+import io.querator.client.message.SubscriptionsDeleteRequest;
+import io.querator.client.message.SubscriptionsListRequest;
+import io.querator.client.message.SubscriptionsListResponse;
+import io.querator.queue.Command;
+import io.querator.queue.PartitionStats;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.catalog.DefinitionResult;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Micros;
+import io.querator.storage.catalog.QueueRecord;
+import io.querator.storage.catalog.Subscription;
+import io.querator.storage.state.SubscriptionCursor;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+
+/// Handles the `subscriptions` calls. Subscriptions are stored in the queue's definition, and their
+/// cursors in its partitions.
+
+final class SubscriptionHandlers {
+  private final NodeService service;
+  private final QueueLookup queues;
+  private final Deadlines deadlines;
+  private final PartitionCall<SubscriptionsListRequest, SubscriptionsListResponse> partitions;
+  private final SecureRandom random = new SecureRandom();
+
+  private SubscriptionHandlers(Wiring wiring) {
+    service = wiring.service();
+    queues = wiring.queues();
+    deadlines = wiring.deadlines();
+    partitions =
+        wiring
+            .routes()
+            .onPartitions(
+                Call.SUBSCRIPTIONS_LIST, SubscriptionsListRequest::getQueueName, this::listIn);
+  }
+
+  static void register(Wiring wiring) {
+    SubscriptionHandlers handlers = new SubscriptionHandlers(wiring);
+    wiring
+        .calls()
+        .onChange(Call.SUBSCRIPTIONS_PUT, handlers::put)
+        .onChange(Call.SUBSCRIPTIONS_DELETE, handlers::delete)
+        .on(Call.SUBSCRIPTIONS_LIST, handlers::list, handlers.partitions);
+  }
+
+  private Reply put(io.querator.client.message.Subscription request, RequestContext context) {
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    if (request.getTo().isEmpty()) {
+      throw Refusals.invalid("to is invalid; cannot be empty");
+    }
+    ServedQueue target = queues.target("to", request.getTo(), context.access(), true);
+    Subscription wanted =
+        SubscriptionFields.of(request, target, random.nextLong(), service.clock().instant());
+    DefinitionResult result =
+        SubscriptionChanges.apply(
+            service,
+            queue.name(),
+            deadlines.ofDefinition(),
+            (record, all) -> {
+              KeepFields.checkKeeps(record.name(), record.definition().keeping());
+              put(wanted, all, record, context.access());
+            });
+    if (result == DefinitionResult.UNCHANGED) {
+      // This keeps the audit log from getting a line each time that a process starts.
+      context.access().markDryRun();
+    }
+    return Refusals.changed(queue.name(), result, "");
+  }
+
+  private void put(
+      Subscription wanted, Map<String, Subscription> all, QueueRecord queue, CallAccess access) {
+    Subscription old = all.get(wanted.name());
+    if (old != null && old.hasSameRange(wanted)) {
+      all.put(old.name(), old.withKinds(wanted.kinds()));
+      return;
+    }
+    if (old != null) {
+      checkMayDelete(old, queue, access);
+    } else if (all.size() >= Limits.SUBSCRIPTIONS_MAX) {
+      throw Refusals.invalid("subscription is invalid; a queue can have at most 100");
+    }
+    all.put(wanted.name(), wanted);
+  }
+
+  private Reply delete(SubscriptionsDeleteRequest request, RequestContext context) {
+    ServedQueue queue =
+        queues.find(request.getQueueName(), context.access(), Permission.QUEUE_LEASE);
+    DefinitionResult result =
+        SubscriptionChanges.apply(
+            service,
+            queue.name(),
+            deadlines.ofDefinition(),
+            (record, all) -> {
+              Subscription old = all.remove(request.getName());
+              if (old != null) {
+                checkMayDelete(old, record, context.access());
+              }
+            });
+    return Refusals.changed(queue.name(), result, "");
+  }
+
+  /// The caller may already lease from the queue or update it.
+  private void checkMayDelete(Subscription subscription, QueueRecord queue, CallAccess access) {
+    if (!access.has(Permission.QUEUE_UPDATE, queue.namespace(), queue.name())) {
+      queues.target("to", subscription.to(), access, false);
+    }
+  }
+
+  private SubscriptionsListResponse list(SubscriptionsListRequest request, RequestContext context) {
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    List<Subscription> subscriptions = SubscriptionChanges.current(service, queue.record());
+    if (subscriptions.isEmpty()) {
+      return SubscriptionsListResponse.getDefaultInstance();
+    }
+    List<SubscriptionsListResponse> parts = partitions.readEach(queue, request, context);
+    return SubscriptionsListResponse.newBuilder()
+        .addAllItems(
+            subscriptions.stream()
+                .map(one -> SubscriptionFields.sum(queue.name(), one, parts))
+                .toList())
+        .build();
+  }
+
+  private SubscriptionsListResponse listIn(
+      ServedQueue queue,
+      PartitionSlot slot,
+      SubscriptionsListRequest request,
+      RequestContext context) {
+    List<SubscriptionCursor> cursors =
+        Refusals.value(
+            slot.index(), queue.call(slot, new Command.Cursors(), deadlines.byDefault(context)));
+    PartitionStats stats = slot.stats();
+    long now = Micros.of(service.clock().instant()) + (stats == null ? 0 : stats.clockOffset());
+    return SubscriptionsListResponse.newBuilder()
+        .addAllItems(
+            cursors.stream().map(cursor -> SubscriptionFields.ofCursor(cursor, now)).toList())
+        .build();
+  }
+}

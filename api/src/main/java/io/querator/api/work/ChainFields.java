@@ -1,0 +1,57 @@
+package io.querator.api.work;
+
+import io.querator.api.field.Timestamps;
+import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.StorageItem;
+import io.querator.storage.item.ItemChain;
+
+/// Copies an [ItemChain] to the messages of the API.
+
+final class ChainFields {
+  private ChainFields() {}
+
+  static void copy(ItemChain chain, QueueLeaseItem.Builder item) {
+    if (chain.equals(ItemChain.NONE)) {
+      return;
+    }
+    StorageItem.Builder fields = StorageItem.newBuilder();
+    copy(chain, fields);
+    item.setParentQueue(fields.getParentQueue())
+        .setParent(fields.getParent())
+        .setStep(fields.getStep())
+        .setMemo(fields.getMemo())
+        .addAllFailures(fields.getFailuresList());
+    if (fields.hasPart()) {
+      item.setPart(fields.getPart());
+    }
+    if (fields.hasParts()) {
+      item.setParts(fields.getParts());
+    }
+  }
+
+  static void copy(ItemChain chain, StorageItem.Builder item) {
+    if (chain.parent() != null) {
+      item.setParentQueue(chain.parent().queue()).setParent(chain.parent().origin());
+    }
+    if (chain.part() != null) {
+      item.setPart(chain.part().number());
+    }
+    ItemChain.Split split = chain.split();
+    if (split != null) {
+      item.setStep(split.step()).setMemo(split.memo());
+      item.getPartsBuilder()
+          .setTotal(split.total())
+          .setCompleted(split.completed())
+          .setFailed(split.failed());
+    }
+    for (ItemChain.Failure failure : chain.failures()) {
+      item.addFailuresBuilder()
+          .setAttempt(failure.attempt())
+          .setAt(Timestamps.of(failure.at()))
+          .setError(failure.error());
+    }
+    if (chain.ending() != null) {
+      item.setResult(chain.ending().result()).setDeadReason(chain.ending().reason());
+    }
+  }
+}

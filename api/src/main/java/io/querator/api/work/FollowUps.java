@@ -1,0 +1,190 @@
+package io.querator.api.work;
+
+import io.querator.api.CallAccess;
+import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
+import io.querator.api.RequestContext;
+import io.querator.api.field.Texts;
+import io.querator.api.quota.Quotas;
+import io.querator.client.Limits;
+import io.querator.client.ReplyCode;
+import io.querator.client.message.QueueDone;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueSplitRequest;
+import io.querator.queue.ItemId;
+import io.querator.queue.chain.Completion;
+import io.querator.queue.chain.FollowUp;
+import io.querator.queue.transfer.TransferTarget;
+import io.querator.service.ServedQueue;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/// Checks and converts the items that a complete or a split sends to queues.
+
+record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
+  /// So many consecutive items without a tenant or group go to the same partition.
+  private static final int RUN_ITEMS = 100;
+
+  static List<String> ids(List<String> plain, List<QueueDone> done) {
+    return done.isEmpty()
+        ? plain
+        : Stream.concat(plain.stream(), done.stream().map(QueueDone::getId)).toList();
+  }
+
+  /// Checks the permissions and quotas for the follow-ups of a complete. The node that has received
+  /// the call does this, because an owner does not know the caller.
+  ///
+  /// @param completed how many items the call completes
+  void authorizeDone(String queue, List<QueueDone> done, int completed, RequestContext context) {
+    if (done.isEmpty() || !context.access().isCheckedHere()) {
+      return;
+    }
+    ServedQueue from = queues.find(queue, context.access());
+    checkCount("then", done.stream().mapToInt(QueueDone::getThenCount).sum());
+    Targets targets = new Targets("then", from, context.access());
+    forEach(done, (one, _) -> one.getThenList().forEach(targets::authorize));
+    targets.checkQuotas(completed);
+  }
+
+  /// Like [#authorizeDone], for the parts of a split.
+  void authorizeParts(QueueSplitRequest request, RequestContext context) {
+    if (context.access().isCheckedHere()) {
+      ServedQueue from = queues.find(request.getQueueName(), context.access());
+      checkCount("parts", request.getPartsCount());
+      Targets targets = new Targets("parts", from, context.access());
+      request.getPartsList().forEach(targets::authorize);
+      targets.checkQuotas(0);
+    }
+  }
+
+  private static void checkCount(String field, int count) {
+    if (count > Limits.FOLLOW_UPS_MAX) {
+      throw Refusals.invalid(field + " is invalid; max_items is 10000 but received " + count);
+    }
+  }
+
+  /// @param ids the parsed result of [#ids]
+  Map<ItemId, Completion> completions(
+      ServedQueue from, List<QueueDone> done, List<ItemId> ids, RequestContext context) {
+    if (done.isEmpty()) {
+      return Map.of();
+    }
+    Targets targets = new Targets("then", from, context.access());
+    Map<ItemId, Completion> completions = new HashMap<>();
+    forEach(
+        done,
+        (one, index) -> {
+          Texts.checkSize("result", one.getResult(), Limits.RESULT_BYTES_MAX);
+          Completion completion =
+              new Completion(
+                  one.getResult(), one.getThenList().stream().map(targets::convert).toList());
+          if (completions.put(ids.get(ids.size() - done.size() + index), completion) != null) {
+            throw Refusals.invalid("done is invalid; '" + one.getId() + "' is listed twice");
+          }
+        });
+    return completions;
+  }
+
+  List<FollowUp> parts(ServedQueue from, List<QueueProduceItem> parts, RequestContext context) {
+    Targets targets = new Targets("parts", from, context.access());
+    List<FollowUp> converted = parts.stream().map(targets::convert).toList();
+    if (converted.stream().anyMatch(part -> part.item().unique() != null)) {
+      throw Refusals.invalid("parts is invalid; a part cannot be unique");
+    }
+    return converted;
+  }
+
+  /// Checks all elements, and throws the first error with the ids of all invalid elements.
+  private static void forEach(List<QueueDone> done, BiConsumer<QueueDone, Integer> check) {
+    ReplyException first = null;
+    List<String> invalid = new ArrayList<>();
+    for (int i = 0; i < done.size(); i++) {
+      try {
+        check.accept(done.get(i), i);
+      } catch (ReplyException e) {
+        if (e.code() == ReplyCode.RETRY_REQUEST) {
+          throw e;
+        }
+        first = first == null ? e : first;
+        invalid.add(done.get(i).getId());
+      }
+    }
+    if (first != null) {
+      Map<String, String> details = new LinkedHashMap<>(first.details());
+      details.put(RefusedIds.DETAIL, String.join(",", invalid));
+      throw new ReplyException(first.code(), first.text(), details);
+    }
+  }
+
+  /// A queue that gets items, and how many it gets.
+  private static final class Target {
+    private final ServedQueue queue;
+    private int items;
+    private int partition;
+
+    private Target(ServedQueue queue) {
+      this.queue = queue;
+    }
+  }
+
+  /// The queues that one call sends items to.
+  private final class Targets {
+    private final String field;
+    private final ServedQueue from;
+    private final CallAccess access;
+    private final ItemHeaders headers = new ItemHeaders("");
+    private final Map<String, Target> byName = new HashMap<>();
+
+    /// Each missing queue is looked up in the catalogue, so one call looks for only one of them.
+    private boolean hasMissed;
+
+    private Targets(String field, ServedQueue from, CallAccess access) {
+      this.field = field;
+      this.from = from;
+      this.access = access;
+    }
+
+    private Target of(QueueProduceItem item) {
+      String name = item.getQueueName().isEmpty() ? from.name() : item.getQueueName();
+      return byName.computeIfAbsent(name, this::find);
+    }
+
+    private Target find(String name) {
+      boolean missedBefore = hasMissed;
+      hasMissed = true;
+      ServedQueue queue = queues.target(field, name, access, !missedBefore);
+      hasMissed = missedBefore;
+      return new Target(queue);
+    }
+
+    private void authorize(QueueProduceItem item) {
+      of(item).items++;
+    }
+
+    private void checkQuotas(int completed) {
+      Map<String, Integer> added = new HashMap<>(Map.of(from.record().namespace(), -completed));
+      byName
+          .values()
+          .forEach(one -> added.merge(one.queue.record().namespace(), one.items, Integer::sum));
+      added.forEach(quotas::checkFollowUps);
+    }
+
+    private FollowUp convert(QueueProduceItem item) {
+      Target target = of(item);
+      if (target.items++ % RUN_ITEMS == 0) {
+        target.partition = target.queue.partitionForFollowUps();
+      }
+      return new FollowUp(
+          new TransferTarget(target.queue.name(), target.partition),
+          target.queue.anchor(),
+          ProduceHandler.newItem(item.toBuilder().clearQueueName().build(), headers, clock));
+    }
+  }
+}

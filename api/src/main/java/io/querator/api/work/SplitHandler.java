@@ -1,0 +1,79 @@
+package io.querator.api.work;
+
+import io.querator.api.CallHandler;
+import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
+import io.querator.api.RequestContext;
+import io.querator.api.field.Deadlines;
+import io.querator.api.field.Durations;
+import io.querator.api.field.RequestTimeout;
+import io.querator.api.field.Texts;
+import io.querator.client.Limits;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueSplitRequest;
+import io.querator.client.message.Reply;
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.chain.FollowUp;
+import io.querator.queue.chain.SplitRequest;
+import io.querator.service.ServedQueue;
+import io.querator.service.browse.ListedItem;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Micros;
+import io.querator.storage.item.ItemFlow;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Handles `queue.split`.
+
+record SplitHandler(
+    QueueLookup queues, Deadlines deadlines, RefusedIds refusedIds, FollowUps followUps)
+    implements CallHandler<QueueSplitRequest, Reply> {
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
+
+  @Override
+  public Reply handle(QueueSplitRequest request, RequestContext context) {
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    PartitionSlot slot = QueueLookup.partition(queue, request.getPartition());
+    long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
+    Texts.checkSize("memo", request.getMemo(), Limits.MEMO_BYTES_MAX);
+    Duration timeout = Durations.delay("timeout", request.getTimeout());
+    if (!request.getTimeout().isEmpty() && timeout.compareTo(TIMEOUT_MIN) < 0) {
+      throw Refusals.invalid("timeout is invalid; cannot be less than '1s'");
+    }
+    var ids = new RefusedIds.Request(queue, slot, "split", deadline);
+    ItemId id = refusedIds.parse(ids, List.of(request.getId())).getFirst();
+    List<FollowUp> parts = followUps.parts(queue, request.getPartsList(), context);
+    checkGroups(ids, id, request.getPartsList());
+    Command.Split command =
+        new Command.Split(id, new SplitRequest(parts, request.getMemo(), Micros.of(timeout)));
+    if (!Refusals.value(slot.index(), queue.complete(slot, command, deadline))) {
+      throw refusedIds.explain(ids, List.of(id));
+    }
+    return Refusals.DONE;
+  }
+
+  /// The item blocks its group while it waits, so a part in that group could never run.
+  private void checkGroups(RefusedIds.Request call, ItemId id, List<QueueProduceItem> parts) {
+    List<ItemFlow> grouped =
+        parts.stream()
+            .filter(part ->
+                part.getQueueName().isEmpty() || part.getQueueName().equals(call.queue().name()))
+            .map(ItemFlows::of)
+            .filter(flow -> !flow.group().isEmpty())
+            .toList();
+    if (grouped.isEmpty()) {
+      return;
+    }
+    Optional<ListedItem> item =
+        Refusals.value(
+            call.slot().index(),
+            refusedIds.items().find(call.queue(), call.slot(), id, call.deadline()));
+    ItemFlow own = item.map(one -> one.item().extra().flow()).orElse(ItemFlow.PLAIN);
+    if (grouped.stream()
+        .anyMatch(part -> part.tenant().equals(own.tenant()) && part.group().equals(own.group()))) {
+      throw Refusals.invalid("parts is invalid; a part cannot wait in the group of its own item");
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.querator.queue.chain;
+
+import io.querator.queue.QueueSettings;
+import io.querator.queue.loop.ItemTotals;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.TransferQueue;
+import io.querator.queue.turn.TurnChanges;
+import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ChainRows;
+import io.querator.storage.state.ChainSummary;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKind;
+import io.querator.storage.state.SubscriptionCursor;
+import io.querator.storage.state.TransferSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a partition remembers about its [ChainRows]. Its size does not depend on the number of kept
+/// items or joins. Owned by the partition loop.
+
+public final class ChainMemory {
+  public final ItemWatches watches = new ItemWatches();
+  public final TransferQueue items;
+  public final TransferQueue reports;
+
+  final Subscriptions subscriptions = new Subscriptions();
+  final KeptSweep keptSweep = new KeptSweep();
+  final JoinSweep joinSweep = new JoinSweep();
+
+  // The fields of ChainSummary.
+  long kept;
+  long keptFrom;
+  long lastKept;
+  long outgoing;
+  long lastJoin;
+  long finishedJoins;
+  long definedAt;
+
+  private final PartitionMemory memory;
+  private boolean inUse;
+  private @Nullable ChainSummary stored;
+  private String waitsFor = "";
+
+  public ChainMemory(PartitionMemory memory, int itemsMax) {
+    this.memory = memory;
+    items = new TransferQueue(TransferSource.OUTGOING, itemsMax);
+    reports = new TransferQueue(TransferSource.REPORTS, itemsMax);
+  }
+
+  /// Reads the stored state. Blocks.
+  public void load(PartitionStore store) {
+    Opened opened = memory.opened();
+    if (!opened.mayHaveState() || !memory.backlogs.hasSubqueues()) {
+      return;
+    }
+    for (StateEntry entry : store.state(opened, StateKind.CHAIN_SUMMARY, "", 1)) {
+      ChainSummary summary = ChainSummary.decode(entry);
+      stored = summary;
+      inUse = true;
+      kept = summary.kept();
+      keptFrom = summary.keptFrom();
+      lastKept = summary.lastKept();
+      outgoing = summary.outgoing();
+      lastJoin = summary.lastJoin();
+      finishedJoins = summary.finishedJoins();
+      definedAt = summary.definedAt();
+      items.load(List.of(), outgoing == 0);
+      reports.load(List.of(), outgoing == 0);
+      subscriptions.load(store, opened);
+    }
+  }
+
+  /// Whether the partition has ever had [ChainRows] or parts. Only then do its turns read the
+  /// `extra` of the items that they move or delete.
+  public boolean isInUse() {
+    return inUse;
+  }
+
+  void use() {
+    inUse = true;
+    // With subqueues, a clear no longer raises the low-water mark of all rows that are not ready.
+    memory.expect(ChainRows.MIN);
+  }
+
+  void writeSummary(TurnChanges changes) {
+    ChainSummary summary =
+        new ChainSummary(kept, keptFrom, lastKept, outgoing, lastJoin, finishedJoins, definedAt);
+    if (!summary.equals(stored)) {
+      stored = summary;
+      changes.putState(summary.encode());
+    }
+  }
+
+  /// Whether an earlier owner knew a newer definition of the queue. Acting on the older one could
+  /// delete kept items too early, or restart a subscription.
+  boolean isOutdated(QueueSettings settings) {
+    return settings.scope().version() < definedAt;
+  }
+
+  /// Records that `queue` does not accept outgoing items now.
+  public void waitsFor(String queue) {
+    waitsFor = queue;
+  }
+
+  /// Records that `queue` has accepted outgoing items.
+  public void delivered(String queue) {
+    if (queue.equals(waitsFor)) {
+      waitsFor = "";
+    }
+  }
+
+  /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].
+  public long nextStep(QueueSettings settings) {
+    if (!inUse) {
+      return settings.keeping().keeps() ? Long.MIN_VALUE : Long.MAX_VALUE;
+    }
+    if (settings.keeping().topic() && !settings.paused() && memory.ready() > 0) {
+      return Long.MIN_VALUE;
+    }
+    long next = joinSweep.nextStep(this);
+    if (isOutdated(settings)) {
+      return next;
+    }
+    next = Math.min(next, keptSweep.nextStep(this, settings));
+    return Math.min(next, subscriptions.nextStep(memory, settings));
+  }
+
+  public List<SubscriptionCursor> cursors() {
+    return subscriptions.cursors();
+  }
+
+  public ChainStats stats(ItemTotals totals) {
+    if (!inUse) {
+      return ChainStats.NONE;
+    }
+    long behind = subscriptions.behindMicros(memory.turnBegan() + memory.clockOffset);
+    return new ChainStats(
+        kept, outgoing, outgoing == 0 ? "" : waitsFor, totals.copied, totals.missed, behind);
+  }
+}

@@ -1,0 +1,138 @@
+package io.querator.queue.chain;
+
+import io.querator.queue.ItemId;
+import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ChainRows;
+import io.querator.storage.item.Due;
+import io.querator.storage.item.DueRange;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.PageLimit;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.JoinRecord;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.LocationRecord;
+import io.querator.storage.state.PartReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Reads kept items, joins and the locations of moved items from the store. All methods block, and
+/// any thread may call them.
+
+public record ChainReader(PartitionStore store, Opened opened) {
+  /// MySQL does not count results towards the size of a page, so the number of rows limits it.
+  private static final PageLimit KEPT_PAGE = new PageLimit(4, 1 << 20);
+
+  private static final int LOCATIONS_PAGE = 8;
+  private static final int RESULTS_AT_ONCE = 50;
+  private static final long RESULTS_BYTES_MAX = 4 << 20;
+
+  /// Returns the oldest kept item whose first id is `origin`.
+  public Optional<StoredItem> kept(ItemId origin) {
+    Due after = new Due(ChainRows.kept(origin.position()), Long.MIN_VALUE);
+    while (true) {
+      List<StoredItem> page = store.subqueue(opened, after, KEPT_PAGE);
+      Optional<StoredItem> found =
+          page.stream().filter(row -> row.extra().origin().equals(origin.toString())).findFirst();
+      if (found.isPresent() || page.isEmpty()) {
+        return found;
+      }
+      after = page.getLast().head().due();
+    }
+  }
+
+  /// Returns where the items are whose first id is `origin`, if they have moved since the queue
+  /// began to keep items, or since they first split.
+  public List<LocationRecord> locations(String origin) {
+    KeyEntry start = LocationRecord.start(origin);
+    List<KeyEntry> page = store.keysAfter(opened, start, LOCATIONS_PAGE);
+    List<KeyEntry> rows = new ArrayList<>(page);
+    while (page.size() == LOCATIONS_PAGE && page.getLast().hash().high() == start.hash().high()) {
+      page = store.keysAfter(opened, page.getLast(), LOCATIONS_PAGE);
+      rows.addAll(page);
+    }
+    return rows.stream()
+        .filter(row -> LocationRecord.isFor(origin, row))
+        .map(LocationRecord::decode)
+        .toList();
+  }
+
+  /// Reads joins in one query.
+  ///
+  /// @param hashes see [JoinRecord#hash]
+  /// @return the rows that exist, by the given hash, even if they are stored under its twin
+  Map<KeyHash, KeyEntry> joins(Set<KeyHash> hashes) {
+    if (hashes.isEmpty()) {
+      return Map.of();
+    }
+    Set<KeyHash> both = new HashSet<>(hashes);
+    hashes.forEach(hash -> both.add(hash.twin()));
+    Map<KeyHash, KeyEntry> rows = new HashMap<>();
+    store
+        .keys(opened, both, KeyEntry.KEPT)
+        .forEach((hash, row) -> rows.put(hashes.contains(hash) ? hash : hash.twin(), row));
+    return rows;
+  }
+
+  /// Returns `rows` with the current counts of their parts.
+  public List<StoredItem> withCounts(List<StoredItem> rows) {
+    return new Joins(this).withCounts(rows);
+  }
+
+  /// Returns one page of the ended parts of an item's last split, in the order of their numbers.
+  ///
+  /// @return empty if the item has ended or split again in the meantime, because the results may
+  ///   then have been deleted
+  public Optional<List<PartReport>> parts(ItemExtra item, int from, int limit) {
+    ItemChain.Split split = item.chain().split();
+    if (split == null || from >= split.total()) {
+      return Optional.of(List.of());
+    }
+    KeyHash hash = JoinRecord.hash(item.origin(), split.join());
+    KeyEntry join = joins(Set.of(hash)).get(hash);
+    if (join == null) {
+      return Optional.empty();
+    }
+    DueRange range = ChainRows.partResults(JoinRecord.decode(join).number(), from);
+    List<PartReport> page = results(store.due(opened, range.after(), range.until(), limit));
+    return joins(Set.of(hash)).isEmpty() ? Optional.empty() : Optional.of(page);
+  }
+
+  private List<PartReport> results(List<ItemHead> heads) {
+    List<PartReport> reports = new ArrayList<>();
+    long bytes = 0;
+    for (int from = 0; from < heads.size(); from += RESULTS_AT_ONCE) {
+      long[] positions =
+          heads.stream()
+              .skip(from)
+              .limit(RESULTS_AT_ONCE)
+              .mapToLong(ItemHead::position)
+              .sorted()
+              .toArray();
+      List<StoredItem> rows = new ArrayList<>(store.items(opened, positions));
+      rows.sort(Comparator.comparing(row -> row.head().due()));
+      for (StoredItem row : rows) {
+        bytes += row.content().payload().length;
+        if (bytes > RESULTS_BYTES_MAX) {
+          return reports;
+        }
+        reports.add(PartReport.decode(row.content()));
+      }
+    }
+    return reports;
+  }
+
+  /// Whether the partition has any of the [ChainRows].
+  public boolean hasRows() {
+    return !store.due(opened, new Due(ChainRows.MIN, Long.MIN_VALUE), ChainRows.MAX, 1).isEmpty();
+  }
+}

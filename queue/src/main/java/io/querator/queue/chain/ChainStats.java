@@ -1,0 +1,30 @@
+package io.querator.queue.chain;
+
+/// The statistics of a partition's kept and outgoing rows, or their sum for several partitions.
+///
+/// @param outgoing the follow-ups, parts, copies and reports that have not been delivered yet
+/// @param waitsFor the name of a queue that did not accept outgoing items, or empty
+/// @param copied the items that subscriptions have copied since this node opened the partition
+/// @param missed likewise, the items that were deleted before a subscription could copy them
+/// @param behindMicros how far the slowest subscription is behind
+public record ChainStats(
+    long kept, long outgoing, String waitsFor, long copied, long missed, long behindMicros) {
+  public static final ChainStats NONE = new ChainStats(0, 0, "", 0, 0, 0);
+
+  public ChainStats plus(ChainStats other) {
+    return other.equals(NONE)
+        ? this
+        : new ChainStats(
+            kept + other.kept,
+            outgoing + other.outgoing,
+            waitsFor.isEmpty() ? other.waitsFor : waitsFor,
+            copied + other.copied,
+            missed + other.missed,
+            Math.max(behindMicros, other.behindMicros));
+  }
+
+  /// Returns the number of rows, which count towards quotas and keep a queue from being empty.
+  public long rows() {
+    return kept + outgoing;
+  }
+}

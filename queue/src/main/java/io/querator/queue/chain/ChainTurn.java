@@ -1,0 +1,243 @@
+package io.querator.queue.chain;
+
+import static java.util.Objects.requireNonNull;
+/// Adds kept items, follow-ups and joins to a turn. Owned by the partition loop; lives for one
+/// turn.
+///
+/// The loop does not cache the first ids of items, or whether they are parts. So [ItemMoves] only
+/// reports which items leave their positions, and [#finish] reads the `extra` of all of them in one
+/// query and writes the consequences. For example, when a part is completed in a queue with `keep`,
+/// its row moves among the kept rows, and a report for its parent is inserted in the same commit.
+///
+/// In a partition that has never used these features, nothing is recorded or read.
+
+import io.querator.queue.Command;
+import io.querator.queue.DropReason;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.TransferTargets;
+import io.querator.queue.turn.IncomingItems;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Move;
+import io.querator.storage.item.PositionRange;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.PartReport;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+public final class ChainTurn {
+  private static final int EXTRAS_MAX = 1_000;
+
+  private final PartitionStore store;
+  private final ItemMoves moves;
+  private final PartitionMemory memory;
+  private final ChainMemory chains;
+
+  /// By the position that the item leaves.
+  private final Map<Long, Departure> departures = new LinkedHashMap<>();
+
+  private final List<PartReport> reports = new ArrayList<>();
+  private @Nullable Joins joins;
+
+  public ChainTurn(PartitionStore store, ItemMoves moves) {
+    this.store = store;
+    this.moves = moves;
+    memory = moves.memory;
+    chains = memory.chains;
+    if (moves.settings.keeping().keeps()) {
+      chains.use();
+    }
+  }
+
+  // What ItemMoves reports. Each method must be called before the change is added to the turn.
+
+  /// Records that an attempt of a leased item has failed.
+  public void failed(ItemHead head, String error) {
+    if (moves.settings.keeping().keeps()) {
+      departure(head).failure = error;
+    }
+  }
+
+  public void moved(ItemHead head, Move move) {
+    chains.watches.changed(head.position());
+    if (chains.isInUse() && !head.isChained()) {
+      departure(head).move = move;
+    }
+  }
+
+  /// Records that an item's row is deleted. Unless the item has [#ended], it counts as removed.
+  public void removed(ItemHead head) {
+    chains.watches.changed(head.position());
+    if (chains.isInUse() && (head.isQueued() || head.isScheduled()) && !head.isCronSchedule()) {
+      Departure departure = departure(head);
+      departure.move = null;
+      if (departure.ending == null) {
+        departure.ending = ItemChain.Ending.REMOVED;
+      }
+    }
+  }
+
+  /// @param error the item's new error, or empty
+  public void ended(ItemHead head, ItemChain.Ending ending, String error) {
+    if (chains.isInUse()) {
+      Departure departure = departure(head);
+      departure.ending = ending;
+      departure.error = error;
+    }
+  }
+
+  public void followUp(ItemHead head, List<FollowUp> then) {
+    if (!then.isEmpty()) {
+      chains.use();
+      departure(head).then = then;
+    }
+  }
+
+  public void split(ItemHead head, SplitRequest request) {
+    chains.use();
+    departure(head).split = request;
+  }
+
+  private Departure departure(ItemHead head) {
+    boolean written = moves.changes.writes(head.position());
+    Move earlier = written ? moves.changes.movedTo(head.position()) : null;
+    Departure departure =
+        departures.computeIfAbsent(
+            earlier == null ? head.position() : earlier.from(),
+            from ->
+                new Departure(
+                    earlier == null
+                        ? head
+                        : moves.rows().heads(new PositionRange(from, from), 1).getFirst()));
+    StoredItem inserted = written ? moves.changes.inserted(head.position()) : null;
+    if (inserted != null) {
+      departure.extra = inserted.extra();
+    }
+    return departure;
+  }
+
+  // Rows of this package
+
+  /// Deletes an outgoing row that its target has stored.
+  public void delivered(ItemHead row) {
+    moves.changes.remove(row.position());
+    new ChainWriter(moves).left(row);
+  }
+
+  /// Gives up outgoing rows that are in no open batch. Follow-ups and parts die, and copies and
+  /// reports are deleted. Blocks.
+  public void undeliverable(List<ItemHead> rows, DropReason reason) {
+    Map<Long, ItemExtra> extras = extras(rows.stream().map(ItemHead::position).toList());
+    ChainWriter writer = new ChainWriter(moves);
+    for (ItemHead row : rows) {
+      ItemChain chain = requireNonNull(extras.get(row.position())).chain();
+      ItemChain.Send send = requireNonNull(chain.send());
+      if (send.copy() || chain.parent() == null) {
+        delivered(row);
+        continue;
+      }
+      moves.deadLetterOutgoing(row, send.queue(), reason);
+      writer.left(row);
+      if (chain.part() != null) {
+        writer.report(
+            chain.parent(), chain.part(), "", ItemChain.Ending.failed(ItemMoves.text(reason)), "");
+      }
+    }
+  }
+
+  /// Adds the follow-ups, parts and copies of an accepted batch.
+  public void arrived(List<Command.NewItem> items, IncomingItems incoming) {
+    if (!chains.isInUse()
+        && items.stream()
+            .anyMatch(item -> ItemExtra.decode(item.content().extra()).chain().part() != null)) {
+      chains.use();
+    }
+    incoming.produce(incoming.behindDueItems(new Command.Produce(items, moves.now, null)));
+  }
+
+  /// Takes a report of an accepted batch.
+  public void arrived(PartReport report) {
+    if (chains.isInUse()) {
+      reports.add(report);
+    }
+  }
+
+  public void deleteKept(ItemHead head) {
+    new ChainWriter(moves).removeKept(head);
+  }
+
+  /// Copies items for subscriptions and deletes old rows, if that is due. Must be called before the
+  /// turn's commands. May block.
+  public void advanceTime(TransferTargets targets) {
+    if (!chains.isInUse()) {
+      return;
+    }
+    if (!chains.isOutdated(moves.settings)) {
+      chains.definedAt = moves.settings.scope().version();
+      chains.subscriptions.step(moves, reader(), targets);
+      chains.keptSweep.step(moves, reader());
+    }
+    chains.joinSweep.step(moves);
+  }
+
+  /// Writes the consequences of everything that was recorded. Must be called once, after the last
+  /// item has moved. May block.
+  ///
+  /// @param wake ends the delay of items whose parts have all ended
+  public void finish(Consumer<List<ItemHead>> wake) {
+    if (!chains.isInUse()) {
+      return;
+    }
+    if (!reports.isEmpty()) {
+      wake.accept(new PartArrivals(moves, joins()).add(reports));
+    }
+    List<Long> unread =
+        departures.entrySet().stream()
+            .filter(one -> one.getValue().extra == null)
+            .map(Map.Entry::getKey)
+            .toList();
+    extras(unread)
+        .forEach((position, extra) -> requireNonNull(departures.get(position)).extra = extra);
+    new DepartureEffects(moves, reader(), joins()).write(departures.values());
+    joins().write(moves.changes);
+    chains.writeSummary(moves.changes);
+  }
+
+  /// Returns items that are being leased, with the counts of their parts. May block.
+  public List<StoredItem> withCounts(List<StoredItem> items) {
+    return joins().withCounts(items);
+  }
+
+  private Map<Long, ItemExtra> extras(List<Long> positions) {
+    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().toArray();
+    Map<Long, ItemExtra> extras = new HashMap<>();
+    for (int from = 0; from < sorted.length; from += EXTRAS_MAX) {
+      long[] page = Arrays.copyOfRange(sorted, from, Math.min(sorted.length, from + EXTRAS_MAX));
+      Map<Long, byte[]> stored = store.extras(memory.opened(), page);
+      for (long position : page) {
+        extras.put(position, ItemExtra.decode(stored.get(position)));
+      }
+    }
+    return extras;
+  }
+
+  private ChainReader reader() {
+    return new ChainReader(store, memory.opened());
+  }
+
+  private Joins joins() {
+    if (joins == null) {
+      joins = new Joins(reader());
+    }
+    return joins;
+  }
+}

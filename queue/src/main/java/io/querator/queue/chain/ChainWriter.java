@@ -1,0 +1,89 @@
+package io.querator.queue.chain;
+
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.TransferQueue;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.Micros;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Position;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.PartReport;
+import java.time.Instant;
+
+/// Inserts and deletes [ChainRows], and keeps their counts. Owned by the partition loop; lives for
+/// one turn.
+
+record ChainWriter(ItemMoves moves) {
+  /// The expiry time of rows that do not expire: the start of the year 9999.
+  static final long NO_EXPIRY = Micros.of(Instant.parse("9999-01-01T00:00:00Z"));
+
+  /// Adds a follow-up, part or copy that is to be sent to another queue.
+  ItemHead send(ItemContent content, long expireAt) {
+    return send(moves.memory.chains.items, content, expireAt);
+  }
+
+  /// Reports the end of a part to its parent.
+  ///
+  /// @param origin the first id of the part, or empty if it never reached its queue
+  void report(
+      ItemChain.Parent parent,
+      ItemChain.Part part,
+      String origin,
+      ItemChain.Ending ending,
+      String error) {
+    PartReport report =
+        new PartReport(parent.origin(), part.join(), part.number(), origin, ending, error);
+    ItemChain.Send send = new ItemChain.Send(parent.queue(), part.partition(), 0, 0, null, false);
+    ItemExtra extra = ItemExtra.NONE.with(ItemChain.sent(null, null, send));
+    send(moves.memory.chains.reports, report.encode().with(extra), NO_EXPIRY);
+  }
+
+  private ItemHead send(TransferQueue queue, ItemContent content, long expireAt) {
+    ItemHead head = insert(queue.source().dueAt(), content, moves.now, expireAt, 0);
+    queue.add(head);
+    moves.memory.chains.outgoing++;
+    return head;
+  }
+
+  /// Records that an outgoing row has been deleted or dead-lettered.
+  void left(ItemHead outgoing) {
+    moves.memory.chains.outgoing--;
+    moves.memory.chains.subscriptions.delivered(outgoing.position());
+  }
+
+  /// Records that this turn writes a kept row at `position`.
+  void kept(long position) {
+    ChainMemory chains = moves.memory.chains;
+    long number = Position.number(position);
+    if (chains.kept++ == 0) {
+      chains.keptFrom = number;
+      chains.keptSweep.oldestEndedAt(moves.now);
+    }
+    chains.keptFrom = Math.min(chains.keptFrom, number);
+    chains.lastKept = Math.max(chains.lastKept, number);
+  }
+
+  void removeKept(ItemHead head) {
+    moves.changes.remove(head.position());
+    moves.memory.chains.kept--;
+  }
+
+  ItemHead insert(long dueAt, ItemContent content, long createdAt, long expireAt, int attempts) {
+    PartitionMemory memory = moves.memory;
+    ItemHead head =
+        new ItemHead(
+            memory.nextNotReady(),
+            memory.placedAt(moves.now),
+            createdAt,
+            expireAt,
+            dueAt,
+            attempts,
+            0,
+            "");
+    moves.changes.insert(new StoredItem(head, content));
+    return head;
+  }
+}

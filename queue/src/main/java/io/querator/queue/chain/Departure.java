@@ -1,0 +1,47 @@
+package io.querator.queue.chain;
+
+import static java.util.Objects.requireNonNull;
+/// An item that leaves its position in the current turn, because it moves, ends or is deleted.
+
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Move;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+final class Departure {
+  /// The row as it was before the turn, or as the turn has inserted it.
+  final ItemHead head;
+
+  /// The item's `extra` at that position, or null until it has been read.
+  @Nullable ItemExtra extra;
+
+  /// Null if the row is deleted.
+  @Nullable Move move;
+
+  /// Null if the item stays in the queue.
+  ItemChain.@Nullable Ending ending;
+
+  /// The error of the attempt that has just failed, or null if none has.
+  @Nullable String failure;
+
+  /// The error that the item has from now on, or empty if it keeps its last error.
+  String error = "";
+
+  List<FollowUp> then = List.of();
+  @Nullable SplitRequest split;
+
+  Departure(ItemHead head) {
+    this.head = head;
+  }
+
+  ItemExtra extra() {
+    return requireNonNull(extra, "extra");
+  }
+
+  /// Whether the item's join, if it has one, is no longer needed.
+  boolean leavesJoin() {
+    return ending != null || split != null;
+  }
+}

@@ -1,0 +1,69 @@
+package io.querator.queue.chain;
+
+import static java.util.Objects.requireNonNull;
+/// An item that a complete or a split sends to a queue.
+///
+/// @param anchor the key of that queue's partition 0
+
+import io.querator.queue.Command;
+import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.transfer.TransferTarget;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+public record FollowUp(TransferTarget target, PartitionKey anchor, Command.NewItem item) {
+  static long bytes(List<FollowUp> items) {
+    return items.stream().mapToLong(one -> one.item.content().sizeBytes()).sum();
+  }
+
+  /// Returns the content of the row in which the item waits to be sent.
+  ItemContent outgoing(ItemChain.Parent parent, ItemChain.@Nullable Part part) {
+    ItemChain.Send send =
+        new ItemChain.Send(
+            target.queue(),
+            anchor.bits(),
+            target.partition(),
+            item.enqueueAt(),
+            stored(item.unique()),
+            false);
+    ItemContent content = item.content();
+    return content.with(ItemExtra.decode(content.extra()).with(ItemChain.sent(parent, part, send)));
+  }
+
+  /// Returns the item that the target queue adds for an outgoing row.
+  public static Command.NewItem arrived(ItemContent outgoing) {
+    ItemExtra extra = ItemExtra.decode(outgoing.extra());
+    ItemChain.Send send = requireNonNull(extra.chain().send(), "send");
+    return new Command.NewItem(
+        outgoing.with(extra.with(extra.chain().arrived())),
+        send.enqueueAt(),
+        unique(send.unique()));
+  }
+
+  private static ItemChain.@Nullable Dedup stored(@Nullable Unique unique) {
+    return unique == null
+        ? null
+        : new ItemChain.Dedup(
+            unique.during().name().toLowerCase(Locale.ROOT),
+            unique.windowMicros(),
+            unique.replace(),
+            unique.maxDelayMicros(),
+            unique.partitionKey());
+  }
+
+  private static @Nullable Unique unique(ItemChain.@Nullable Dedup stored) {
+    return stored == null
+        ? null
+        : new Unique(
+            Unique.While.valueOf(stored.during().toUpperCase(Locale.ROOT)),
+            stored.windowMicros(),
+            stored.replace(),
+            stored.maxDelayMicros(),
+            stored.partitionKey());
+  }
+}

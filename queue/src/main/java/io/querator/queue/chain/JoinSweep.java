@@ -1,0 +1,53 @@
+package io.querator.queue.chain;
+
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.item.ChainRows;
+import io.querator.storage.item.DueRange;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.FinishedJoinRecord;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyKind;
+import java.util.List;
+
+/// Deletes the results of parts after their parent has ended or split again. Owned by the partition
+/// loop.
+
+final class JoinSweep {
+  private static final int JOINS_MAX = 250;
+
+  /// The pause when nothing is left, so that the results of small joins are deleted in batches.
+  private static final long PAUSE_MICROS = 1_000_000;
+
+  private long notBefore;
+
+  long nextStep(ChainMemory chains) {
+    return chains.finishedJoins == 0 ? Long.MAX_VALUE : notBefore;
+  }
+
+  /// Deletes one page of rows if that is due. Blocks in that case.
+  void step(ItemMoves moves) {
+    ChainMemory chains = moves.memory.chains;
+    if (moves.now < nextStep(chains)) {
+      return;
+    }
+    List<KeyEntry> joins =
+        moves.rows().keysAfter(KeyKind.FINISHED_JOIN.start(), JOINS_MAX).stream()
+            .filter(FinishedJoinRecord::is)
+            .toList();
+    List<DueRange> ranges =
+        joins.stream()
+            .map(key -> ChainRows.partResults(FinishedJoinRecord.decode(key).join(), 0))
+            .toList();
+    int each = Math.max(2, moves.memory.limits.chunkItems() / Math.max(1, joins.size()));
+    List<List<ItemHead>> pages = moves.rows().firsts(ranges, each);
+    for (int i = 0; i < joins.size(); i++) {
+      pages.get(i).forEach(row -> moves.changes.remove(row.position()));
+      if (pages.get(i).size() < each) {
+        moves.changes.removeKey(joins.get(i).hash());
+        chains.finishedJoins--;
+      }
+    }
+    notBefore =
+        joins.isEmpty() || chains.finishedJoins == 0 ? moves.now + PAUSE_MICROS : Long.MIN_VALUE;
+  }
+}

@@ -1,0 +1,102 @@
+package io.querator.queue.chain;
+
+import static java.util.Objects.requireNonNull;
+/// The [JoinRecord]s that one turn reads and changes. Each is written once, at the end.
+
+import io.querator.queue.turn.TurnChanges;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.JoinRecord;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+final class Joins {
+  private final ChainReader reader;
+  private final Set<KeyHash> asked = new HashSet<>();
+  private final Map<KeyHash, KeyEntry> stored = new HashMap<>();
+  private final Map<KeyHash, JoinRecord> current = new HashMap<>();
+  private final Set<KeyHash> changed = new LinkedHashSet<>();
+
+  Joins(ChainReader reader) {
+    this.reader = reader;
+  }
+
+  /// Returns the hash of the join of an item's last split, or null if it has none.
+  static @Nullable KeyHash of(ItemExtra item) {
+    ItemChain.Split split = item.chain().split();
+    return split == null || split.total() == 0 || item.chain().ending() != null
+        ? null
+        : JoinRecord.hash(item.origin(), split.join());
+  }
+
+  /// Reads the joins that are not known yet. Blocks.
+  void prefetch(Stream<KeyHash> hashes) {
+    Map<KeyHash, KeyEntry> rows =
+        reader.joins(hashes.filter(asked::add).collect(Collectors.toSet()));
+    stored.putAll(rows);
+    rows.forEach((hash, row) -> current.put(hash, JoinRecord.decode(row)));
+  }
+
+  /// Returns a join that was prefetched or put, or null if it does not exist.
+  @Nullable JoinRecord get(KeyHash hash) {
+    return current.get(hash);
+  }
+
+  void put(KeyHash hash, JoinRecord join) {
+    asked.add(hash);
+    current.put(hash, join);
+    changed.add(hash);
+  }
+
+  @Nullable JoinRecord remove(KeyHash hash) {
+    changed.add(hash);
+    return current.remove(hash);
+  }
+
+  void write(TurnChanges changes) {
+    for (KeyHash hash : changed) {
+      KeyEntry before = stored.get(hash);
+      JoinRecord after = current.get(hash);
+      if (before != null) {
+        changes.removeKey(before.hash());
+      }
+      if (after != null) {
+        changes.addKey(after.encode(before == null ? hash : before.hash().twin()));
+      }
+    }
+  }
+
+  /// Returns `rows` with the current counts of their parts. Blocks if one of them has split.
+  List<StoredItem> withCounts(List<StoredItem> rows) {
+    prefetch(rows.stream().flatMap(row -> Stream.ofNullable(hashOf(row))));
+    return current.isEmpty() ? rows : rows.stream().map(this::withCounts).toList();
+  }
+
+  private static @Nullable KeyHash hashOf(StoredItem row) {
+    return ItemChain.mayHaveSplit(row.content().extra()) ? of(row.extra()) : null;
+  }
+
+  private StoredItem withCounts(StoredItem row) {
+    KeyHash hash = hashOf(row);
+    JoinRecord join = hash == null ? null : current.get(hash);
+    if (join == null) {
+      return row;
+    }
+    ItemExtra extra = row.extra();
+    return new StoredItem(row.head(), row.content().with(extra.with(counted(extra.chain(), join))));
+  }
+
+  static ItemChain counted(ItemChain chain, JoinRecord join) {
+    return chain.with(requireNonNull(chain.split()).withCounts(join.completed(), join.failed()));
+  }
+}

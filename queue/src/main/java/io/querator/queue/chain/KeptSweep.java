@@ -1,0 +1,62 @@
+package io.querator.queue.chain;
+
+import io.querator.queue.QueueSettings;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.Micros;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Position;
+import io.querator.storage.item.PositionRange;
+import java.util.List;
+
+/// Deletes kept items when their time is over. Their positions are in the order in which they
+/// ended, so the sweep only reads the oldest rows. Owned by the partition loop.
+
+final class KeptSweep {
+  /// The pause after a page that was not full, so that rows are deleted in batches.
+  private static final long PAUSE_MICROS = 1_000_000;
+
+  /// A lower bound for the time at which the oldest kept item has ended, by the loop's clock.
+  private long oldestEndedAt;
+
+  private long notBefore = Long.MIN_VALUE;
+
+  void oldestEndedAt(long time) {
+    oldestEndedAt = time;
+  }
+
+  long nextStep(ChainMemory chains, QueueSettings settings) {
+    return chains.kept == 0
+        ? Long.MAX_VALUE
+        : Math.max(notBefore, oldestEndedAt + Micros.of(settings.keeping().keep()));
+  }
+
+  /// Deletes one page of rows if that is due. Blocks in that case.
+  void step(ItemMoves moves, ChainReader reader) {
+    PartitionMemory memory = moves.memory;
+    ChainMemory chains = memory.chains;
+    if (moves.now < nextStep(chains, moves.settings)) {
+      return;
+    }
+    long endedBy = moves.now + memory.clockOffset - Micros.of(moves.settings.keeping().keep());
+    PositionRange range =
+        new PositionRange(Position.notReady(chains.keptFrom), Position.notReady(chains.lastKept));
+    List<ItemHead> page = moves.rows().heads(range, memory.limits.chunkItems());
+    List<ItemHead> old =
+        page.stream().takeWhile(row -> !row.isKept() || row.placedAt() <= endedBy).toList();
+    boolean more = old.size() == memory.limits.chunkItems();
+    if (!old.isEmpty()) {
+      long last = Position.number(old.getLast().position());
+      long passed = chains.subscriptions.skipUpTo(last, moves, reader);
+      old.stream()
+          .filter(row -> row.isKept() && Position.number(row.position()) <= passed)
+          .forEach(new ChainWriter(moves)::removeKept);
+      chains.keptFrom = Math.max(chains.keptFrom, passed + 1);
+      more |= passed < last;
+    }
+    if (!more && old.size() < page.size()) {
+      oldestEndedAt = page.get(old.size()).placedAt() - memory.clockOffset;
+    }
+    notBefore = more ? Long.MIN_VALUE : moves.now + PAUSE_MICROS;
+  }
+}

@@ -1,0 +1,330 @@
+package io.querator.queue.chain;
+
+import static java.util.Objects.requireNonNull;
+/// Copies a partition's kept items for the queue's subscriptions. Owned by the partition loop.
+///
+/// Each subscription has a cursor. One turn writes a page of copies as outgoing rows together with
+/// the cursor's new place, so every item is copied once. The next page follows when the last copy
+/// has been delivered. A target that is unavailable therefore costs one page of rows.
+
+import io.querator.queue.QueueSettings;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.TransferTargets;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnChanges;
+import io.querator.storage.Micros;
+import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.catalog.Subscription;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.PageLimit;
+import io.querator.storage.item.Position;
+import io.querator.storage.item.PositionRange;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.StateKind;
+import io.querator.storage.state.SubscriptionCursor;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+final class Subscriptions {
+  /// MySQL does not count results towards the size of a page, so the number of rows limits it too.
+  private static final PageLimit PAGE = new PageLimit(500, 4 << 20);
+
+  /// Once a turn has copied this much, the other subscriptions wait for the next turn.
+  private static final long TURN_BYTES = 4 << 20;
+
+  private static final long RETRY_MICROS = 1_000_000;
+  private static final long WARNING_MICROS = 60_000_000;
+  private static final Logger log = LoggerFactory.getLogger(Subscriptions.class);
+
+  /// By the id of the subscription.
+  private final Map<Long, Cursor> cursors = new HashMap<>();
+
+  private long warnedAt;
+
+  /// A [SubscriptionCursor] that can be changed.
+  private static final class Cursor {
+    private final long id;
+    private long after;
+    private long pending;
+    private long copied;
+    private long missed;
+    private long behindSince;
+    private boolean ended;
+    private long retryAt = Long.MIN_VALUE;
+
+    private Cursor(SubscriptionCursor stored) {
+      id = stored.id();
+      after = stored.after();
+      pending = stored.pending();
+      copied = stored.copied();
+      missed = stored.missed();
+      behindSince = stored.behindSince();
+      ended = stored.ended();
+    }
+
+    private SubscriptionCursor record() {
+      return new SubscriptionCursor(id, after, pending, copied, missed, behindSince, ended);
+    }
+  }
+
+  /// Reads the cursors. Blocks.
+  void load(PartitionStore store, Opened opened) {
+    store.state(opened, StateKind.SUBSCRIPTION_CURSOR, "", PartitionStore.STATE_PAGE_MAX).stream()
+        .map(SubscriptionCursor::decode)
+        .forEach(stored -> cursors.put(stored.id(), new Cursor(stored)));
+    long[] pending =
+        cursors.values().stream()
+            .mapToLong(cursor -> cursor.pending)
+            .filter(at -> at != 0)
+            .sorted()
+            .toArray();
+    if (pending.length > 0) {
+      List<Long> waiting = store.heads(opened, pending).stream().map(ItemHead::position).toList();
+      Arrays.stream(pending).filter(at -> !waiting.contains(at)).forEach(this::delivered);
+    }
+  }
+
+  List<SubscriptionCursor> cursors() {
+    return cursors.values().stream().map(Cursor::record).toList();
+  }
+
+  /// Records that the outgoing row at `position` is gone.
+  void delivered(long position) {
+    for (Cursor cursor : cursors.values()) {
+      if (cursor.pending == position) {
+        cursor.pending = 0;
+      }
+    }
+  }
+
+  /// @param now by the database's clock
+  long behindMicros(long now) {
+    long behind = 0;
+    for (Cursor cursor : cursors.values()) {
+      behind = cursor.behindSince == 0 ? behind : Math.max(behind, now - cursor.behindSince);
+    }
+    return behind;
+  }
+
+  long nextStep(PartitionMemory memory, QueueSettings settings) {
+    long next = Long.MAX_VALUE;
+    for (Subscription subscription : settings.keeping().subscriptions()) {
+      Cursor cursor = cursors.get(subscription.id());
+      next =
+          Math.min(next, cursor == null ? Long.MIN_VALUE : nextStep(subscription, cursor, memory));
+    }
+    return next;
+  }
+
+  private static long nextStep(Subscription subscription, Cursor cursor, PartitionMemory memory) {
+    if (cursor.ended) {
+      return Long.MAX_VALUE;
+    }
+    if (cursor.after < memory.chains.lastKept) {
+      return cursor.pending == 0 ? cursor.retryAt : Long.MAX_VALUE;
+    }
+    return subscription.until() == null ? Long.MAX_VALUE : until(subscription) - memory.clockOffset;
+  }
+
+  private static long until(Subscription subscription) {
+    return subscription.until() == null ? Long.MAX_VALUE : Micros.of(subscription.until());
+  }
+
+  /// Creates and deletes cursors as the queue's definition says, and copies the next pages. May
+  /// block.
+  void step(ItemMoves moves, ChainReader reader, TransferTargets targets) {
+    List<Subscription> subscriptions = moves.settings.keeping().subscriptions();
+    if (subscriptions.isEmpty() && cursors.isEmpty()) {
+      return;
+    }
+    removeOthers(subscriptions, moves.changes);
+    Pages pages = new Pages(moves.memory.chains, reader);
+    for (Subscription subscription : subscriptions) {
+      Cursor known = cursors.get(subscription.id());
+      SubscriptionCursor before = known == null ? null : known.record();
+      Cursor cursor = known == null ? start(subscription, moves) : known;
+      if (cursor.after < moves.memory.chains.lastKept && cursor.behindSince == 0 && !cursor.ended) {
+        cursor.behindSince = moves.now + moves.memory.clockOffset;
+      }
+      if (nextStep(subscription, cursor, moves.memory) <= moves.now && pages.bytes < TURN_BYTES) {
+        copy(subscription, cursor, pages, moves, targets);
+      }
+      if (!cursor.record().equals(before)) {
+        moves.changes.putState(cursor.record().encode());
+      }
+    }
+  }
+
+  private void removeOthers(List<Subscription> subscriptions, TurnChanges changes) {
+    Set<Long> wanted = subscriptions.stream().map(Subscription::id).collect(Collectors.toSet());
+    cursors.values().stream()
+        .filter(cursor -> !wanted.contains(cursor.id))
+        .forEach(cursor -> changes.deleteState(cursor.record().key()));
+    cursors.keySet().retainAll(wanted);
+  }
+
+  /// Creates a cursor before the first row that has ended at or after the subscription's start.
+  private Cursor start(Subscription subscription, ItemMoves moves) {
+    ChainMemory chains = moves.memory.chains;
+    long since =
+        subscription.since() == null
+            ? Micros.of(subscription.createdAt()) + moves.memory.clockOffset
+            : Micros.of(subscription.since());
+    long high = chains.lastKept + 1;
+    long low = chains.kept == 0 ? high : chains.keptFrom;
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      List<ItemHead> first =
+          moves
+              .rows()
+              .heads(new PositionRange(Position.notReady(middle), Position.notReady(high - 1)), 1);
+      if (first.isEmpty() || first.getFirst().placedAt() >= since) {
+        high = middle;
+      } else {
+        low = Position.number(first.getFirst().position()) + 1;
+      }
+    }
+    Cursor cursor =
+        new Cursor(new SubscriptionCursor(subscription.id(), low - 1, 0, 0, 0, 0, false));
+    cursors.put(cursor.id, cursor);
+    return cursor;
+  }
+
+  private static void copy(
+      Subscription subscription,
+      Cursor cursor,
+      Pages pages,
+      ItemMoves moves,
+      TransferTargets targets) {
+    long lastKept = moves.memory.chains.lastKept;
+    if (cursor.after < lastKept) {
+      int partition =
+          targets.partitionForCopies(subscription.to(), new PartitionKey(subscription.anchor()));
+      if (partition < 0) {
+        cursor.retryAt = moves.now + RETRY_MICROS;
+        return;
+      }
+      ItemChain.Send send =
+          new ItemChain.Send(subscription.to(), subscription.anchor(), partition, 0, null, true);
+      for (StoredItem row : advance(subscription, cursor, pages, lastKept)) {
+        ItemContent copy = copyOf(row, moves.settings.queue(), send);
+        cursor.pending = new ChainWriter(moves).send(copy, ChainWriter.NO_EXPIRY).position();
+        cursor.copied++;
+        moves.totals.copied++;
+        pages.bytes += copy.sizeBytes();
+      }
+    }
+    cursor.ended |=
+        cursor.after >= lastKept && moves.now + moves.memory.clockOffset >= until(subscription);
+  }
+
+  private static ItemContent copyOf(StoredItem row, String queue, ItemChain.Send send) {
+    ItemExtra extra = row.extra();
+    ItemFlow flow = extra.flow();
+    return row.content()
+        .with(
+            ItemExtra.of(extra.headers())
+                .with(new ItemFlow(flow.priority(), flow.tenant(), flow.group()))
+                .with(extra.attributes())
+                .with(ItemChain.sent(new ItemChain.Parent(queue, extra.origin()), null, send)));
+  }
+
+  /// Moves a cursor forward by one page, but not beyond the position number `last`.
+  ///
+  /// @return the items that the cursor has passed and that the subscription selects
+  private static List<StoredItem> advance(
+      Subscription subscription, Cursor cursor, Pages pages, long last) {
+    List<StoredItem> page = pages.between(cursor.after, last);
+    List<StoredItem> passed =
+        page.stream()
+            .takeWhile(row -> !row.head().isKept() || row.head().placedAt() < until(subscription))
+            .toList();
+    cursor.ended = passed.size() < page.size();
+    cursor.after = page.isEmpty() ? last : Position.number(page.getLast().position());
+    if (cursor.ended || cursor.after >= pages.chains.lastKept) {
+      cursor.behindSince = 0;
+    } else if (!page.isEmpty()) {
+      cursor.behindSince = page.getLast().head().placedAt();
+    }
+    return passed.stream().filter(row -> selects(subscription, row)).toList();
+  }
+
+  private static boolean selects(Subscription subscription, StoredItem row) {
+    return row.head().isKept()
+        && (subscription.since() == null
+            || row.head().placedAt() >= Micros.of(subscription.since()))
+        && subscription.matches(row.content().kind())
+        && requireNonNull(row.extra().chain().ending()).isCompleted();
+  }
+
+  /// Moves the cursors that are before the position number `last` towards it, because those rows
+  /// are about to be deleted. The items that they pass count as missed. May block.
+  ///
+  /// @return the position number up to which all cursors have passed the rows, at most `last`
+  long skipUpTo(long last, ItemMoves moves, ChainReader reader) {
+    long passed = last;
+    Pages pages = new Pages(moves.memory.chains, reader);
+    for (Subscription subscription : moves.settings.keeping().subscriptions()) {
+      Cursor cursor = requireNonNull(cursors.get(subscription.id()));
+      if (cursor.ended || cursor.after >= last) {
+        continue;
+      }
+      int missed = advance(subscription, cursor, pages, last).size();
+      cursor.missed += missed;
+      moves.totals.missed += missed;
+      moves.changes.putState(cursor.record().encode());
+      passed = cursor.ended ? passed : Math.min(passed, cursor.after);
+      if (missed > 0 && moves.now - warnedAt > WARNING_MICROS) {
+        warnedAt = moves.now;
+        log.atWarn()
+            .addKeyValue("queue", moves.settings.queue())
+            .addKeyValue("subscription", subscription.name())
+            .addKeyValue("missed", cursor.missed)
+            .log(
+                "a subscription is so far behind that kept items are deleted before it copies them");
+      }
+    }
+    return passed;
+  }
+
+  /// Reads pages of rows for one turn. Cursors at the same place share the last page.
+  private static final class Pages {
+    private final ChainMemory chains;
+    private final ChainReader reader;
+    private @Nullable PositionRange range;
+    private List<StoredItem> rows = List.of();
+
+    /// The size of the copies that the turn has written.
+    private long bytes;
+
+    private Pages(ChainMemory chains, ChainReader reader) {
+      this.chains = chains;
+      this.reader = reader;
+    }
+
+    /// Returns the first rows after the position number `after`, up to and including `last`.
+    private List<StoredItem> between(long after, long last) {
+      PositionRange wanted =
+          new PositionRange(
+              Position.notReady(Math.max(after + 1, chains.keptFrom)), Position.notReady(last));
+      if (!wanted.equals(range)) {
+        range = wanted;
+        rows = wanted.isEmpty() ? List.of() : reader.store().items(reader.opened(), wanted, PAGE);
+      }
+      return rows;
+    }
+  }
+}

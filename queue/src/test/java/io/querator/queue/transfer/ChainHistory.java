@@ -1,0 +1,599 @@
+package io.querator.queue.transfer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.Command;
+import io.querator.queue.DatabaseClocks;
+import io.querator.queue.ItemId;
+import io.querator.queue.LeasedItem;
+import io.querator.queue.LoopHarness;
+import io.querator.queue.ManualClock;
+import io.querator.queue.Outcome;
+import io.querator.queue.PartitionContext;
+import io.querator.queue.PartitionLimits;
+import io.querator.queue.QueueSettings;
+import io.querator.queue.TurnObserver;
+import io.querator.queue.chain.Completion;
+import io.querator.queue.chain.FollowUp;
+import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.flow.affinity.Layout;
+import io.querator.queue.memory.LeaseBudget;
+import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.transfer.ChainLedger.Effect;
+import io.querator.queue.waiting.Waiter;
+import io.querator.storage.Batch;
+import io.querator.storage.CommitResult;
+import io.querator.storage.Faults;
+import io.querator.storage.FaultyPartitionStore;
+import io.querator.storage.Micros;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.catalog.KeepRule;
+import io.querator.storage.catalog.QueueDefinition.Flow;
+import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.catalog.Subscription;
+import io.querator.storage.item.ChainRows;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Move;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.item.Subqueue;
+import io.querator.storage.memory.MemoryPartitionStore;
+import io.querator.storage.setting.ByteSize;
+import io.querator.storage.state.ChainSummary;
+import io.querator.storage.state.KeyKind;
+import io.querator.storage.state.LocationRecord;
+import io.querator.storage.state.StateChanges;
+import io.querator.storage.state.StateKind;
+import io.querator.storage.state.SubscriptionCursor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+
+/// One random history of workers that complete with follow-ups and split, in several queues on real
+/// partition loops. Commits fail, messages get lost or arrive late, owners are replaced, and queues
+/// are cleared, paused, repartitioned and deleted.
+final class ChainHistory {
+  static final String DEAD = "dead";
+  static final String COPIES = "copies";
+
+  /// Keeps its items, and has a subscription.
+  private static final String KEEPING = "keeping";
+
+  private static final String PLAIN = "plain";
+  private static final String TOPIC = "topic";
+
+  /// Is deleted and created again, and has no workers.
+  private static final String DOOMED = "doomed";
+
+  private static final String COPIED_KIND = "order.paid";
+  private static final Duration LEASE = Duration.ofSeconds(8);
+  private static final Duration LONG = Duration.ofDays(300);
+  private static final ByteSize MIB = new ByteSize(1 << 20);
+
+  /// A fault that a history plants, to show that its checks notice.
+  enum Defect {
+    NONE,
+
+    /// A target declines a cancelled batch without storing a receipt.
+    REFUSALS_NOT_STORED,
+
+    /// The result of a part is counted but not stored.
+    PART_RESULTS_LOST,
+
+    /// A moved item cannot be found by its first id.
+    LOCATIONS_LOST,
+
+    /// A subscription's cursor is not stored with its copies.
+    CURSORS_LOST,
+
+    /// The counts are not stored with the rows.
+    SUMMARY_LOST
+  }
+
+  private record Held(SimulatedPartition partition, LeasedItem item) {}
+
+  final ChainLedger ledger = new ChainLedger();
+
+  private final SplittableRandom random;
+  private final Defect defect;
+  private final ManualClock clock = new ManualClock();
+  private final MemoryPartitionStore truth = new MemoryPartitionStore(clock);
+  private final FaultyPartitionStore store;
+  private final List<Runnable> background = new ArrayList<>();
+  private final SimulatedNetwork network;
+  private final PartitionContext context;
+  private final Map<PartitionKey, String> queueOf = new HashMap<>();
+  private final Map<String, QueueSettings> settings = new HashMap<>();
+  private final List<Held> held = new ArrayList<>();
+  private final Duration keep;
+
+  /// The payloads of the kept items that a subscription selects.
+  private final Set<String> selected = new HashSet<>();
+
+  private int names;
+
+  ChainHistory(long seed, Defect defect) {
+    this.defect = defect;
+    random = new SplittableRandom(seed);
+    network =
+        new SimulatedNetwork(
+            random.split(),
+            defect == Defect.REFUSALS_NOT_STORED
+                ? TransferHistory.Defect.REFUSALS_NOT_STORED
+                : TransferHistory.Defect.NONE,
+            () -> {});
+    network.supportsBatches = true;
+    store = new FaultyPartitionStore(observed(), faults(random.nextDouble(0.05)), _ -> false);
+    PartitionLimits limits =
+        new PartitionLimits(
+            5_000,
+            MIB,
+            10_000,
+            MIB,
+            100,
+            MIB,
+            100,
+            MIB,
+            random.nextInt(1, 20),
+            MIB,
+            random.nextInt(1, 20),
+            1);
+    context =
+        new PartitionContext(
+            clock,
+            new DatabaseClocks(clock, Duration.ZERO),
+            limits,
+            new LeaseBudget(100_000),
+            new MemoryBudget(1 << 28),
+            background::add,
+            network,
+            TurnObserver.NONE,
+            random.split());
+    keep = Duration.ofSeconds(random.nextBoolean() ? 15 : 3_600);
+    Duration expire = random.nextBoolean() ? LONG : Duration.ofSeconds(20);
+    create(DEAD, LONG, KeepRule.NONE);
+    create(COPIES, LONG, KeepRule.NONE);
+    create(DOOMED, LONG, KeepRule.NONE);
+    create(PLAIN, expire, KeepRule.NONE);
+    Subscription subscription =
+        new Subscription(
+            1,
+            COPIES,
+            COPIES,
+            anchor(COPIES).bits(),
+            List.of("order.*"),
+            clock.instant(),
+            null,
+            null);
+    create(KEEPING, expire, new KeepRule(keep, false, List.of(subscription)));
+    create(TOPIC, LONG, new KeepRule(keep, true, List.of(subscription)));
+  }
+
+  /// Returns the store with its commits observed, and with the planted defect.
+  private PartitionStore observed() {
+    return (PartitionStore)
+        Proxy.newProxyInstance(
+            PartitionStore.class.getClassLoader(),
+            new Class<?>[] {PartitionStore.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("commit")) {
+                return ((List<?>) arguments[0])
+                    .stream().map(batch -> commit((Batch) batch)).toList();
+              }
+              try {
+                return method.invoke(truth, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  private CommitResult commit(Batch batch) {
+    CommitResult result = truth.commit(List.of(withDefect(batch))).getFirst();
+    if (result instanceof CommitResult.Committed) {
+      ledger.committed(requireNonNull(queueOf.get(batch.partition().key())), batch);
+      long[] kept =
+          batch.moves().stream()
+              .filter(move -> ChainRows.isKept(move.dueAt()))
+              .mapToLong(Move::to)
+              .toArray();
+      truth.items(batch.partition(), kept).stream()
+          .filter(row -> row.content().kind().equals(COPIED_KIND))
+          .filter(row -> requireNonNull(row.extra().chain().ending()).isCompleted())
+          .forEach(row -> selected.add(ChainLedger.payload(row.content())));
+    }
+    return result;
+  }
+
+  private Batch withDefect(Batch batch) {
+    StateKind lost =
+        switch (defect) {
+          case CURSORS_LOST -> StateKind.SUBSCRIPTION_CURSOR;
+          case SUMMARY_LOST -> StateKind.CHAIN_SUMMARY;
+          default -> null;
+        };
+    return new Batch(
+        batch.partition(),
+        batch.token(),
+        batch.items().stream()
+            .filter(row ->
+                defect != Defect.PART_RESULTS_LOST
+                    || row.content().extra() != null
+                    || !row.head().isChained())
+            .toList(),
+        batch.moves(),
+        batch.removed(),
+        batch.leases(),
+        batch.endedLeases(),
+        batch.keys().stream()
+            .filter(
+                key -> defect != Defect.LOCATIONS_LOST || !KeyKind.LOCATION.isPrefixOf(key.hash()))
+            .toList(),
+        batch.removedKeys(),
+        batch.lowWater(),
+        new StateChanges(
+            batch.state().puts().stream().filter(put -> put.key().kind() != lost).toList(),
+            batch.state().deletes()));
+  }
+
+  private Faults faults(double rate) {
+    return network.untilReliable(Faults.seeded(random.split(), rate));
+  }
+
+  private void create(String name, Duration expire, KeepRule keeping) {
+    settings.put(
+        name,
+        new QueueSettings(
+                name,
+                LEASE,
+                expire,
+                3,
+                name.equals(DEAD) ? "" : DEAD,
+                RetryRule.NONE,
+                false,
+                Flow.NONE)
+            .withKeeping(keeping));
+    network.define(name, new SimulatedQueue(Layout.FIRST, 1, List.of(partition(name))));
+  }
+
+  private SimulatedPartition partition(String queue) {
+    PartitionKey key = new PartitionKey(queueOf.size() + 1);
+    queueOf.put(key, queue);
+    return new SimulatedPartition(key, requireNonNull(settings.get(queue)), truth, store, context);
+  }
+
+  private List<SimulatedPartition> partitions(String... queues) {
+    return Arrays.stream(queues)
+        .flatMap(name -> requireNonNull(network.queues.get(name)).partitions().stream())
+        .toList();
+  }
+
+  private List<SimulatedPartition> all() {
+    return partitions(KEEPING, PLAIN, TOPIC, DOOMED, COPIES, DEAD);
+  }
+
+  private PartitionKey anchor(String queue) {
+    return partitions(queue).getFirst().key;
+  }
+
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  void run(int steps) {
+    for (int step = 0; step < steps; step++) {
+      act();
+      for (int i = random.nextInt(8); i > 0; i--) {
+        if (!background.isEmpty()) {
+          background.remove(random.nextInt(background.size())).run();
+        }
+        pick(partitions(KEEPING, PLAIN, TOPIC)).anyOwner(random).loop.step();
+      }
+      ledger.check();
+      checkCounts(pick(partitions(KEEPING, PLAIN, TOPIC)));
+    }
+    finish();
+  }
+
+  private void act() {
+    SimulatedPartition partition = pick(partitions(KEEPING, PLAIN));
+    switch (random.nextInt(30)) {
+      case 0, 1 -> produce(pick(partitions(KEEPING, PLAIN, TOPIC)));
+      case 2, 3, 4, 5, 6, 7, 8 -> lease(partition, 3);
+      case 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19 -> work();
+      case 20, 21 -> network.deliverLateCopy();
+      case 22, 23, 24 -> clock.advance(Duration.ofMillis(random.nextInt(2_500)));
+      case 25 -> replaceOwner(pick(all()));
+      case 26, 27 -> checkLocations(pick(partitions(KEEPING)));
+      default -> changeSomethingRare(partition);
+    }
+  }
+
+  private void changeSomethingRare(SimulatedPartition partition) {
+    switch (random.nextInt(7)) {
+      case 0 ->
+          partition
+              .owner()
+              .call(new Command.Clear(random.nextBoolean(), false, random.nextBoolean()));
+      case 1 -> deleteItem(partition);
+      case 2 -> {
+        partitions(DOOMED).forEach(SimulatedPartition::stop);
+        create(DOOMED, LONG, KeepRule.NONE);
+      }
+      case 3 -> {
+        String name = pick(List.of(KEEPING, PLAIN, COPIES));
+        network.define(
+            name,
+            requireNonNull(network.queues.get(name))
+                .withActive(random.nextInt(1, 3), () -> partition(name)));
+      }
+      case 4 -> network.paused.add(pick(List.of(KEEPING, PLAIN, COPIES)));
+      default -> network.paused.clear();
+    }
+  }
+
+  private void replaceOwner(SimulatedPartition partition) {
+    if (random.nextBoolean()) {
+      partition.stop();
+    }
+    partition.takeOver();
+  }
+
+  private void deleteItem(SimulatedPartition partition) {
+    List<StoredItem> rows =
+        partition.rows().stream()
+            .filter(row -> !row.head().isKept() && row.head().dueAt() != ItemHead.NEVER)
+            .toList();
+    if (!rows.isEmpty()) {
+      partition
+          .owner()
+          .call(new Command.Delete(List.of(ItemId.of(partition.key, pick(rows).head()))));
+    }
+  }
+
+  // What workers do
+
+  private Command.NewItem newItem(String group) {
+    ItemContent content =
+        new ItemContent(
+            random.nextBoolean() ? COPIED_KIND : "other", "", "", ("i" + ++names).getBytes(UTF_8));
+    long at =
+        group.isEmpty() && random.nextInt(8) == 0 ? clock.micros() + 3_000_000 : Command.AT_ONCE;
+    return new Command.NewItem(
+        content.with(ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, "", group))), at);
+  }
+
+  private void produce(SimulatedPartition partition) {
+    partition
+        .owner()
+        .call(new Command.Produce(List.of(newItem(""), newItem("")), clock.micros(), null));
+  }
+
+  /// @param groups what the names of the items' groups start with
+  private List<FollowUp> followUps(int count, List<String> queues, String groups) {
+    List<FollowUp> items = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String queue = pick(queues);
+      Command.NewItem item = newItem(random.nextInt(3) == 0 ? groups + random.nextInt(2) : "");
+      if (queue.equals(DOOMED)) {
+        ledger.mayBeLostWithItsQueue(ChainLedger.payload(item.content()));
+      }
+      items.add(new FollowUp(new TransferTarget(queue, random.nextInt(3)), anchor(queue), item));
+    }
+    return items;
+  }
+
+  private void lease(SimulatedPartition partition, int batch) {
+    SimulatedPartition.Owner owner = partition.owner();
+    Waiter waiter = new Waiter("worker", batch);
+    owner.room.park(waiter);
+    owner.loop.step();
+    owner.room.leave(waiter, Outcome.Reason.TIMEOUT);
+    for (LeasedItem item : LoopHarness.items(waiter)) {
+      held.add(new Held(partition, item));
+      ItemChain.Split split = item.extra().chain().split();
+      if (split != null) {
+        ledger.continued(
+            split, partition.chains().parts(item.extra(), 0, 1_000).orElseThrow(), clock.micros());
+      }
+    }
+  }
+
+  private void work() {
+    if (held.isEmpty()) {
+      return;
+    }
+    // Some items stay in the list, so that their calls are repeated.
+    int index = random.nextInt(held.size());
+    Held one = random.nextInt(10) == 0 ? held.get(index) : held.remove(index);
+    switch (random.nextInt(10)) {
+      case 0, 1, 2 -> split(one);
+      case 3 ->
+          one.partition()
+              .owner()
+              .call(
+                  new Command.Retry(
+                      List.of(
+                          new Command.RetryItem(
+                              one.item().id(),
+                              clock.micros() + random.nextInt(500_000),
+                              random.nextBoolean(),
+                              "failed"))));
+      default ->
+          complete(
+              one,
+              followUps(
+                  Math.max(0, random.nextInt(-2, 4)), List.of(KEEPING, PLAIN, TOPIC, DOOMED), "g"));
+    }
+  }
+
+  private void complete(Held one, List<FollowUp> then) {
+    ItemId id = one.item().id();
+    String result = "r" + ++names;
+    Outcome<List<ItemId>> outcome =
+        one.partition()
+            .anyOwner(random)
+            .call(
+                new Command.Complete(
+                    List.of(id), true, false, Map.of(id, new Completion(result, then))));
+    Effect effect = effect(outcome, List.of());
+    record(result, one, then, 0, effect);
+    if (effect == Effect.YES && one.partition().settings.keeping().keeps()) {
+      String origin = one.item().extra().origin();
+      ItemChain kept =
+          one.partition()
+              .chains()
+              .kept(origin.isEmpty() ? id : ItemId.parse(origin))
+              .orElseThrow()
+              .extra()
+              .chain();
+      assertThat(kept.ending()).isEqualTo(ItemChain.Ending.completed(result));
+    }
+  }
+
+  /// A part that is lost with its queue never reports, so only a split with a short timeout has
+  /// one.
+  private void split(Held one) {
+    boolean patient = random.nextInt(3) > 0;
+    long timeout = patient ? Micros.of(LONG) : random.nextInt(1_000_000, 9_000_000);
+    String memo = "m" + ++names;
+    List<FollowUp> parts =
+        followUps(
+            random.nextInt(4),
+            patient ? List.of(KEEPING, PLAIN) : List.of(KEEPING, PLAIN, DOOMED),
+            memo);
+    long until = clock.micros() + timeout;
+    Outcome<Boolean> outcome =
+        one.partition()
+            .anyOwner(random)
+            .call(new Command.Split(one.item().id(), new SplitRequest(parts, memo, timeout)));
+    record(memo, one, parts, until, effect(outcome, true));
+  }
+
+  private static <R> Effect effect(Outcome<R> outcome, R success) {
+    if (outcome instanceof Outcome.Unknown<R>) {
+      return Effect.UNKNOWN;
+    }
+    return outcome.equals(new Outcome.Done<>(success)) ? Effect.YES : Effect.NO;
+  }
+
+  private void record(String name, Held one, List<FollowUp> sent, long until, Effect effect) {
+    ItemChain.Split split = one.item().extra().chain().split();
+    List<String> payloads =
+        sent.stream().map(item -> ChainLedger.payload(item.item().content())).toList();
+    ledger.called(
+        new ChainLedger.Call(
+            name,
+            LoopHarness.payload(one.item()),
+            split == null ? 0 : split.step(),
+            payloads,
+            until,
+            effect));
+  }
+
+  // Checks of the stored rows
+
+  private static void checkCounts(SimulatedPartition partition) {
+    List<ItemHead> rows = partition.rows().stream().map(StoredItem::head).toList();
+    ChainSummary summary =
+        partition.state(StateKind.CHAIN_SUMMARY).stream()
+            .map(ChainSummary::decode)
+            .findAny()
+            .orElse(new ChainSummary(0, 0, 0, 0, 0, 0, 0));
+    assertThat(rows.stream().filter(ItemHead::isKept).count())
+        .as("the count of kept rows")
+        .isEqualTo(summary.kept());
+    assertThat(
+            rows.stream()
+                .filter(
+                    row -> row.dueAt() == ChainRows.OUTGOING || row.dueAt() == ChainRows.REPORTS)
+                .count())
+        .as("the count of outgoing rows")
+        .isEqualTo(summary.outgoing());
+  }
+
+  private static void checkLocations(SimulatedPartition partition) {
+    for (StoredItem row : partition.rows()) {
+      String origin = row.extra().origin();
+      if (!origin.isEmpty() && !row.head().isChained() && row.head().dueAt() != ItemHead.NEVER) {
+        assertThat(partition.chains().locations(origin))
+            .as("the location of a moved item")
+            .containsExactly(new LocationRecord(row.position(), row.head().placedAt()));
+      }
+    }
+  }
+
+  /// Ends all faults, and completes all items. Everything must then come to rest long before a
+  /// patient split times out.
+  private void finish() {
+    network.reliable = true;
+    network.paused.clear();
+    settle(row -> !row.head().isKept());
+    clock.advance(keep);
+    settle(_ -> true);
+    ledger.check();
+    ledger.checkAllHaveArrived();
+
+    List<SubscriptionCursor> cursors =
+        partitions(KEEPING, TOPIC).stream()
+            .flatMap(one -> one.state(StateKind.SUBSCRIPTION_CURSOR).stream())
+            .map(SubscriptionCursor::decode)
+            .toList();
+    assertThat(selected.stream().filter(ledger::wasCopied).count())
+        .as("only selected items are copied")
+        .isEqualTo(ledger.copies());
+    assertThat(cursors.stream().mapToLong(SubscriptionCursor::copied).sum())
+        .as("the count of copies")
+        .isEqualTo(ledger.copies());
+    assertThat(cursors.stream().mapToLong(cursor -> cursor.copied() + cursor.missed()).sum())
+        .as("each selected item is copied or missed")
+        .isEqualTo(selected.size());
+    for (SimulatedPartition partition : partitions(KEEPING, PLAIN, TOPIC)) {
+      checkCounts(partition);
+      assertThat(partition.keys())
+          .as("keys at rest")
+          .allMatch(key -> KeyKind.AFFINITY_PIN.isPrefixOf(key.hash()));
+    }
+  }
+
+  private void settle(Predicate<StoredItem> mustGo) {
+    for (int round = 0; round < 1_000 && (round < 3 || !rows(mustGo).isEmpty()); round++) {
+      for (int i = 0; i < 3; i++) {
+        while (!background.isEmpty()) {
+          background.removeFirst().run();
+        }
+        all().forEach(partition -> partition.owner().loop.step());
+      }
+      partitions(KEEPING, PLAIN).forEach(partition -> lease(partition, 100));
+      held.forEach(one -> complete(one, List.of()));
+      held.clear();
+      clock.advance(Duration.ofSeconds(1));
+    }
+    assertThat(rows(mustGo)).as("rows at rest").isEmpty();
+  }
+
+  private List<String> rows(Predicate<StoredItem> wanted) {
+    return partitions(KEEPING, PLAIN, TOPIC).stream()
+        .flatMap(partition ->
+            partition.rows().stream()
+                .filter(wanted)
+                .map(row ->
+                    queueOf.get(partition.key) + " " + row.head() + " " + row.extra().chain()))
+        .toList();
+  }
+}

@@ -1,0 +1,68 @@
+package io.querator.queue.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.querator.storage.Seeds;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/// Runs random [ChainHistory]s. `-Dquerator.chain.histories=N` runs more of them, and `-Dseed=N`
+/// repeats one.
+final class ChainModelTest {
+  private static final int STEPS = 300;
+  private static final Logger log = (Logger) LoggerFactory.getLogger("io.querator.queue");
+
+  /// The histories cause thousands of faults on purpose.
+  @BeforeAll
+  static void turnLogOff() {
+    log.setLevel(Level.OFF);
+  }
+
+  @AfterAll
+  static void turnLogOn() {
+    log.setLevel(null);
+  }
+
+  @Test
+  void keepsAllInvariants() {
+    Seeds.run(
+        Integer.getInteger("querator.chain.histories", 10),
+        seed -> run(seed, ChainHistory.Defect.NONE));
+  }
+
+  @Test
+  void includesJoinsAndCopies() {
+    assertThat(
+            LongStream.range(0, 100)
+                .mapToObj(seed -> run(seed, ChainHistory.Defect.NONE))
+                .anyMatch(ledger -> ledger.joinsContinued > 5 && ledger.copies() > 5))
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "REFUSALS_NOT_STORED,has arrived twice",
+    "PART_RESULTS_LOST,the counts match the parts",
+    "LOCATIONS_LOST,the location of a moved item",
+    "CURSORS_LOST,(has arrived twice in copies|the count of copies)",
+    "SUMMARY_LOST,the count of (kept|outgoing) rows"
+  })
+  void findsAPlantedDefect(ChainHistory.Defect defect, String message) {
+    assertThatThrownBy(() -> LongStream.range(0, 2_000).forEach(seed -> run(seed, defect)))
+        .hasMessageFindingMatch(message);
+  }
+
+  private static ChainLedger run(long seed, ChainHistory.Defect defect) {
+    ChainHistory history = new ChainHistory(seed, defect);
+    history.run(STEPS);
+    return history.ledger;
+  }
+}

@@ -1,0 +1,106 @@
+package io.querator.service.browse;
+
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.Outcome;
+import io.querator.queue.Outcome.Done;
+import io.querator.queue.Partition;
+import io.querator.queue.chain.ChainReader;
+import io.querator.service.ServedQueue;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.item.StoredItem;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// Finds an item by its first id without a scan. This works for items that have not moved, kept
+/// items, items of a queue with `keep`, and items that have split. Thread-safe.
+///
+/// All methods block, and throw [io.querator.storage.StorageException] if the storage is
+/// unavailable.
+public record ItemTracker(ItemReader items) {
+  /// An item, and a future that completes when it has changed. The caller must complete the future
+  /// when it stops waiting.
+  public record Watched(ListedItem item, CompletableFuture<Boolean> changed) {}
+
+  /// Returns the item if it is in the queue, and otherwise its kept row.
+  public Outcome<Optional<ListedItem>> find(
+      ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
+    return switch (search(queue, slot, id, false, deadline)) {
+      case Done<Optional<Watched>>(var found) -> new Done<>(found.map(Watched::item));
+      case Outcome<Optional<Watched>> failed -> ItemReader.failed(failed);
+    };
+  }
+
+  /// Like [#find], but prefers the kept row, so that the outcome of an item stays the same when the
+  /// item is redriven.
+  public Outcome<Optional<Watched>> watch(
+      ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
+    return search(queue, slot, id, true, deadline);
+  }
+
+  private Outcome<Optional<Watched>> search(
+      ServedQueue queue, PartitionSlot slot, ItemId id, boolean watches, long deadline) {
+    Partition partition = slot.partition(deadline);
+    if (partition == null) {
+      // A call reports why the partition is not open here.
+      return ItemReader.failed(queue.call(slot, new Command.Describe(new long[0]), deadline));
+    }
+    ChainReader reader = new ChainReader(partition.store(), partition.opened());
+    Optional<Watched> kept = watches ? kept(reader, slot, id) : Optional.empty();
+    List<ItemId> candidates = List.of(id);
+    // The item can move between two reads, so the search ends only when its locations stay the
+    // same.
+    for (int unchanged = 0; kept.isEmpty() && unchanged < 2; ) {
+      for (ItemId candidate : candidates) {
+        Outcome<Optional<Watched>> live = at(queue, slot, candidate, watches, deadline);
+        if (!live.equals(new Done<>(Optional.<Watched>empty()))) {
+          return live;
+        }
+      }
+      List<ItemId> next =
+          reader.locations(id.toString()).stream()
+              .map(at -> ItemId.of(slot.key(), at.placedAt(), at.position()))
+              .toList();
+      unchanged = next.isEmpty() || next.equals(candidates) ? unchanged + 1 : 0;
+      kept = unchanged == 0 ? Optional.empty() : kept(reader, slot, id);
+      candidates = next;
+    }
+    return new Done<>(kept);
+  }
+
+  private static Optional<Watched> kept(ChainReader reader, PartitionSlot slot, ItemId id) {
+    Optional<StoredItem> row = reader.kept(id);
+    if (row.isPresent()) {
+      reader.store().confirmWrites();
+    }
+    return row.map(item ->
+        new Watched(
+            new ListedItem(ItemId.of(slot.key(), item.head()), item, null, null, null),
+            new CompletableFuture<>()));
+  }
+
+  private Outcome<Optional<Watched>> at(
+      ServedQueue queue, PartitionSlot slot, ItemId id, boolean watches, long deadline) {
+    Outcome<CompletableFuture<Boolean>> watch =
+        watches
+            ? queue.call(slot, new Command.Watch(id.position()), deadline)
+            : new Done<>(new CompletableFuture<>());
+    if (!(watch instanceof Done<CompletableFuture<Boolean>>(var changed))) {
+      return ItemReader.failed(watch);
+    }
+    boolean found = false;
+    try {
+      Outcome<Optional<ListedItem>> read = items.find(queue, slot, id, deadline);
+      if (!(read instanceof Done<Optional<ListedItem>>(var item))) {
+        return ItemReader.failed(read);
+      }
+      found = item.isPresent();
+      return new Done<>(item.map(one -> new Watched(one, changed)));
+    } finally {
+      if (!found) {
+        changed.complete(false);
+      }
+    }
+  }
+}

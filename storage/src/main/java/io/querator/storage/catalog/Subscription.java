@@ -1,0 +1,63 @@
+package io.querator.storage.catalog;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Copies the completed items that a queue keeps into another queue.
+///
+/// @param id a random number that identifies the subscription's cursors. A subscription that starts
+///   again gets a new id
+/// @param anchor the key of partition 0 of the queue `to`
+/// @param kinds patterns in which `*` matches any text. An empty list matches all items
+/// @param since null to start at `createdAt`
+
+public record Subscription(
+    long id,
+    String name,
+    String to,
+    long anchor,
+    List<String> kinds,
+    Instant createdAt,
+    @Nullable Instant since,
+    @Nullable Instant until) {
+  public Subscription {
+    kinds = List.copyOf(kinds);
+  }
+
+  /// Whether `other` copies the same period to the same queue, so that it can continue this one.
+  public boolean hasSameRange(Subscription other) {
+    return anchor == other.anchor
+        && Objects.equals(since, other.since)
+        && Objects.equals(until, other.until);
+  }
+
+  public Subscription withKinds(List<String> changed) {
+    return new Subscription(id, name, to, anchor, changed, createdAt, since, until);
+  }
+
+  public boolean matches(String kind) {
+    return kinds.isEmpty() || kinds.stream().anyMatch(pattern -> matches(pattern, kind));
+  }
+
+  private static boolean matches(String pattern, String kind) {
+    String[] pieces = pattern.split("\\*", -1);
+    if (pieces.length == 1) {
+      return pattern.equals(kind);
+    }
+    if (!kind.startsWith(pieces[0])) {
+      return false;
+    }
+    int at = pieces[0].length();
+    for (int i = 1; i < pieces.length - 1; i++) {
+      int found = kind.indexOf(pieces[i], at);
+      if (found < 0) {
+        return false;
+      }
+      at = found + pieces[i].length();
+    }
+    String last = pieces[pieces.length - 1];
+    return kind.length() - at >= last.length() && kind.endsWith(last);
+  }
+}

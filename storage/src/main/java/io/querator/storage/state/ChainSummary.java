@@ -1,0 +1,32 @@
+package io.querator.storage.state;
+
+import io.querator.storage.encoding.StoredJson;
+
+/// The totals of a partition's [io.querator.storage.item.ChainRows]. The record exists from the
+/// first use of such rows, and is written with each change, so that the rows are never counted.
+///
+/// @param keptFrom no kept row has a lower [io.querator.storage.item.Position#number]
+/// @param lastKept the position number of the newest row that was kept
+/// @param outgoing the rows that wait to be sent to other partitions, including reports
+/// @param lastJoin the highest [JoinRecord#number] so far
+/// @param finishedJoins the number of [FinishedJoinRecord]s
+/// @param definedAt the update time of the newest queue definition that an owner has applied
+
+public record ChainSummary(
+    long kept,
+    long keptFrom,
+    long lastKept,
+    long outgoing,
+    long lastJoin,
+    long finishedJoins,
+    long definedAt) {
+  private static final StateKey KEY = new StateKey(StateKind.CHAIN_SUMMARY, "summary");
+
+  public StateEntry encode() {
+    return new StateEntry(KEY, StoredJson.write(this));
+  }
+
+  public static ChainSummary decode(StateEntry entry) {
+    return StoredJson.read(entry.value(), ChainSummary.class);
+  }
+}

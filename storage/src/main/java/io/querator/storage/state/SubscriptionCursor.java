@@ -1,0 +1,29 @@
+package io.querator.storage.state;
+
+import io.querator.storage.encoding.StoredJson;
+import java.util.HexFormat;
+
+/// How far a subscription has copied the kept items of one partition.
+///
+/// @param id the [io.querator.storage.catalog.Subscription#id]
+/// @param after the position number up to which all rows have been handled
+/// @param pending the position of the newest copy if that may not have been delivered, otherwise 0
+/// @param missed the matching items that were deleted before they could be copied
+/// @param behindSince about when the first item that is not handled yet has ended, by the
+///   database's clock, or 0 if there is none
+/// @param ended whether the cursor has reached the subscription's `until`
+
+public record SubscriptionCursor(
+    long id, long after, long pending, long copied, long missed, long behindSince, boolean ended) {
+  public StateKey key() {
+    return new StateKey(StateKind.SUBSCRIPTION_CURSOR, HexFormat.of().toHexDigits(id));
+  }
+
+  public StateEntry encode() {
+    return new StateEntry(key(), StoredJson.write(this));
+  }
+
+  public static SubscriptionCursor decode(StateEntry entry) {
+    return StoredJson.read(entry.value(), SubscriptionCursor.class);
+  }
+}

@@ -1,0 +1,255 @@
+package io.querator.node.contract;
+
+import static io.querator.node.contract.ChainCalls.to;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.client.QueratorException;
+import io.querator.client.message.QueueOverview;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePartCounts;
+import io.querator.client.message.QueuePauseRequest;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueuesDeleteRequest;
+import io.querator.client.message.StorageItemsDeleteRequest;
+import io.querator.client.message.StorageItemsFindRequest;
+import io.querator.client.message.Subscription;
+import io.querator.client.work.Codec;
+import io.querator.client.work.Handler;
+import io.querator.client.work.NewItem;
+import io.querator.client.work.Results;
+import io.querator.client.work.Worker;
+import io.querator.node.contract.ChainCalls.Leased;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// [ChainsContract] on one node, and the cases that do not depend on the number of nodes.
+@ExtendWith(SharedServer.class)
+class ChainsIT extends ChainsContract {
+  private final ChainCalls calls;
+
+  ChainsIT(TestServer server) {
+    calls = new ChainCalls(server.client());
+  }
+
+  @Override
+  ChainCalls calls() {
+    return calls;
+  }
+
+  private static void assertRefused(String message, ThrowingCallable call) {
+    assertThatThrownBy(call).isInstanceOf(QueratorException.class).hasMessageContaining(message);
+  }
+
+  @Test
+  void changesNothingIfACallIsRefused() {
+    String queue = calls.queue();
+    String id = calls.produce(queue, QueueProduceItem.newBuilder().setGroup("g"));
+    Leased leased = calls.lease(queue);
+
+    assertThatThrownBy(() -> calls.complete(leased, "", to("", "a"), to("missing", "b")))
+        .isInstanceOfSatisfying(
+            QueratorException.class,
+            e ->
+                assertThat(e.details())
+                    .containsEntry("reason", "no-target")
+                    .containsEntry("ids", id));
+    assertRefused(
+        "result is invalid; cannot be greater than '65536' bytes",
+        () -> calls.complete(leased, "r".repeat(65_537)));
+    assertRefused(
+        "priority is invalid", () -> calls.complete(leased, "", to("", "a").setPriority(9)));
+    QueueProduceItem.Builder[] tooMany =
+        Stream.generate(() -> to("", "")).limit(10_001).toArray(QueueProduceItem.Builder[]::new);
+    assertRefused(
+        "then is invalid; max_items is 10000 but received 10001",
+        () -> calls.complete(leased, "", tooMany));
+    assertRefused(
+        "parts is invalid; max_items is 10000 but received 10001",
+        () -> calls.split(leased, "", tooMany));
+    assertRefused(
+        "a part cannot be unique", () -> calls.split(leased, "", to("", "a").setUniqueKey("k")));
+    assertRefused(
+        "a part cannot wait in the group of its own item",
+        () -> calls.split(leased, "", to("", "a").setGroup("g")));
+    assertRefused("timeout is invalid; cannot be less than '1s'", () -> calls.split(leased, "0s"));
+    assertRefused("queue_name is invalid", () -> calls.produce(queue, to(queue, "a")));
+    assertRefused("queue keeps nothing; set keep on", () -> calls.state(queue, id));
+
+    calls.complete(leased, "");
+    assertRefused("does not exist", () -> calls.complete(leased, "", to("", "late")));
+    assertRefused("does not exist", () -> calls.split(leased, "", to("", "late")));
+    assertThat(calls.figures(queue))
+        .extracting(QueueOverview::getOutgoing, QueueOverview::getWaiting)
+        .containsOnly(0);
+  }
+
+  @Test
+  void refusesWhatATopicCannotDo() {
+    String topic = calls.queue(request -> request.setTopic(true).setDeadQueue(""));
+    String keeping = calls.keeping();
+    Subscription.Builder subscription = Subscription.newBuilder().setQueueName(keeping);
+
+    assertRefused("queue is a topic; subscribe a queue to", () -> calls.lease(topic));
+    assertRefused("is a topic", () -> calls.client().subscribe(subscription.setTo(topic).build()));
+    assertRefused(
+        "only with an until in the past",
+        () -> calls.client().subscribe(subscription.setTo(keeping).build()));
+    assertRefused("is a topic", () -> calls.queue(request -> request.setDeadQueue(topic)));
+    assertRefused(
+        "at least '1m'", () -> calls.queue(request -> request.setTopic(true).setKeep("0s")));
+  }
+
+  @Test
+  void appliesUniqueKeysWhenFollowUpsArrive() {
+    String source = calls.queue();
+    String target = calls.queue();
+    calls.produce(source, "a");
+
+    calls.complete(
+        calls.lease(source),
+        "",
+        to(target, "b").setUniqueKey("k"),
+        to(target, "c").setUniqueKey("k"),
+        to(target, "d").setDelay("1h"));
+
+    await().until(() -> calls.figures(source).getOutgoing() == 0);
+    assertThat(calls.figures(target))
+        .extracting(QueueOverview::getWaiting, QueueOverview::getScheduled)
+        .containsOnly(1);
+  }
+
+  @Test
+  void deadLettersAPartWhoseQueueIsDeleted() {
+    String source = calls.queue();
+    String target = calls.queue();
+    calls
+        .client()
+        .pause(QueuePauseRequest.newBuilder().setQueueName(target).setProduce(true).build());
+    String id = calls.produce(source, "a");
+    calls.split(calls.lease(source), "", to(target, "b"));
+
+    calls.client().deleteQueue(QueuesDeleteRequest.newBuilder().setQueueName(target).build());
+
+    assertThat(calls.lease(source).item().getParts().getFailed()).isOne();
+    assertThat(calls.parts(source, id))
+        .extracting(QueuePart::getReason)
+        .containsExactly("no_queue");
+    assertThat(calls.lease(source + "-dead").item().getDeadFrom()).isEqualTo(target);
+  }
+
+  @Test
+  void continuesAnItemOfAGroupAtItsTimeout() {
+    String queue = calls.queue();
+    String slow = calls.queue();
+    String id = calls.produce(queue, QueueProduceItem.newBuilder().setGroup("g"));
+    calls.produce(queue, QueueProduceItem.newBuilder().setGroup("g"));
+
+    calls.split(calls.lease(queue), "1s", to(slow, "a"));
+    Leased continued = calls.lease(queue);
+    calls.complete(calls.lease(slow), "late");
+    await().until(() -> calls.figures(slow).getOutgoing() == 0);
+
+    assertThat(continued.item().getOrigin()).isEqualTo(id);
+    assertThat(continued.item().getParts())
+        .isEqualTo(QueuePartCounts.newBuilder().setTotal(1).build());
+    assertThat(calls.parts(queue, id)).isEmpty();
+  }
+
+  @Test
+  void deletesAKeptItemByItsOrigin() {
+    String queue = calls.keeping();
+    String id = calls.produce(queue, "a");
+    calls.complete(calls.lease(queue), "secret");
+    assertThat(
+            calls
+                .client()
+                .findItem(
+                    StorageItemsFindRequest.newBuilder().setQueueName(queue).setId(id).build())
+                .getState())
+        .isEqualTo("completed");
+
+    calls
+        .client()
+        .deleteItems(StorageItemsDeleteRequest.newBuilder().setQueueName(queue).addIds(id).build());
+
+    assertThat(calls.state(queue, id).getState()).isEqualTo("gone");
+    assertThat(calls.figures(queue).getKept()).isZero();
+  }
+
+  @Test
+  void runsAJoinOfThousandsOfPartsWithJavaWorkers() throws TimeoutException {
+    String sums = calls.keeping();
+    String squares = calls.queue(request -> request.setRequestedPartitions(2));
+    String audit = calls.queue();
+    String id = calls.produce(sums, "2500");
+    Handler<String> sum =
+        item -> {
+          if (item.step() == 0) {
+            item.splitWithText(
+                IntStream.range(0, Integer.parseInt(item.payload()))
+                    .mapToObj(n -> NewItem.text(Integer.toString(n)).queue(squares))
+                    .toList(),
+                "7",
+                null);
+          } else if (item.attempts() == 1) {
+            item.then(NewItem.text("refused").queue("missing"));
+          } else {
+            long total =
+                item.parts().stream().mapToLong(part -> Long.parseLong(part.resultText())).sum();
+            item.setResultText(item.memoText() + " " + total);
+            item.then(NewItem.text(item.error()).queue(audit));
+          }
+        };
+
+    try (Worker joins = Worker.builder(calls.client(), sums).handle(Codec.text(), sum).build();
+        Worker parts =
+            Worker.builder(calls.client(), squares)
+                .concurrency(200)
+                .handle(
+                    Codec.text(),
+                    item ->
+                        item.setResultText(
+                            Long.toString(Math.powExact(Long.parseLong(item.payload()), 2))))
+                .build()) {
+      joins.start();
+      parts.start();
+
+      assertThat(new Results(calls.client(), sums).awaitText(id, Duration.ofMinutes(3), _ -> {}))
+          .isEqualTo("7 " + LongStream.range(0, 2500).map(n -> n * n).sum());
+    }
+    assertThat(calls.lease(audit).payload())
+        .contains("then is invalid; no such queue named 'missing'");
+  }
+
+  @Test
+  void reportsTheProgressOfAJavaWorker() throws TimeoutException {
+    String queue = calls.keeping();
+    String id = calls.produce(queue, "1");
+    CountDownLatch seen = new CountDownLatch(1);
+    Handler<String> handler =
+        item -> {
+          item.progress("half");
+          seen.await();
+          item.setResultText("done");
+        };
+
+    try (Worker worker =
+        Worker.builder(calls.client(), queue).handle(Codec.text(), handler).build()) {
+      worker.start();
+
+      assertThat(
+              new Results(calls.client(), queue)
+                  .awaitText(id, Duration.ofMinutes(1), _ -> seen.countDown()))
+          .isEqualTo("done");
+    }
+  }
+}
