@@ -19,6 +19,10 @@ record FailoverRetry(LongSupplier clock, LongConsumer pause) {
   private static final Duration PERIOD = Duration.ofSeconds(10);
   private static final Duration DELAY = Duration.ofMillis(100);
 
+  /// How long an unknown outcome is held back if the call cannot be repeated. SDKs make as few as
+  /// three attempts in quick succession, and this delay spreads those over the whole period.
+  private static final Duration HOLD = PERIOD.dividedBy(2);
+
   /// Returns the result of the first attempt that succeeds.
   ///
   /// @param idempotent whether to also repeat an attempt that may have taken effect
@@ -35,13 +39,23 @@ record FailoverRetry(LongSupplier clock, LongConsumer pause) {
           throw e;
         }
         uncertain = NativeErrors.mayHaveRun(e) ? e : uncertain;
-        if ((uncertain != null && !idempotent)
-            || clock.getAsLong() - deadline >= 0
-            || Thread.currentThread().isInterrupted()) {
+        long leftNanos = deadline - clock.getAsLong();
+        if (leftNanos <= 0 || Thread.currentThread().isInterrupted()) {
           throw uncertain != null ? uncertain : e;
+        }
+        if (uncertain != null && !idempotent) {
+          waitUntil(clock.getAsLong() + Math.min(HOLD.toNanos(), leftNanos));
+          throw uncertain;
         }
       }
       pause.accept(DELAY.toNanos());
+    }
+  }
+
+  /// A single pause may end early.
+  private void waitUntil(long endNanos) {
+    while (endNanos - clock.getAsLong() > 0 && !Thread.currentThread().isInterrupted()) {
+      pause.accept(endNanos - clock.getAsLong());
     }
   }
 }

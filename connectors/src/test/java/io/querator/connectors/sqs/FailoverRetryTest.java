@@ -56,6 +56,16 @@ class FailoverRetryTest {
   }
 
   @Test
+  void spreadsThreeAttemptsOfAClientOverTenSecondsOfUnknownOutcomes() {
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      assertThatThrownBy(() -> retry.run(failing(List.of(UNKNOWN)), false, Duration.ZERO))
+          .isSameAs(UNKNOWN);
+    }
+
+    assertThat(Duration.ofNanos(nanos)).hasSeconds(10);
+  }
+
+  @Test
   void givesUpTenSecondsAfterTheWaitForItems() {
     assertThatThrownBy(() -> retry.run(failing(outage(FAILING)), true, Duration.ofSeconds(20)))
         .isSameAs(FAILING);
