@@ -45,9 +45,14 @@ enum Toolchain {
     return present;
   }
 
+  /// Skips the test if the language is missing.
+  void assumePresent() {
+    assumeTrue(present, "needs " + needs);
+  }
+
   /// A file of the SDK, once that is installed. Skips the test if the language is missing.
   synchronized String file(String name) throws IOException, InterruptedException {
-    assumeTrue(present, "needs " + needs);
+    assumePresent();
     if (!installed) {
       Script.run("install-" + this, Map.of(), folder.resolve("check").toString(), "install");
       installed = true;

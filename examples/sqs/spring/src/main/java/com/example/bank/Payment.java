@@ -1,0 +1,3 @@
+package com.example.bank;
+
+record Payment(String account, int amount) {}
