@@ -115,6 +115,14 @@ final class ChaosFlags {
   private @Nullable Integer orders;
 
   @Option(
+      names = "--sqs",
+      negatable = true,
+      description =
+          "add SQS clients, which use the AWS SDK. This is the default, except with --quick, "
+              + "--replicated or --upgrade-from")
+  private @Nullable Boolean sqs;
+
+  @Option(
       names = "--report",
       paramLabel = "DIR",
       description = "where to write the history and the report; default target/chaos/...")
@@ -184,7 +192,8 @@ final class ChaosFlags {
         jars,
         namespaces,
         load,
-        requireNonNullElse(orders, placesOrders ? (int) time.toSeconds() * ORDERS_PER_SECOND : 0));
+        requireNonNullElse(orders, placesOrders ? (int) time.toSeconds() * ORDERS_PER_SECOND : 0),
+        requireNonNullElse(sqs, !quick && Options.fitsSqs(storage, jars)));
   }
 
   private static Path olderJar(Path root, String name) {

@@ -1,5 +1,6 @@
 package io.querator.chaos;
 
+import io.querator.chaos.sqs.SqsWorkload;
 import io.querator.chaos.cluster.Cluster;
 import io.querator.chaos.cluster.Replicas;
 import io.querator.chaos.fault.FaultKind;
@@ -109,8 +110,16 @@ public final class ChaosRun {
                     cluster,
                     options.jars().later(),
                     history,
-                    () -> System.nanoTime() - startNanos)) {
+                    () -> System.nanoTime() - startNanos);
+        SqsWorkload sqs =
+            options.sqs()
+                ? new SqsWorkload(
+                    cluster.balancer().uri(), history, () -> System.nanoTime() - startNanos)
+                : null) {
       workload.prepare();
+      if (sqs != null) {
+        sqs.start(options.seed(), options.loadPercent());
+      }
       if (orders != null) {
         orders.start(options.orders(), options.time(), options.seed());
       }
@@ -134,6 +143,10 @@ public final class ChaosRun {
         end.countDown();
       }
       await(watching);
+      if (sqs != null) {
+        progress.accept("waiting for the last SQS messages");
+        sqs.finish();
+      }
       progress.accept("waiting for the last leases");
       workload.finish();
       if (orders != null) {

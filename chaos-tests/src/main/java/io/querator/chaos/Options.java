@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param namespaces whether each node has a network of its own
 /// @param loadPercent of the full rate at which clients add items: 5 to 100
 /// @param orders how many orders an application places, with a job in the outbox for each; may be 0
+/// @param sqs whether the run has SQS clients
 public record Options(
     Storage storage,
     @Nullable Storage second,
@@ -32,7 +33,8 @@ public record Options(
     Jars jars,
     boolean namespaces,
     int loadPercent,
-    int orders) {
+    int orders,
+    boolean sqs) {
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 7;
   private static final int LOAD_MIN = 5;
@@ -62,6 +64,9 @@ public record Options(
       throw new UsageException(
           "--orders needs --storage postgres, mysql, mariadb or mongodb, without --replicated and --upgrade-from");
     }
+    if (sqs && !fitsSqs(storage, jars)) {
+      throw new UsageException("--sqs cannot be combined with --replicated or --upgrade-from");
+    }
     for (FaultKind kind : faults) {
       if (kind.needsReplicas() && !(storage instanceof Storage.Replicated)) {
         throw new UsageException(kind.text() + " needs --replicated");
@@ -90,6 +95,11 @@ public record Options(
 
   static boolean fitsOrders(Storage storage, Jars jars) {
     return storage instanceof Storage.Own && storage.isStoppable() && !jars.isMixed();
+  }
+
+  /// The SQS rules do not allow for lost commits, and older versions do not speak SQS.
+  static boolean fitsSqs(Storage storage, Jars jars) {
+    return !(storage instanceof Storage.Replicated) && !jars.isMixed();
   }
 
   static boolean fits(FaultKind kind, Storage storage, @Nullable Storage second) {

@@ -73,7 +73,8 @@ final class FailoverIT {
             new Jars(JAR, JAR),
             false,
             LOAD_PERCENT,
-            0);
+            0,
+            false);
 
     Report report = ChaosRun.of(options, System.out::println);
 

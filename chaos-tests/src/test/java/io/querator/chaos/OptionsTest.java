@@ -39,7 +39,7 @@ class OptionsTest {
                 new Jars(JAR, JAR),
                 false,
                 100,
-                6_000));
+                6_000, true));
   }
 
   @Test
@@ -57,7 +57,7 @@ class OptionsTest {
                 new Jars(JAR, JAR),
                 false,
                 100,
-                24_000));
+                24_000, true));
     assertThat(of("--namespaces --second mysql").faults())
         .isEqualTo(FaultKind.all().stream().filter(kind -> !kind.needsReplicas()).toList());
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);
@@ -73,6 +73,16 @@ class OptionsTest {
     assertThat(of("--quick --orders 7").orders()).isEqualTo(7);
     assertThatThrownBy(() -> of("--orders 7 --replicated")).hasMessageContaining("--orders needs");
     assertThatThrownBy(() -> of("--orders -1")).hasMessage("--orders must be 0 to 1000000");
+  }
+
+  @Test
+  void addSqsClientsUnlessTheRunIsQuickReplicatedOrMixed() {
+    assertThat(of("--no-sqs").sqs()).isFalse();
+    assertThat(of("--quick").sqs()).isFalse();
+    assertThat(of("--replicated").sqs()).isFalse();
+    assertThat(of("--upgrade-from /old.jar").sqs()).isFalse();
+    assertThat(of("--quick --sqs").sqs()).isTrue();
+    assertThatThrownBy(() -> of("--sqs --replicated")).hasMessageContaining("--sqs cannot");
   }
 
   @Test

@@ -26,6 +26,7 @@ public final class Checker {
     violations.addAll(FlowRules.check(history));
     violations.addAll(ScheduleRule.check(evidence));
     violations.addAll(OutboxRule.check(history));
+    violations.addAll(SqsRules.check(history));
     violations.addAll(TimeRule.check(evidence));
     violations.addAll(StateRules.check(evidence));
     violations.addAll(Linearizability.check(evidence));

@@ -110,6 +110,7 @@ final class Evidence {
       case Entry.Drained one -> drained.add(one.queue());
       case Entry.Lag _, Entry.LossReport _, Entry.Pause _ -> {} // see RollbackRules
       case Entry.Transaction _, Entry.Jobs _, Entry.Orders _ -> {} // see OutboxRule
+      case Entry.SqsCall _ -> {} // see SqsRules
     }
   }
 

@@ -155,6 +155,7 @@ final class Item {
       case Entry.Pause pause -> pause.span().start();
       case Entry.Transaction transaction -> transaction.span().start();
       case Entry.Jobs jobs -> jobs.span().start();
+      case Entry.SqsCall call -> call.span().start();
       case Entry.Orders _, Entry.Rest _, Entry.Scheduled _, Entry.Drained _ -> Long.MAX_VALUE;
       case Entry.Setup _, Entry.Queue _ -> 0;
     };

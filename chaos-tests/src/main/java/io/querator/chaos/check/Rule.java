@@ -41,6 +41,9 @@ public enum Rule {
   /// An order whose transaction committed has exactly one job, any other order has none, and the
   /// outbox is empty in the end.
   A_COMMITTED_ORDER_HAS_ONE_JOB,
+  /// At an AWS SDK's default retries, no SQS call fails unless a fault other than a killed node is
+  /// active, or has just ended.
+  SQS_CALLS_SURVIVE_A_KILLED_NODE,
   /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
   /// the way, or the machine stands still.
   A_CALL_ENDS_IN_TIME,

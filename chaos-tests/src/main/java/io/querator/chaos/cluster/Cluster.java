@@ -400,7 +400,7 @@ public final class Cluster implements AutoCloseable {
     if (!clientLinks.containsKey(name)) {
       Link link = new Link("clients to " + name, () -> apiAddress(name));
       clientLinks.put(name, link);
-      balancer.add(link.port());
+      balancer.add(link.port(), () -> living().contains(name));
     }
   }
 

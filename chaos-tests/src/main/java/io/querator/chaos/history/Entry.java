@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Transaction.class, name = "transaction"),
   @JsonSubTypes.Type(value = Entry.Jobs.class, name = "jobs"),
   @JsonSubTypes.Type(value = Entry.Orders.class, name = "orders"),
+  @JsonSubTypes.Type(value = Entry.SqsCall.class, name = "sqs"),
 })
 public sealed interface Entry {
   /// What the names of queues begin with that are only written to, to see when they do not serve.
@@ -271,6 +272,36 @@ public sealed interface Entry {
 
   /// What the application's database contained after the workers had stopped.
   record Orders(List<Long> committed, long outboxRows) implements Entry {}
+
+  /// A call of an SQS client, with all retries of its SDK.
+  ///
+  /// @param messages those that it sent, received or deleted
+  /// @param visibilitySeconds what a receive asked for
+  /// @param error null if the call and all entries of its batch succeeded. Otherwise, the outcome
+  ///     is unknown
+  record SqsCall(
+      Span span,
+      Action action,
+      String queue,
+      List<Message> messages,
+      int visibilitySeconds,
+      @Nullable String error)
+      implements Entry {
+    public enum Action {
+      SEND,
+      RECEIVE,
+      DELETE
+    }
+
+    /// @param group its message group in a FIFO queue, and otherwise only a part of its body
+    /// @param number counts the messages of the group, from 1
+    /// @param id its `MessageId`, or empty in a send
+    public record Message(String group, long number, String id) {}
+
+    public static boolean isFifo(String queue) {
+      return queue.endsWith(".fifo");
+    }
+  }
 
   /// What was in a partition after the last call.
   ///

@@ -1,5 +1,6 @@
 package io.querator.chaos.network;
 
+import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// A load balancer for connections. It asks each node's `/health/ready` several times a second,
 /// gives new connections to the ready nodes in turn, and ends those to a node that does not answer,
-/// as HAProxy does with `on-marked-down shutdown-sessions`.
+/// as HAProxy does with `on-marked-down shutdown-sessions`. It skips a node whose process has ended,
+/// as HAProxy does with `option redispatch` when a connection is refused.
 public final class Balancer implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration TIMEOUT = Duration.ofMillis(700);
@@ -36,11 +38,13 @@ public final class Balancer implements AutoCloseable {
   /// A node as it was last seen. Its marks belong to the answers of its checks, one at a time.
   private static final class Server {
     final InetSocketAddress address;
+    final BooleanSupplier running;
     volatile boolean ready;
     volatile boolean asked;
     int failures;
 
-    Server(int port) {
+    Server(int port, BooleanSupplier running) {
+      this.running = running;
       address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
   }
@@ -58,8 +62,9 @@ public final class Balancer implements AutoCloseable {
   /// Adds a node.
   ///
   /// @param port of the link that leads there
-  public void add(int port) {
-    servers.add(new Server(port));
+  /// @param running whether the node's process exists. The link accepts connections even if not
+  public void add(int port, BooleanSupplier running) {
+    servers.add(new Server(port, running));
   }
 
   /// Takes a node away.
@@ -75,7 +80,7 @@ public final class Balancer implements AutoCloseable {
   }
 
   private Optional<InetSocketAddress> next() {
-    List<Server> ready = servers.stream().filter(server -> server.ready).toList();
+    List<Server> ready = servers.stream().filter(server -> server.ready && server.running.getAsBoolean()).toList();
     return ready.isEmpty()
         ? Optional.empty()
         : Optional.of(ready.get(Math.floorMod(turn.getAndIncrement(), ready.size())).address);

@@ -34,6 +34,7 @@ public record Figures(
     int violations,
     double overrun,
     OrderCounts orders,
+    SqsCounts sqs,
     List<Service.Gaps> gaps) {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final String BUSY = "454 ";
@@ -60,6 +61,7 @@ public record Figures(
         verdict.violations().size(),
         verdict.overrunNanos() / NANOS_PER_SECOND,
         OrderCounts.of(history),
+        SqsCounts.of(history),
         new Service(history).byKind(faults));
   }
 
@@ -118,6 +120,7 @@ public record Figures(
             Entry.Transaction _,
             Entry.Jobs _,
             Entry.Orders _,
+            Entry.SqsCall _,
             Entry.Rest _ -> {}
       }
     }
@@ -173,7 +176,7 @@ public record Figures(
         unknown,
         bursts,
         overrun,
-        orders.line(),
+        orders.line() + sqs.line(),
         gaps.stream().map(one -> "\n  " + one.text()).collect(Collectors.joining()));
   }
 }

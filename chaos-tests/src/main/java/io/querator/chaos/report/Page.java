@@ -92,6 +92,7 @@ final class Page {
           Entry.Transaction _,
           Entry.Jobs _,
           Entry.Orders _,
+          Entry.SqsCall _,
           Entry.Rest _ -> {}
     }
   }
@@ -244,6 +245,7 @@ final class Page {
           case Entry.Pause pause -> pause.span();
           case Entry.Transaction transaction -> transaction.span();
           case Entry.Jobs jobs -> jobs.span();
+          case Entry.SqsCall call -> call.span();
           case Entry.Orders _,
               Entry.Setup _,
               Entry.Queue _,
