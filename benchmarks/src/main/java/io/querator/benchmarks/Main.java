@@ -1,5 +1,8 @@
 package io.querator.benchmarks;
 
+import io.querator.benchmarks.sqs.SqsReport;
+import io.querator.benchmarks.sqs.SqsFlags;
+import io.querator.benchmarks.sqs.SqsBench;
 import io.querator.benchmarks.guard.Guard;
 import io.querator.benchmarks.guard.GuardFlags;
 import io.querator.benchmarks.outbox.OutboxBench;
@@ -29,7 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `simulate` and `micro`. Progress
+/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `sqs`, `simulate` and `micro`. Progress
 /// goes to the standard error.
 public final class Main {
   private static final int USAGE = 2;
@@ -55,11 +58,12 @@ public final class Main {
       case "scale" -> System.exit(run(Main::scale, rest, new ScaleFlags()));
       case "idle" -> System.exit(run(Main::idle, rest, new IdleOptions.Flags()));
       case "outbox" -> System.exit(run(Main::outbox, rest, new OutboxFlags()));
+      case "sqs", "--sqs" -> System.exit(run(Main::sqs, rest, new SqsFlags()));
       case "simulate" -> System.exit(run(Main::simulate, rest, new SimulationFlags()));
       case "micro" -> org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
       default -> {
         System.err.println(
-            "querator: the first argument must be one of compare, guard, scale, idle, outbox, simulate and micro");
+            "querator: the first argument must be one of compare, guard, scale, idle, outbox, sqs, simulate and micro");
         System.exit(USAGE);
       }
     }
@@ -128,6 +132,14 @@ public final class Main {
       throws IOException, SQLException, InterruptedException {
     OutboxFlags flags = Arguments.parse(new OutboxFlags(), arguments);
     return report(OutboxBench.run(flags, Options.builtJar(), output::note), output);
+  }
+
+  private static int sqs(List<String> arguments, Output output)
+      throws IOException, SQLException, InterruptedException {
+    SqsFlags flags = Arguments.parse(new SqsFlags(), arguments);
+    SqsReport report = SqsBench.run(flags, Options.builtJar(), output::note);
+    output.report(report.text(), report.json());
+    return 0;
   }
 
   private static int report(List<String> facts, Output output) {

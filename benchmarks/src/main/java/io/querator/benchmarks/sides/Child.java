@@ -40,7 +40,7 @@ public final class Child implements AutoCloseable {
   }
 
   /// Processor time of it and its children so far.
-  Duration cpu() {
+  public Duration cpu() {
     return ProcessTimes.family(process.pid()).orElse(Duration.ZERO);
   }
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /// Threads of this process that produce and consume, each with a connection of its own, with a
 /// bounded number of items between them.
-final class Load {
+public final class Load {
   private static final int POLLED_BACKLOG = 20_000;
   private static final int JOBS_BACKLOG = 2_000;
   private static final long FIRST_MILLIS = 60_000;
@@ -25,7 +25,7 @@ final class Load {
   ///
   /// Throws [InterruptedException] when its thread is interrupted while it waits.
   @FunctionalInterface
-  interface Step {
+  public interface Step {
     /// @return how many items were consumed; for producers, nothing that counts
     int take() throws Exception;
   }
@@ -47,7 +47,7 @@ final class Load {
   private long stepMillis = END_STEP_MILLIS;
 
   /// @param server how much processor time the server has used so far
-  Load(Work work, Supplier<Duration> server) {
+  public Load(Work work, Supplier<Duration> server) {
     this(work, server, work.backlog());
   }
 
@@ -73,7 +73,7 @@ final class Load {
   }
 
   /// No step is cut off in the end, so that no lease is left for the next round.
-  Load finishingSteps() {
+  public Load finishingSteps() {
     stepMillis = END_MILLIS;
     return this;
   }
@@ -100,7 +100,7 @@ final class Load {
   }
 
   /// Adds a thread whose step adds items and consumes them itself.
-  void worker(Step step) {
+  public void worker(Step step) {
     thread(
         "worker",
         () -> {
@@ -146,7 +146,7 @@ final class Load {
   /// Has all threads work, from when the first item is consumed, and ends them.
   ///
   /// @throws LoadException if one of them fails
-  Measured run() throws InterruptedException {
+  public Measured run() throws InterruptedException {
     return run(() -> Duration.ZERO);
   }
 

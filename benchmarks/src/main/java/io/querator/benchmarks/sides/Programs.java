@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Programs of this machine that are compared with.
-final class Programs {
+public final class Programs {
   private static final List<String> PATH = List.of("/usr/local/bin", "/usr/bin", "/usr/sbin");
 
   private Programs() {}
@@ -26,7 +26,7 @@ final class Programs {
   }
 
   /// What a program prints.
-  static String output(String... command) throws IOException, InterruptedException {
+  public static String output(String... command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = process.waitFor();
