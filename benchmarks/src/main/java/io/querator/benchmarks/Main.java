@@ -1,8 +1,5 @@
 package io.querator.benchmarks;
 
-import io.querator.benchmarks.sqs.SqsReport;
-import io.querator.benchmarks.sqs.SqsFlags;
-import io.querator.benchmarks.sqs.SqsBench;
 import io.querator.benchmarks.guard.Guard;
 import io.querator.benchmarks.guard.GuardFlags;
 import io.querator.benchmarks.outbox.OutboxBench;
@@ -14,6 +11,9 @@ import io.querator.benchmarks.scale.ScaleReport;
 import io.querator.benchmarks.sides.LoadException;
 import io.querator.benchmarks.simulation.Simulation;
 import io.querator.benchmarks.simulation.SimulationFlags;
+import io.querator.benchmarks.sqs.SqsBench;
+import io.querator.benchmarks.sqs.SqsFlags;
+import io.querator.benchmarks.sqs.SqsReport;
 import io.querator.cli.Arguments;
 import io.querator.cli.bench.BenchException;
 import io.querator.cli.shell.CommandFailure;
@@ -32,8 +32,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `sqs`, `simulate` and `micro`. Progress
-/// goes to the standard error.
+/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `sqs`, `simulate` and `micro`.
+/// Progress goes to the standard error.
 public final class Main {
   private static final int USAGE = 2;
   private static final int FAILED = 1;

@@ -1,6 +1,5 @@
 package io.querator.chaos;
 
-import io.querator.chaos.sqs.SqsWorkload;
 import io.querator.chaos.cluster.Cluster;
 import io.querator.chaos.cluster.Replicas;
 import io.querator.chaos.fault.FaultKind;
@@ -12,6 +11,7 @@ import io.querator.chaos.network.Host;
 import io.querator.chaos.network.Namespace;
 import io.querator.chaos.outbox.OrderWorkload;
 import io.querator.chaos.report.Report;
+import io.querator.chaos.sqs.SqsWorkload;
 import io.querator.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;

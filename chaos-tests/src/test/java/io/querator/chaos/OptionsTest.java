@@ -39,7 +39,8 @@ class OptionsTest {
                 new Jars(JAR, JAR),
                 false,
                 100,
-                6_000, true));
+                6_000,
+                true));
   }
 
   @Test
@@ -57,7 +58,8 @@ class OptionsTest {
                 new Jars(JAR, JAR),
                 false,
                 100,
-                24_000, true));
+                24_000,
+                true));
     assertThat(of("--namespaces --second mysql").faults())
         .isEqualTo(FaultKind.all().stream().filter(kind -> !kind.needsReplicas()).toList());
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);

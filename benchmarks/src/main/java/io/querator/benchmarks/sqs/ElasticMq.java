@@ -63,7 +63,8 @@ record ElasticMq(URI uri, Child process) {
       throws IOException, InterruptedException, UnavailableException {
     Path home = Files.createDirectories(directory.resolve("elasticmq-" + persistent));
     int port = ChildNode.freePort();
-    Path settings = Files.writeString(home.resolve("settings.conf"), SETTINGS.formatted(port, persistent));
+    Path settings =
+        Files.writeString(home.resolve("settings.conf"), SETTINGS.formatted(port, persistent));
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),

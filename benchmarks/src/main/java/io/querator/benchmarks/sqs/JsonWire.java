@@ -68,10 +68,12 @@ record JsonWire(LeanClient http, String queueUrl, int visibilitySeconds, @Nullab
 
   @Override
   public void delete(List<String> handles) throws IOException {
-    postEntries("DeleteMessage", handles.size(), i -> "\"ReceiptHandle\":\"" + handles.get(i) + "\"");
+    postEntries(
+        "DeleteMessage", handles.size(), i -> "\"ReceiptHandle\":\"" + handles.get(i) + "\"");
   }
 
-  private void postEntries(String action, int count, IntFunction<String> fields) throws IOException {
+  private void postEntries(String action, int count, IntFunction<String> fields)
+      throws IOException {
     if (count == 1) {
       post(action, fields.apply(0));
       return;
@@ -85,7 +87,8 @@ record JsonWire(LeanClient http, String queueUrl, int visibilitySeconds, @Nullab
 
   private String post(String action, String fields) throws IOException {
     String body = "{\"QueueUrl\":\"" + queueUrl + "\"," + fields + "}";
-    return http.post("/", headers(action) + (signer == null ? "" : signer.headers(action, body)), body);
+    return http.post(
+        "/", headers(action) + (signer == null ? "" : signer.headers(action, body)), body);
   }
 
   private static String headers(String action) {

@@ -18,7 +18,9 @@ record NativeWire(LeanClient http, String queue, String clientId) implements Wir
 
   @Override
   public void send(int count) throws IOException {
-    post(Call.QUEUE_PRODUCE, "\"items\":[" + String.join(",", Collections.nCopies(count, ITEM)) + "]");
+    post(
+        Call.QUEUE_PRODUCE,
+        "\"items\":[" + String.join(",", Collections.nCopies(count, ITEM)) + "]");
   }
 
   @Override

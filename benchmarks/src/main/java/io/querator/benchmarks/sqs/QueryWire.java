@@ -20,7 +20,9 @@ record QueryWire(LeanClient http, String encodedQueueUrl) implements Wire {
   @Override
   public List<String> receive(int count) throws IOException {
     String messages =
-        post("ReceiveMessage", "&WaitTimeSeconds=1&VisibilityTimeout=60&MaxNumberOfMessages=" + count);
+        post(
+            "ReceiveMessage",
+            "&WaitTimeSeconds=1&VisibilityTimeout=60&MaxNumberOfMessages=" + count);
     return Wire.values(messages, "<ReceiptHandle>", '<');
   }
 
@@ -43,7 +45,8 @@ record QueryWire(LeanClient http, String encodedQueueUrl) implements Wire {
   }
 
   private String post(String action, String parameters) throws IOException {
-    String body = "Action=" + action + "&Version=2012-11-05&QueueUrl=" + encodedQueueUrl + parameters;
+    String body =
+        "Action=" + action + "&Version=2012-11-05&QueueUrl=" + encodedQueueUrl + parameters;
     return http.post("/", HEADERS, body);
   }
 }

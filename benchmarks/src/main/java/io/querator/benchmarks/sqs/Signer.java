@@ -12,9 +12,9 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Signs the requests of one connection with Signature V4. It takes far less processor time than
-/// an SDK's signer, because all requests carry the time at which it was created. It can therefore
-/// be used for 15 minutes.
+/// Signs the requests of one connection with Signature V4. It takes far less processor time than an
+/// SDK's signer, because all requests carry the time at which it was created. It can therefore be
+/// used for 15 minutes.
 final class Signer {
   private static final String HMAC = "HmacSHA256";
   private static final String SIGNED_HEADERS = "host;x-amz-date;x-amz-target";

@@ -101,7 +101,8 @@ public final class SqsBench {
     try {
       Supplier<Duration> cpu =
           () -> database.cpu().plus(ProcessTimes.family(node.pid()).orElse(Duration.ZERO));
-      Map<Side, Target> targets = queratorTargets(node.uri(), cpu, grantAccess(node.uri(), adminKey));
+      Map<Side, Target> targets =
+          queratorTargets(node.uri(), cpu, grantAccess(node.uri(), adminKey));
       List<Target> querator = List.copyOf(targets.values());
       if (options.elasticMq()) {
         progress.accept("fetching ElasticMQ " + ElasticMq.VERSION);
@@ -191,7 +192,8 @@ public final class SqsBench {
       progress.accept("round %d of %d".formatted(round, options.rounds()));
       for (int batch : BATCHES) {
         for (Side side : round % 2 == 0 ? sides.reversed() : sides) {
-          report.add(side, batch, measure(requireNonNull(targets.get(side)), batch, options.measured()));
+          report.add(
+              side, batch, measure(requireNonNull(targets.get(side)), batch, options.measured()));
         }
       }
     }

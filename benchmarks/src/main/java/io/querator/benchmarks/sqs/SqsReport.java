@@ -31,15 +31,31 @@ public final class SqsReport {
           new Ratio("signed / unsigned, messages per second", Side.SIGNED, Side.JSON, RATE),
           new Ratio("Query / JSON, messages per second", Side.QUERY, Side.JSON, RATE),
           new Ratio("FIFO / standard, messages per second", Side.FIFO, Side.JSON, RATE),
-          new Ratio("late deletes, deep / shallow, messages per second", Side.LATE_DEEP, Side.LATE_SHALLOW, RATE),
-          new Ratio("SQS JSON / ElasticMQ in memory, messages per second", Side.JSON, Side.ELASTICMQ, RATE),
-          new Ratio("SQS JSON / ElasticMQ in memory, messages per CPU second", Side.JSON, Side.ELASTICMQ, PER_CPU),
+          new Ratio(
+              "late deletes, deep / shallow, messages per second",
+              Side.LATE_DEEP,
+              Side.LATE_SHALLOW,
+              RATE),
+          new Ratio(
+              "SQS JSON / ElasticMQ in memory, messages per second",
+              Side.JSON,
+              Side.ELASTICMQ,
+              RATE),
+          new Ratio(
+              "SQS JSON / ElasticMQ in memory, messages per CPU second",
+              Side.JSON,
+              Side.ELASTICMQ,
+              PER_CPU),
           new Ratio(
               "SQS JSON / persistent ElasticMQ, messages per second",
               Side.JSON,
               Side.ELASTICMQ_PERSISTENT,
               RATE),
-          new Ratio("SQS JSON / persistent ElasticMQ, messages per CPU second", Side.JSON, Side.ELASTICMQ_PERSISTENT, PER_CPU));
+          new Ratio(
+              "SQS JSON / persistent ElasticMQ, messages per CPU second",
+              Side.JSON,
+              Side.ELASTICMQ_PERSISTENT,
+              PER_CPU));
 
   private final List<Integer> batches;
   private final List<String> notes = new ArrayList<>();
@@ -54,7 +70,8 @@ public final class SqsReport {
     static Spread of(DoubleStream values) {
       double[] sorted = values.sorted().toArray();
       int last = sorted.length - 1;
-      return new Spread((sorted[last / 2] + sorted[sorted.length / 2]) / 2, sorted[0], sorted[last]);
+      return new Spread(
+          (sorted[last / 2] + sorted[sorted.length / 2]) / 2, sorted[0], sorted[last]);
     }
   }
 
@@ -103,7 +120,8 @@ public final class SqsReport {
       lines.add(
           row(
               side.label(),
-              batch -> format("%,.0f (%,.0f)", median(side, batch, RATE), median(side, batch, CPU))));
+              batch ->
+                  format("%,.0f (%,.0f)", median(side, batch, RATE), median(side, batch, CPU))));
     }
     lines.add("");
     lines.add(row("Median ratio (range of the rounds)", batch -> "batch " + batch));

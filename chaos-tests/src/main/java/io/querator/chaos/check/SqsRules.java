@@ -52,7 +52,10 @@ final class SqsRules {
     List<SqsCall> calls = Evidence.all(history, SqsCall.class);
     for (SqsCall call : calls) {
       for (SqsCall.Message message : call.messages()) {
-        rules.callsByMessage.computeIfAbsent(new Key(call, message), _ -> new ArrayList<>()).add(call);
+        rules
+            .callsByMessage
+            .computeIfAbsent(new Key(call, message), _ -> new ArrayList<>())
+            .add(call);
       }
     }
     rules.callsByMessage.keySet().forEach(rules::checkMessage);

@@ -278,7 +278,7 @@ public sealed interface Entry {
   /// @param messages those that it sent, received or deleted
   /// @param visibilitySeconds what a receive asked for
   /// @param error null if the call and all entries of its batch succeeded. Otherwise, the outcome
-  ///     is unknown
+  ///   is unknown
   record SqsCall(
       Span span,
       Action action,

@@ -1,6 +1,5 @@
 package io.querator.chaos.network;
 
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,11 +15,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /// A load balancer for connections. It asks each node's `/health/ready` several times a second,
 /// gives new connections to the ready nodes in turn, and ends those to a node that does not answer,
-/// as HAProxy does with `on-marked-down shutdown-sessions`. It skips a node whose process has ended,
-/// as HAProxy does with `option redispatch` when a connection is refused.
+/// as HAProxy does with `on-marked-down shutdown-sessions`. It skips a node whose process has
+/// ended, as HAProxy does with `option redispatch` when a connection is refused.
 public final class Balancer implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration TIMEOUT = Duration.ofMillis(700);
@@ -80,7 +80,8 @@ public final class Balancer implements AutoCloseable {
   }
 
   private Optional<InetSocketAddress> next() {
-    List<Server> ready = servers.stream().filter(server -> server.ready && server.running.getAsBoolean()).toList();
+    List<Server> ready =
+        servers.stream().filter(server -> server.ready && server.running.getAsBoolean()).toList();
     return ready.isEmpty()
         ? Optional.empty()
         : Optional.of(ready.get(Math.floorMod(turn.getAndIncrement(), ready.size())).address);

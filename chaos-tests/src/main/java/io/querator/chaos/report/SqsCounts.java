@@ -10,7 +10,8 @@ import java.util.Locale;
 /// @param failed the calls that still failed after the SDK's retries
 /// @param sent the acknowledged messages
 /// @param longestSeconds the duration of the longest call, with its retries
-public record SqsCounts(long calls, long failed, long sent, long deliveries, double longestSeconds) {
+public record SqsCounts(
+    long calls, long failed, long sent, long deliveries, double longestSeconds) {
   private static final double NANOS_PER_SECOND = 1e9;
 
   static SqsCounts of(List<Entry> history) {

@@ -52,7 +52,8 @@ final class SqsCalls implements AutoCloseable {
         .credentialsProvider(
             StaticCredentialsProvider.create(AwsBasicCredentials.create("chaos", "chaos")))
         .httpClientBuilder(Apache5HttpClient.builder().proxyConfiguration(noProxy))
-        .overrideConfiguration(client -> client.defaultProfileFile(ProfileFile.aggregator().build()))
+        .overrideConfiguration(
+            client -> client.defaultProfileFile(ProfileFile.aggregator().build()))
         .build();
   }
 

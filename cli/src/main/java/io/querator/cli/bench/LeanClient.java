@@ -1,6 +1,7 @@
 package io.querator.cli.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.message.Reply;
@@ -12,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Any call over the connection of `querator bench`, for other benchmarks that must
-/// leave the processors to what they measure. Used by one thread.
+/// Any call over the connection of `querator bench`, for other benchmarks that must leave the
+/// processors to what they measure. Used by one thread.
 public final class LeanClient implements Closeable {
   private static final int OK = 200;
 
@@ -45,7 +46,13 @@ public final class LeanClient implements Closeable {
   /// @throws IOException also if the status is not 200
   public String post(String path, String headers, String body) throws IOException {
     String head =
-        "POST " + path + " HTTP/1.1\r\nHost: " + node.getRawAuthority() + "\r\n" + headers + "Content-Length: ";
+        "POST "
+            + path
+            + " HTTP/1.1\r\nHost: "
+            + node.getRawAuthority()
+            + "\r\n"
+            + headers
+            + "Content-Length: ";
     HttpConnection.Answer answer = connection.post(head.getBytes(UTF_8), body.getBytes(UTF_8));
     String text = new String(answer.body(), UTF_8);
     if (answer.status() != OK) {

@@ -74,6 +74,7 @@ public final class SqsAdapter {
     private final Protocol protocol;
     private String action = "";
     private @Nullable RequestBody body;
+    private @Nullable String form;
 
     Exchange(SqsRequest request) {
       this.request = request;
@@ -159,9 +160,14 @@ public final class SqsAdapter {
 
     /// The parameters in the URL and in the body, with one character for each byte.
     private String form() {
-      return hasForm()
-          ? request.query() + "&" + new String(body().bytes(), 0, body().length(), ISO_8859_1)
-          : request.query();
+      if (form == null) {
+        // Content-Type need not be signed, so it must not decide whether the body is ignored.
+        if (!hasForm() && body().length() > 0) {
+          throw SqsException.invalid("The body of a Query request must be " + FORM_TYPE + ".");
+        }
+        form = request.query() + "&" + new String(body().bytes(), 0, body().length(), ISO_8859_1);
+      }
+      return form;
     }
 
     private RequestBody body() {

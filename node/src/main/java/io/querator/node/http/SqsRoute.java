@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param audit receives the requests that are refused before they make a native call
 record SqsRoute(SqsAdapter adapter, SiteRules sites, BodyLimit bodyLimit, AccessObserver audit) {
+  /// About how many copies of a body the adapter makes while it decodes it.
+  private static final long DECODED_COPIES = 3;
+
   /// Returns empty if the request is not for SQS.
   Optional<Answer> answer(Exchange exchange) {
     if (!SqsAdapter.servesPath(exchange.path())) {
@@ -89,6 +92,7 @@ record SqsRoute(SqsAdapter adapter, SiteRules sites, BodyLimit bodyLimit, Access
     @Override
     public RequestBody readBody() {
       Body body = exchange.readBody(bodyLimit);
+      exchange.share().force(DECODED_COPIES * body.length());
       return new RequestBody(
           body.bytes(), body.length(), exchange.header(HeaderNames.CONTENT_TYPE));
     }

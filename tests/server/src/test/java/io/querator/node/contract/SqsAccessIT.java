@@ -142,6 +142,18 @@ class SqsAccessIT {
     assertOk(post(message, headers));
   }
 
+  @Test
+  void doesNotIgnoreTheBodyBecauseOfAnUnsignedContentType() {
+    String target = "/?Action=SendMessage&MessageBody=a&QueueUrl=" + queue.name();
+    SqsSigner signer = signer("queue.produce");
+
+    Answer answer = signer.post(target, "DelaySeconds=900", "text/plain");
+
+    assertThat(answer.text()).contains("InvalidParameterValue", "x-www-form-urlencoded");
+    assertThat(queue.items()).isEmpty();
+    assertOk(signer.post(target, "", "text/plain"));
+  }
+
   private static String[] with(String[] headers, String name, String value) {
     String[] changed = headers.clone();
     changed[List.of(headers).indexOf(name) + 1] = value;

@@ -38,10 +38,13 @@ record SqsSigner(TestServer server, String accessKeyId, String secret) {
   }
 
   Answer form(String path, String form) {
+    return post(path, form, "application/x-www-form-urlencoded");
+  }
+
+  Answer post(String target, String body, String contentType) {
     SdkHttpRequest.Builder request =
-        request(SdkHttpMethod.POST, path)
-            .putHeader("Content-Type", "application/x-www-form-urlencoded");
-    return ApiClient.join(post(path, form, sign(request, form)));
+        request(SdkHttpMethod.POST, target).putHeader("Content-Type", contentType);
+    return ApiClient.join(post(target, body, sign(request, body)));
   }
 
   /// @param target a path with a query string
