@@ -207,6 +207,18 @@ outboxes:
     # The longest pause between two reads of an idle table. Range: 5ms to 1m.
     interval: 50ms
 
+# Push delivery, in which nodes POST the items of a queue to a URL. See docs/reference/push.md.
+push:
+  # The addresses that this node may send to, separated by commas: `public` for addresses on the internet, and networks
+  # such as `10.2.0.0/16` or `127.0.0.0/8`. `none` turns push delivery off. Give all nodes the same value.
+  allow: public
+  # A PEM file with CA certificates that are trusted for receivers, in addition to those that Java trusts.
+  tls-authority:
+  # The maximum number of requests that run at a time on this node. Range: 1 to 100,000.
+  requests-max: 2000
+  # The memory for the payloads of those requests. Range: 1MiB to 1TiB. Defaults to an eighth of the heap.
+  memory:
+
 # Logging. The log goes to standard output.
 log:
   # `text`, or `json` for one object per line.

@@ -9,6 +9,7 @@ import { writeJson } from "./json.js";
 import type * as messages from "./messages.js";
 import { checkOptions, type OptionNames } from "./options.js";
 import { Producer } from "./producing.js";
+import { writePush, type Push } from "./push.js";
 import { readStats, withDefaults, writeQueue, type QueueOptions, type QueueStats } from "./queues.js";
 import { readPreview, readRedrive, writeRedrive } from "./redrives.js";
 import type { Redrive, RedriveOptions, RedrivePreview } from "./redrives.js";
@@ -195,6 +196,19 @@ export class Client {
   /** Deletes a schedule, if it exists. The items that it has added stay. */
   async deleteSchedule(queue: string, name: string): Promise<void> {
     await this.call("schedules.delete", { queue_name: queue, name });
+  }
+
+  /**
+   * Makes the cluster send the queue's items to a URL, or replaces these settings. Returns the signing secret if this
+   * call has generated one. It cannot be read again later.
+   */
+  async putPush(queue: string, push: Push): Promise<string | undefined> {
+    return (await this.call<messages.Push>("push.put", { ...writePush(queue, push) })).secret;
+  }
+
+  /** Stops push delivery, and deletes its settings and secrets. The items stay. */
+  async deletePush(queue: string): Promise<void> {
+    await this.call("push.delete", { queue_name: queue });
   }
 
   /** Makes any call of the API, such as `call("queue.stats", { queue_name: "email" })`. */

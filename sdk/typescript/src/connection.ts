@@ -12,7 +12,7 @@ const UNREACHABLE_MS = 5000;
 const BACKOFF_MS_MIN = 50;
 const BACKOFF_MS_MAX = 5000;
 const HARMLESS_CALL =
-  /\.(complete|retry|extend|pause|resume|stats|explain|info|list|find|overview|me)$|^schedules\.(put|delete)$|^queues\.put$/;
+  /\.(complete|retry|extend|pause|resume|stats|explain|info|list|find|overview|me)$|^schedules\.(put|delete)$|^queues\.put$|^push\.delete$/;
 const TIMED_CALL = /^queue\.(produce|complete|extend|release)$/;
 const TOO_LARGE = 413;
 const ADVICE: Record<string, string> = {

@@ -20,4 +20,5 @@ export type { QueueOptions, QueueStats } from "./queues.js";
 export type { Redrive, RedriveOptions, RedrivePreview } from "./redrives.js";
 export type { Flow, FlowLimits, Tenant } from "./flow.js";
 export type { Schedule, ScheduleRun, ScheduleState } from "./schedules.js";
+export { tenantSecret, type Push } from "./push.js";
 export { QueratorError, type Outcome } from "./errors.js";

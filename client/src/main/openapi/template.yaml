@@ -63,6 +63,8 @@ tags:
     description: Create, change and inspect queues.
   - name: schedules
     description: Add items on a cron schedule or at a fixed interval.
+  - name: push
+    description: Have the cluster POST the items of a queue to a URL, and accept CloudEvents.
   - name: storage
     description: Inspect, import and move the items and partitions of a queue.
   - name: access
@@ -127,6 +129,9 @@ calls:
       - '400 unique is invalid; <go text> - expected format: waiting, done, 10m or 24h'
       - '400 tenant and group are invalid; a node of the cluster is too old'
       - 400 priority is invalid; a node of the cluster is too old
+      - 400 headers is invalid; 'push-url' must be below <url or prefixes>
+      - 400 headers is invalid; 'push-keys' must be one or two labels of 1 to 32 characters of a-z and 0-9, such as '2 1'
+      - 400 tenant is invalid; a queue that pushes to prefixes needs one
       - 454 queue is paused; <note>
       - 454 queue is paused
       - 400 idempotency key is invalid; cannot be blank
@@ -665,6 +670,49 @@ calls:
       - 400 schedules cannot be used; a node of the cluster is too old
       - 454 request timeout; the request was not finished in time, try again
       - $ref: '#/components/x-messages/partition'
+  /v1/push.put:
+    tag: push
+    summary: Makes the cluster POST the items of a queue to a URL.
+    description: |
+      Replaces all push settings of the queue, except that it keeps its secrets if the request has none. The first such
+      call generates a secret, and only its response shows that secret. The call also sets `count_retries`, and gives a
+      queue without `retry_delay` a back-off. It needs the permissions `queue.update`, `queue.lease`, `queue.complete` and
+      `queue.retry`.
+    requests:
+      a-function: {"queue_name":"email-queue","url":"http://127.0.0.1:3000/send-email","timeout":"1m"}
+    result: The settings as they are stored, without secrets and header values.
+    responses:
+      a-function: {"queue_name":"email-queue","url":"http://127.0.0.1:3000/send-email","timeout":"1m0s","in_flight":32,"format":"plain","secret":"whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 push is invalid; see push.allow
+      - 400 url is invalid; give either 'url' or 'prefixes'
+      - 400 url is invalid; '<address>' is not allowed, see push.allow
+      - 400 url is invalid; <why>
+      - 400 prefixes is invalid; '<address>' is not allowed, see push.allow
+      - 400 prefixes is invalid; <why>
+      - 400 headers is invalid; <why>
+      - 400 secrets is invalid; give one, or two during a rotation
+      - 400 secrets is invalid; a secret is 'whsec_' followed by the base64 of 24 to 64 bytes
+      - '400 timeout is invalid; <go text> - expected format: 30s or 5m'
+      - 400 timeout is invalid; must be between '1s' and '15m'
+      - 400 in_flight is invalid; must be between 1 and 1000
+      - 400 format is invalid; must be 'plain', 'cloudevents' or 'cloudevents-json'
+      - 400 tenants is invalid; at most 1000 can be listed, and one without a name stands for all others
+      - 400 push cannot be used; a node of the cluster is too old
+      - 454 internal error, try your request again
+  /v1/push.delete:
+    tag: push
+    summary: Ends push delivery for a queue, and forgets its secrets.
+    description: Does nothing if the queue has no push delivery. It needs the same permissions as `push.put`.
+    requests:
+      a-function: {"queue_name":"email-queue"}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 push cannot be used; a node of the cluster is too old
+      - 454 internal error, try your request again
   /v1/dead.overview:
     tag: queue
     summary: Summarises dead-letter queues by kind and error, and shows the progress of redrives.
@@ -1582,6 +1630,35 @@ paths:
         '400': {$ref: '#/components/responses/Refused'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '454': {$ref: '#/components/responses/Retry'}
+  /v1/events/{queue_name}:
+    post:
+      tags: [push]
+      operationId: event
+      summary: Adds one CloudEvent to a queue.
+      description: |
+        Accepts an event of CloudEvents 1.0 in binary mode, or in structured mode as JSON. It needs the permission
+        `queue.produce`. An event with the same `source` and `id` as one of the last 15 minutes adds nothing. Unlike the
+        other calls, this one uses only standard HTTP statuses.
+      parameters:
+        - name: queue_name
+          in: path
+          required: true
+          description: The name of the queue, percent-encoded.
+          schema: {type: string}
+      requestBody:
+        content:
+          application/cloudevents+json:
+            schema: {type: object}
+          '*/*':
+            schema: {type: string, format: binary}
+      responses:
+        '202': {description: The event is stored.}
+        '400': {$ref: '#/components/responses/Refused'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {description: The queue does not exist.}
+        '413': {description: The body is larger than `http.produce-body-max`.}
+        '415': {description: 'The request is a batch, is compressed, or has another event format than JSON.'}
+        '503': {description: 'The event cannot be stored now. Send it again after `Retry-After`.'}
   /:
     get:
       tags: [node]
@@ -2011,6 +2088,7 @@ components:
     no-target: With 400. The queue that is to get follow-ups, parts or copies does not exist.
     queue-exists: With 400. A queue of that name exists already.
     duplicate-client: With 400. Another lease call with this client id waits on the queue.
+    address-refused: With 400. The setting `push.allow` does not allow the address of a push URL.
     malformed-key: With 401. The header `Authorization` holds no API key.
     unknown-key: With 401. The API key does not exist.
     expired-key: With 401. The API key has expired.

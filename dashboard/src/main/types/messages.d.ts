@@ -350,6 +350,40 @@ export interface QueuePartitionStats {
   kept?: number;
 }
 
+export interface Push {
+  queue_name: string;
+  url?: string;
+  prefixes?: string[];
+  secrets?: string[];
+  headers?: Record<string, string>;
+  timeout?: string;
+  in_flight?: number;
+  format?: string;
+  secret?: string;
+  header_names?: string[];
+}
+
+export interface PushDeleteRequest {
+  queue_name?: string;
+}
+
+export interface PushStatus {
+  node: string;
+  in_flight?: number;
+  failing?: number;
+  resting?: number;
+  endpoints?: PushEndpoint[];
+}
+
+export interface PushEndpoint {
+  tenant?: string;
+  host: string;
+  failures?: number;
+  error: string;
+  resting?: boolean;
+  rest_seconds?: number;
+}
+
 export interface QueueExplainRequest {
   queue_name?: string;
   id?: string;
@@ -369,6 +403,7 @@ export interface QueueExplainResponse {
   waiting_clients?: string[];
   lineup?: QueueLineup;
   schedules?: Schedule[];
+  push?: PushStatus;
 }
 
 export interface QueuePartition {
@@ -554,6 +589,7 @@ export interface QueueInfo {
   count_retries?: boolean;
   paused?: QueuePaused;
   flow?: QueueFlow;
+  push?: Push;
   drop_expired?: boolean;
   tags?: StringMap;
   sqs?: StringMap;

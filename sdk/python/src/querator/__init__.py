@@ -8,6 +8,7 @@ from ._flow import Flow, Tenant
 from ._handlers import Handler, Middleware
 from ._items import Cancelled, CancelReason, Item, NewItem, Produced
 from ._outbox import OutboxRow, outbox_row
+from ._push import Push, tenant_secret
 from ._queues import QueueStats
 from ._redrives import Redrive, RedriveCount, RedrivePreview
 from ._schedules import Schedule, ScheduleRun, ScheduleState
@@ -29,6 +30,7 @@ __all__ = [
     "NewItem",
     "OutboxRow",
     "Produced",
+    "Push",
     "QueratorError",
     "QueueStats",
     "Redrive",
@@ -43,4 +45,5 @@ __all__ = [
     "Verdict",
     "Worker",
     "outbox_row",
+    "tenant_secret",
 ]

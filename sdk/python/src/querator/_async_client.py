@@ -15,6 +15,7 @@ from ._errors import QueratorError
 from ._flow import Flow, read_flow, require_flow
 from ._items import NewItem, Produced
 from ._producing import Producer, prepare
+from ._push import Push, write_push
 from ._queues import (
     PutResult,
     QueueStats,
@@ -289,6 +290,18 @@ class AsyncClient(Configured):
     async def delete_schedule(self, queue: str, name: str) -> None:
         """Deletes a schedule, if it exists. The items that it has added stay."""
         await self.call("schedules.delete", {"queue_name": queue, "name": name})
+
+    async def put_push(self, queue: str, push: Push) -> str | None:
+        """Makes the cluster send the queue's items to a URL, or replaces these settings.
+
+        Returns the signing secret if this call has generated one. It cannot be read again later.
+        """
+        answer = await self.call("push.put", write_push(queue, push))
+        return answer.get("secret")
+
+    async def delete_push(self, queue: str) -> None:
+        """Stops push delivery, and deletes its settings and secrets. The items stay."""
+        await self.call("push.delete", {"queue_name": queue})
 
     async def call(self, name: str, fields: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Makes any call of the API, such as `call("queue.stats", {"queue_name": "email"})`."""

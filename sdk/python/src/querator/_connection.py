@@ -43,7 +43,7 @@ _HARMLESS_VERBS = (
     "overview",
     "me",
 )
-_HARMLESS_CALLS = ("queues.put", "schedules.put", "schedules.delete")
+_HARMLESS_CALLS = ("queues.put", "schedules.put", "schedules.delete", "push.delete")
 _TIMED_CALLS = ("queue.produce", "queue.complete", "queue.extend", "queue.release")
 _CERTIFICATE_ERROR = re.compile(r"CERTIFICATE_VERIFY_FAILED|ALERT_\w*(CERTIFICATE|UNKNOWN_CA)")
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode

@@ -152,6 +152,7 @@ public final class FeatureGate {
         Call.SCHEDULES_PUT,
         ScheduleChecks::usesExtendedCron);
     addCalls(since, "queue.failures cannot be used", Call.QUEUE_FAILURES);
+    addCalls(since, "push cannot be used", Call.PUSH_PUT, Call.PUSH_DELETE);
     addCalls(since, "outboxes cannot be used", Call.OUTBOXES_LIST);
     addCalls(since, "storage/items.run cannot be used", Call.STORAGE_ITEMS_RUN);
     add(

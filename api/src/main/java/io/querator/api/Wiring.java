@@ -7,6 +7,8 @@ import io.querator.api.diagnose.DiagnoseCalls;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.ItemCalls;
 import io.querator.api.outbox.OutboxReports;
+import io.querator.api.push.LocalPush;
+import io.querator.api.push.PushHandlers;
 import io.querator.api.queue.QueueCalls;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
@@ -27,7 +29,8 @@ public record Wiring(
     Routes routes,
     AccessData access,
     Quotas quotas,
-    Supplier<List<Outbox>> outboxes) {
+    Supplier<List<Outbox>> outboxes,
+    LocalPush push) {
 
   /// The handlers of all calls, for clients and for other nodes.
   public static CallHandlers handlers(
@@ -36,6 +39,7 @@ public record Wiring(
       AccessData access,
       Quotas quotas,
       Supplier<List<Outbox>> outboxes,
+      LocalPush push,
       CallFilter filter) {
     Wiring wiring =
         new Wiring(
@@ -44,12 +48,14 @@ public record Wiring(
             new Routes(service, forwarding),
             access,
             quotas,
-            outboxes);
+            outboxes,
+            push);
     WorkCalls.register(wiring);
     QueueCalls.register(wiring);
     ItemCalls.register(wiring);
     DeadLetterCalls.register(wiring);
     ScheduleHandlers.register(wiring);
+    PushHandlers.register(wiring);
     DiagnoseCalls.register(wiring);
     OutboxReports.register(wiring);
     AdminCalls.register(wiring);

@@ -4,6 +4,8 @@ import io.querator.benchmarks.guard.Guard;
 import io.querator.benchmarks.guard.GuardFlags;
 import io.querator.benchmarks.outbox.OutboxBench;
 import io.querator.benchmarks.outbox.OutboxFlags;
+import io.querator.benchmarks.push.PushBench;
+import io.querator.benchmarks.push.PushFlags;
 import io.querator.benchmarks.scale.Scale;
 import io.querator.benchmarks.scale.ScaleFlags;
 import io.querator.benchmarks.scale.ScaleOptions;
@@ -32,8 +34,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `sqs`, `simulate` and `micro`.
-/// Progress goes to the standard error.
+/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `push`, `sqs`, `simulate` and
+/// `micro`. Progress goes to the standard error.
 public final class Main {
   private static final int USAGE = 2;
   private static final int FAILED = 1;
@@ -59,11 +61,12 @@ public final class Main {
       case "idle" -> System.exit(run(Main::idle, rest, new IdleOptions.Flags()));
       case "outbox" -> System.exit(run(Main::outbox, rest, new OutboxFlags()));
       case "sqs", "--sqs" -> System.exit(run(Main::sqs, rest, new SqsFlags()));
+      case "push" -> System.exit(run(Main::push, rest, new PushFlags()));
       case "simulate" -> System.exit(run(Main::simulate, rest, new SimulationFlags()));
       case "micro" -> org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
       default -> {
         System.err.println(
-            "querator: the first argument must be one of compare, guard, scale, idle, outbox, sqs, simulate and micro");
+            "querator: the first argument must be one of compare, guard, scale, idle, outbox, push, sqs, simulate and micro");
         System.exit(USAGE);
       }
     }
@@ -140,6 +143,12 @@ public final class Main {
     SqsReport report = SqsBench.run(flags, Options.builtJar(), output::note);
     output.report(report.text(), report.json());
     return 0;
+  }
+
+  private static int push(List<String> arguments, Output output)
+      throws IOException, InterruptedException {
+    PushFlags flags = Arguments.parse(new PushFlags(), arguments);
+    return report(PushBench.run(flags, Options.builtJar(), output::note), output);
   }
 
   private static int report(List<String> facts, Output output) {

@@ -50,6 +50,7 @@ final class ChaosFlags {
           FaultKind.LOSE_COMMITS);
 
   private static final int ORDERS_PER_SECOND = 20;
+  private static final int WEBHOOKS_PER_SECOND = 20;
 
   private Duration time = Duration.ofMinutes(5);
   private boolean quick;
@@ -123,6 +124,13 @@ final class ChaosFlags {
   private @Nullable Boolean sqs;
 
   @Option(
+      names = "--webhooks",
+      paramLabel = "N",
+      description =
+          "how many items the cluster pushes to a web server of the run, 0 to 1000000; default 20 a second. The default is 0 with --quick, --replicated, --upgrade-from or --namespaces")
+  private @Nullable Integer webhooks;
+
+  @Option(
       names = "--report",
       paramLabel = "DIR",
       description = "where to write the history and the report; default target/chaos/...")
@@ -181,6 +189,7 @@ final class ChaosFlags {
     Path current = requireNonNullElse(jar, root.resolve("node/target/querator.jar"));
     Jars jars = new Jars(older == null ? current : olderJar(root, older), current);
     boolean placesOrders = !quick && Options.fitsOrders(storage, jars);
+    boolean pushes = !quick && Options.fitsWebhooks(storage, jars, namespaces);
     return new Options(
         storage,
         second,
@@ -193,7 +202,8 @@ final class ChaosFlags {
         namespaces,
         load,
         requireNonNullElse(orders, placesOrders ? (int) time.toSeconds() * ORDERS_PER_SECOND : 0),
-        requireNonNullElse(sqs, !quick && Options.fitsSqs(storage, jars)));
+        requireNonNullElse(sqs, !quick && Options.fitsSqs(storage, jars)),
+        requireNonNullElse(webhooks, pushes ? (int) time.toSeconds() * WEBHOOKS_PER_SECOND : 0));
   }
 
   private static Path olderJar(Path root, String name) {

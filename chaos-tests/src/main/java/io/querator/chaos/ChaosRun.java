@@ -10,6 +10,7 @@ import io.querator.chaos.history.History;
 import io.querator.chaos.network.Host;
 import io.querator.chaos.network.Namespace;
 import io.querator.chaos.outbox.OrderWorkload;
+import io.querator.chaos.push.WebhookWorkload;
 import io.querator.chaos.report.Report;
 import io.querator.chaos.sqs.SqsWorkload;
 import io.querator.chaos.workload.Workload;
@@ -74,7 +75,7 @@ public final class ChaosRun {
                 options.storage(),
                 options.second(),
                 options.nodes(),
-                options.orders() > 0,
+                options.features(),
                 options.namespaces() ? Namespace::new : () -> Host.SHARED);
         History history = new History(historyFile)) {
       work(cluster, history);
@@ -115,10 +116,18 @@ public final class ChaosRun {
             options.sqs()
                 ? new SqsWorkload(
                     cluster.balancer().uri(), history, () -> System.nanoTime() - startNanos)
-                : null) {
+                : null;
+        WebhookWorkload webhooks =
+            options.webhooks() == 0
+                ? null
+                : new WebhookWorkload(
+                    cluster.balancer().uri(), history, () -> System.nanoTime() - startNanos)) {
       workload.prepare();
       if (sqs != null) {
         sqs.start(options.seed(), options.loadPercent());
+      }
+      if (webhooks != null) {
+        webhooks.start(options.webhooks(), options.time());
       }
       if (orders != null) {
         orders.start(options.orders(), options.time(), options.seed());
@@ -152,6 +161,10 @@ public final class ChaosRun {
       if (orders != null) {
         progress.accept("waiting for the last orders");
         orders.finish();
+      }
+      if (webhooks != null) {
+        progress.accept("waiting for the last webhooks");
+        webhooks.finish();
       }
       watcher.recordLosses();
     }

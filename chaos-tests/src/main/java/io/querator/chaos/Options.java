@@ -1,13 +1,16 @@
 package io.querator.chaos;
 
 import io.querator.chaos.cluster.Jars;
+import io.querator.chaos.cluster.NodeFeature;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.workload.Mix;
 import io.querator.cli.Arguments;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What a run is to be.
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param loadPercent of the full rate at which clients add items: 5 to 100
 /// @param orders how many orders an application places, with a job in the outbox for each; may be 0
 /// @param sqs whether the run has SQS clients
+/// @param webhooks how many items the cluster pushes to a web server of the run; may be 0
 public record Options(
     Storage storage,
     @Nullable Storage second,
@@ -34,12 +38,14 @@ public record Options(
     boolean namespaces,
     int loadPercent,
     int orders,
-    boolean sqs) {
+    boolean sqs,
+    int webhooks) {
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 7;
   private static final int LOAD_MIN = 5;
   private static final int LOAD_MAX = 100;
   private static final int ORDERS_MAX = 1_000_000;
+  private static final int WEBHOOKS_MAX = 1_000_000;
   private static final Duration TIME_MIN = Duration.ofSeconds(10);
   private static final Duration TIME_MAX = Duration.ofHours(10);
 
@@ -66,6 +72,13 @@ public record Options(
     }
     if (sqs && !fitsSqs(storage, jars)) {
       throw new UsageException("--sqs cannot be combined with --replicated or --upgrade-from");
+    }
+    if (webhooks < 0 || webhooks > WEBHOOKS_MAX) {
+      throw new UsageException("--webhooks must be 0 to " + WEBHOOKS_MAX);
+    }
+    if (webhooks > 0 && !fitsWebhooks(storage, jars, namespaces)) {
+      throw new UsageException(
+          "--webhooks cannot be combined with --replicated, --upgrade-from or --namespaces");
     }
     for (FaultKind kind : faults) {
       if (kind.needsReplicas() && !(storage instanceof Storage.Replicated)) {
@@ -100,6 +113,22 @@ public record Options(
   /// The SQS rules do not allow for lost commits, and older versions do not speak SQS.
   static boolean fitsSqs(Storage storage, Jars jars) {
     return !(storage instanceof Storage.Replicated) && !jars.isMixed();
+  }
+
+  /// In a namespace, a node cannot reach the run's loopback interface.
+  static boolean fitsWebhooks(Storage storage, Jars jars, boolean namespaces) {
+    return !(storage instanceof Storage.Replicated) && !jars.isMixed() && !namespaces;
+  }
+
+  Set<NodeFeature> features() {
+    Set<NodeFeature> features = new HashSet<>();
+    if (orders > 0) {
+      features.add(NodeFeature.OUTBOX);
+    }
+    if (webhooks > 0) {
+      features.add(NodeFeature.PUSH);
+    }
+    return features;
   }
 
   static boolean fits(FaultKind kind, Storage storage, @Nullable Storage second) {

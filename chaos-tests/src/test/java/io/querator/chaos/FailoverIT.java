@@ -74,7 +74,8 @@ final class FailoverIT {
             false,
             LOAD_PERCENT,
             0,
-            false);
+            false,
+            0);
 
     Report report = ChaosRun.of(options, System.out::println);
 

@@ -40,7 +40,8 @@ class OptionsTest {
                 false,
                 100,
                 6_000,
-                true));
+                true,
+                6_000));
   }
 
   @Test
@@ -59,13 +60,23 @@ class OptionsTest {
                 false,
                 100,
                 24_000,
-                true));
+                true,
+                24_000));
     assertThat(of("--namespaces --second mysql").faults())
         .isEqualTo(FaultKind.all().stream().filter(kind -> !kind.needsReplicas()).toList());
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);
     assertThat(of("--faults unplug-node --namespaces").namespaces()).isTrue();
     assertThat(of("--faults none").faults()).isEmpty();
     assertThat(of("--upgrade-from /old.jar").jars()).isEqualTo(new Jars(Path.of("/old.jar"), JAR));
+  }
+
+  @Test
+  void pushWebhooksOnlyWhereNodesReachTheRun() {
+    assertThat(of("--quick").webhooks()).isZero();
+    assertThat(of("--namespaces").webhooks()).isZero();
+    assertThat(of("--quick --webhooks 7").webhooks()).isEqualTo(7);
+    assertThatThrownBy(() -> of("--webhooks 7 --replicated"))
+        .hasMessageContaining("--webhooks cannot");
   }
 
   @Test

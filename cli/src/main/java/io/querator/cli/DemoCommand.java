@@ -30,13 +30,14 @@ final class DemoCommand extends ShellCommand {
 
       The demo runs. Open %s/
 
-        Overview   every job in webhooks.deliver fails: follow "See the errors" to its causes,
+        Overview   every job in crm.sync fails: follow "See the errors" to its causes,
                    and retry the item that has failed most often
                    also: a paused queue, one without workers (after a minute), two that are
                    behind (after five), a wrong clock, and a slow storage that is sometimes down
         Dead       dead-lettered items by cause, and how to redrive them
         Queues     payments.capture or images.resize: why does my worker get nothing?
                    sellers.import: which tenant is next, and why do the others wait?
+                   webhooks.deliver: whose endpoint is failing, and why?
         Cluster    n3 is killed now, and comes back
         Access     API keys and their permissions
 

@@ -9,6 +9,7 @@ import io.querator.cli.item.ItemsCommand;
 import io.querator.cli.item.ProduceCommand;
 import io.querator.cli.item.RetryCommand;
 import io.querator.cli.item.TailCommand;
+import io.querator.cli.queue.PushCommand;
 import io.querator.cli.queue.QueuesCommand;
 import io.querator.cli.queue.RedriveCommand;
 import io.querator.cli.queue.SchedulesCommand;
@@ -68,6 +69,7 @@ public final class Tools {
     commands.put("retry", () -> new RetryCommand(shell));
     commands.put("redrive", () -> new RedriveCommand(shell));
     commands.put("schedules", () -> new SchedulesCommand(shell));
+    commands.put("push", () -> new PushCommand(shell));
     commands.put("outbox", () -> new OutboxCommand(shell));
     commands.put("export", () -> new ExportCommand(shell));
     commands.put("import", () -> new ImportCommand(shell));

@@ -24,6 +24,8 @@ import io.querator.client.message.OutboxesListResponse;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsListResponse;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.Push;
+import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExplainRequest;
@@ -282,6 +284,17 @@ public record Call<Q extends Message, A extends Message>(
           Permission.QUEUE_PRODUCE,
           ScheduleRequest.getDefaultInstance(),
           SchedulesRunResponse.getDefaultInstance());
+
+  /// A repeat would not show the secret that the first attempt has generated.
+  public static final Call<Push, Push> PUSH_PUT =
+      harmful(
+          "/v1/push.put",
+          Permission.QUEUE_UPDATE,
+          Push.getDefaultInstance(),
+          Push.getDefaultInstance());
+
+  public static final Call<PushDeleteRequest, Reply> PUSH_DELETE =
+      command("/v1/push.delete", Permission.QUEUE_UPDATE, PushDeleteRequest.getDefaultInstance());
 
   public static final Call<DeadOverviewRequest, DeadOverviewResponse> DEAD_OVERVIEW =
       harmless(
@@ -615,6 +628,8 @@ public record Call<Q extends Message, A extends Message>(
           SCHEDULES_LIST,
           SCHEDULES_DELETE,
           SCHEDULES_RUN,
+          PUSH_PUT,
+          PUSH_DELETE,
           DEAD_OVERVIEW,
           QUEUE_CLEAR,
           QUEUE_RELOAD,

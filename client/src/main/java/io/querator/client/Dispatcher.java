@@ -37,6 +37,7 @@ final class Dispatcher implements AutoCloseable {
   private final Endpoints endpoints;
   private final Owners owners;
   private final HttpTransport transport;
+  private final @Nullable LocalCalls local;
 
   /// One permit for each call under way.
   private final Semaphore permits;
@@ -48,6 +49,12 @@ final class Dispatcher implements AutoCloseable {
 
   /// @param clock as [System#nanoTime()]
   Dispatcher(ClientSettings settings, LongSupplier clock) {
+    this(settings, clock, null);
+  }
+
+  /// @param local executes the calls instead of a node on the network; may be null
+  Dispatcher(ClientSettings settings, LongSupplier clock, @Nullable LocalCalls local) {
+    this.local = local;
     this.settings = settings;
     this.clock = clock;
     this.endpoints = new Endpoints(settings.nodes(), clock);
@@ -78,8 +85,20 @@ final class Dispatcher implements AutoCloseable {
           // on a busy machine the pause before may have taken longer than it should
           Duration asked = remaining.compareTo(ATTEMPT_MIN) < 0 ? ATTEMPT_MIN : remaining;
           Q sent = first ? request : repeat.apply(request, asked);
-          return transport.send(route, call, sent, remaining.plus(time.margin()));
+          return send(route, call, sent, remaining.plus(time.margin()));
         });
+  }
+
+  private <Q extends Message, A extends Message> Attempt<A> send(
+      Route route, Call<Q, A> call, Q request, Duration timeout) {
+    if (local == null) {
+      return transport.send(route, call, request, timeout);
+    }
+    try {
+      return new Success<>(local.call(call, request, timeout), Placement.UNKNOWN);
+    } catch (LocalCalls.RefusedException e) {
+      return HttpTransport.refused(e.reply().getCode(), e.reply());
+    }
   }
 
   /// Gets a page, which does no harm when repeated.

@@ -190,7 +190,7 @@ final class HttpTransport {
     }
   }
 
-  private static <A> Failure<A> refused(int status, Reply reply) {
+  static <A> Failure<A> refused(int status, Reply reply) {
     Answer answer = new Answer(status, reply.getMessage(), reply.getDetailsMap(), true);
     return switch (ReplyCode.of(status).orElse(ReplyCode.INTERNAL_SERVICE_ERROR)) {
       case RETRY_REQUEST -> {

@@ -23,6 +23,8 @@ import io.querator.client.message.OutboxesListResponse;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsListResponse;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.Push;
+import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueBacklog;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueCompleteRequest;
@@ -128,6 +130,13 @@ public final class QueratorClient implements AutoCloseable {
   public QueratorClient(ClientSettings settings) {
     this.settings = settings;
     this.dispatcher = new Dispatcher(settings, System::nanoTime);
+  }
+
+  /// A client inside a node, whose calls are executed by `local`. [#health] and [#backlog] still
+  /// use the addresses in `settings`.
+  public QueratorClient(ClientSettings settings, LocalCalls local) {
+    this.settings = settings;
+    this.dispatcher = new Dispatcher(settings, System::nanoTime, local);
   }
 
   /// A client with the default settings.
@@ -331,6 +340,17 @@ public final class QueratorClient implements AutoCloseable {
   /// Runs a schedule once, now.
   public SchedulesRunResponse runSchedule(ScheduleRequest request) {
     return call(Call.SCHEDULES_RUN, request);
+  }
+
+  /// Makes the cluster send the items of a queue to a URL. If this call generates the queue's
+  /// signing secret, the response is the only place that shows it.
+  public Push putPush(Push request) {
+    return call(Call.PUSH_PUT, request);
+  }
+
+  /// Ends push delivery for a queue, and forgets its secrets. The items stay in the queue.
+  public void deletePush(PushDeleteRequest request) {
+    call(Call.PUSH_DELETE, request);
   }
 
   /// Returns the state of each outbox table that the cluster drains.

@@ -46,6 +46,8 @@ public enum RefusalCode {
   QUEUE_EXISTS("queue-exists", "invalid queue; '"),
   /// Another lease call with this client id waits on the queue.
   DUPLICATE_CLIENT("duplicate-client", "duplicate client id"),
+  /// The setting `push.allow` does not allow the address of a push URL.
+  ADDRESS_REFUSED("address-refused"),
   /// The header `Authorization` holds no API key.
   MALFORMED_KEY("malformed-key"),
   /// The API key does not exist.

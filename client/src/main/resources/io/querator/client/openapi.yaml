@@ -52,6 +52,8 @@ tags:
     description: Create, change and inspect queues.
   - name: schedules
     description: Add items on a cron schedule or at a fixed interval.
+  - name: push
+    description: Have the cluster POST the items of a queue to a URL, and accept CloudEvents.
   - name: storage
     description: Inspect, import and move the items and partitions of a queue.
   - name: access
@@ -142,6 +144,9 @@ paths:
         - '400 unique is invalid; <go text> - expected format: waiting, done, 10m or 24h'
         - '400 tenant and group are invalid; a node of the cluster is too old'
         - 400 priority is invalid; a node of the cluster is too old
+        - 400 headers is invalid; 'push-url' must be below <url or prefixes>
+        - 400 headers is invalid; 'push-keys' must be one or two labels of 1 to 32 characters of a-z and 0-9, such as '2 1'
+        - 400 tenant is invalid; a queue that pushes to prefixes needs one
         - 454 queue is paused; <note>
         - 454 queue is paused
         - 400 idempotency key is invalid; cannot be blank
@@ -1263,6 +1268,104 @@ paths:
         - 400 schedules cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
+  /v1/push.put:
+    post:
+      tags: [push]
+      operationId: pushPut
+      summary: Makes the cluster POST the items of a queue to a URL.
+      description: |
+        Replaces all push settings of the queue, except that it keeps its secrets if the request has none. The first such
+        call generates a secret, and only its response shows that secret. The call also sets `count_retries`, and gives a
+        queue without `retry_delay` a back-off. It needs the permissions `queue.update`, `queue.lease`, `queue.complete` and
+        `queue.retry`.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Push'}
+            examples:
+              a-function:
+                value: {"queue_name": "email-queue", "url": "http://127.0.0.1:3000/send-email", "timeout": "1m"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.Push
+      responses:
+        '200':
+          description: The settings as they are stored, without secrets and header values.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Push'}
+              examples:
+                a-function:
+                  value: {"queue_name": "email-queue", "url": "http://127.0.0.1:3000/send-email", "timeout": "1m0s", "in_flight": 32, "format": "plain", "secret": "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.Push
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 push is invalid; see push.allow
+        - 400 url is invalid; give either 'url' or 'prefixes'
+        - 400 url is invalid; '<address>' is not allowed, see push.allow
+        - 400 url is invalid; <why>
+        - 400 prefixes is invalid; '<address>' is not allowed, see push.allow
+        - 400 prefixes is invalid; <why>
+        - 400 headers is invalid; <why>
+        - 400 secrets is invalid; give one, or two during a rotation
+        - 400 secrets is invalid; a secret is 'whsec_' followed by the base64 of 24 to 64 bytes
+        - '400 timeout is invalid; <go text> - expected format: 30s or 5m'
+        - 400 timeout is invalid; must be between '1s' and '15m'
+        - 400 in_flight is invalid; must be between 1 and 1000
+        - 400 format is invalid; must be 'plain', 'cloudevents' or 'cloudevents-json'
+        - 400 tenants is invalid; at most 1000 can be listed, and one without a name stands for all others
+        - 400 push cannot be used; a node of the cluster is too old
+        - 454 internal error, try your request again
+  /v1/push.delete:
+    post:
+      tags: [push]
+      operationId: pushDelete
+      summary: Ends push delivery for a queue, and forgets its secrets.
+      description: Does nothing if the queue has no push delivery. It needs the same permissions as `push.put`.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PushDeleteRequest'}
+            examples:
+              a-function:
+                value: {"queue_name": "email-queue"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.PushDeleteRequest
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 push cannot be used; a node of the cluster is too old
+        - 454 internal error, try your request again
   /v1/dead.overview:
     post:
       tags: [queue]
@@ -3451,6 +3554,35 @@ paths:
         '400': {$ref: '#/components/responses/Refused'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '454': {$ref: '#/components/responses/Retry'}
+  /v1/events/{queue_name}:
+    post:
+      tags: [push]
+      operationId: event
+      summary: Adds one CloudEvent to a queue.
+      description: |
+        Accepts an event of CloudEvents 1.0 in binary mode, or in structured mode as JSON. It needs the permission
+        `queue.produce`. An event with the same `source` and `id` as one of the last 15 minutes adds nothing. Unlike the
+        other calls, this one uses only standard HTTP statuses.
+      parameters:
+        - name: queue_name
+          in: path
+          required: true
+          description: The name of the queue, percent-encoded.
+          schema: {type: string}
+      requestBody:
+        content:
+          application/cloudevents+json:
+            schema: {type: object}
+          '*/*':
+            schema: {type: string, format: binary}
+      responses:
+        '202': {description: The event is stored.}
+        '400': {$ref: '#/components/responses/Refused'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {description: The queue does not exist.}
+        '413': {description: The body is larger than `http.produce-body-max`.}
+        '415': {description: 'The request is a batch, is compressed, or has another event format than JSON.'}
+        '503': {description: 'The event cannot be stored now. Send it again after `Retry-After`.'}
   /:
     get:
       tags: [node]
@@ -3880,6 +4012,7 @@ components:
     no-target: With 400. The queue that is to get follow-ups, parts or copies does not exist.
     queue-exists: With 400. A queue of that name exists already.
     duplicate-client: With 400. Another lease call with this client id waits on the queue.
+    address-refused: With 400. The setting `push.allow` does not allow the address of a push URL.
     malformed-key: With 401. The header `Authorization` holds no API key.
     unknown-key: With 401. The API key does not exist.
     expired-key: With 401. The API key has expired.
@@ -5564,6 +5697,176 @@ components:
           x-protobuf-name: retrying
           x-protobuf-number: 190
           x-protobuf-type: int32
+    Push:
+      type: object
+      x-protobuf-message: querator.Push
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        url:
+          description: The URL that receives all items. An item's header `push-url` may name another path below it. Give either `url` or `prefixes`.
+          type: string
+          x-max-bytes: 2000
+          x-protobuf-name: url
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        prefixes:
+          description: Each item has a tenant, and a header `push-url` below one of these URLs. `https://` stands for any public host.
+          type: array
+          items: {type: string}
+          maxItems: 20
+          x-protobuf-name: prefixes
+          x-protobuf-number: 3
+          x-protobuf-type: repeated string
+        secrets:
+          description: Only in requests. Each secret is `whsec_` and the base64 of 24 to 64 bytes, and each one signs every request. If there are none, the queue keeps its secrets, or gets a new one.
+          type: array
+          items: {type: string}
+          maxItems: 2
+          x-protobuf-name: secrets
+          x-protobuf-number: 4
+          x-protobuf-type: repeated string
+        headers:
+          description: Only in requests, and only with `url`. HTTP headers for every request, such as `Authorization`. At most 4 KiB.
+          type: object
+          additionalProperties: {type: string}
+          x-protobuf-name: headers
+          x-protobuf-number: 5
+          x-protobuf-type: map<string, string>
+        timeout:
+          description: How long a request may take, from `1s` to `15m`. Defaults to `30s`.
+          type: string
+          format: go-duration
+          x-protobuf-name: timeout
+          x-protobuf-number: 6
+          x-protobuf-type: string
+        in_flight:
+          description: How many requests may run at a time in the whole cluster. Defaults to 32, or to 256 with `prefixes`.
+          type: integer
+          format: int32
+          minimum: 1
+          maximum: 1000
+          x-protobuf-name: inFlight
+          x-protobuf-number: 7
+          x-protobuf-type: int32
+        format:
+          description: '`plain` (the default), `cloudevents` (binary mode) or `cloudevents-json` (structured mode).'
+          type: string
+          x-protobuf-name: format
+          x-protobuf-number: 8
+          x-protobuf-type: string
+        secret:
+          description: Only in the response to the call that has generated this secret.
+          type: string
+          x-protobuf-name: secret
+          x-protobuf-number: 20
+          x-protobuf-type: string
+        header_names:
+          description: Only in responses. The names of `headers`.
+          type: array
+          items: {type: string}
+          x-protobuf-name: headerNames
+          x-protobuf-number: 21
+          x-protobuf-type: repeated string
+    PushDeleteRequest:
+      type: object
+      x-protobuf-message: querator.PushDeleteRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          type: string
+          x-max-bytes: 512
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+    PushStatus:
+      description: What the node that pushes a queue's items is doing.
+      type: object
+      x-protobuf-message: querator.PushStatus
+      additionalProperties: false
+      properties:
+        node:
+          type: string
+          x-protobuf-name: node
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        in_flight:
+          description: The number of requests that are running.
+          type: integer
+          format: int32
+          x-protobuf-name: inFlight
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        failing:
+          description: The number of endpoints whose last request failed, within the last 15 minutes.
+          type: integer
+          format: int32
+          x-protobuf-name: failing
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        resting:
+          description: How many of the failing endpoints are resting.
+          type: integer
+          format: int32
+          x-protobuf-name: resting
+          x-protobuf-number: 4
+          x-protobuf-type: int32
+        endpoints:
+          description: Up to 20 failing endpoints. Those that rest come first, then those with the most failures.
+          type: array
+          items: {$ref: '#/components/schemas/PushEndpoint'}
+          x-protobuf-name: endpoints
+          x-protobuf-number: 5
+          x-protobuf-type: repeated querator.PushEndpoint
+    PushEndpoint:
+      description: An endpoint whose last request failed.
+      type: object
+      x-protobuf-message: querator.PushEndpoint
+      additionalProperties: false
+      properties:
+        tenant:
+          description: Empty if the queue pushes to one `url`.
+          type: string
+          x-protobuf-name: tenant
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        host:
+          description: The host and port of the last request.
+          type: string
+          x-protobuf-name: host
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        failures:
+          description: How many requests in a row have failed.
+          type: integer
+          format: int32
+          x-protobuf-name: failures
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        error:
+          description: The beginning of the last error.
+          type: string
+          x-protobuf-name: error
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        resting:
+          description: True while the endpoint gets no requests, apart from one trial request after each rest (a circuit breaker).
+          type: boolean
+          x-protobuf-name: resting
+          x-protobuf-number: 5
+          x-protobuf-type: bool
+        rest_seconds:
+          description: The time until the next trial request.
+          type: number
+          format: double
+          x-protobuf-name: restSeconds
+          x-protobuf-number: 6
+          x-protobuf-type: double
     QueueExplainRequest:
       type: object
       x-protobuf-message: querator.QueueExplainRequest
@@ -5667,6 +5970,12 @@ components:
           x-protobuf-name: schedules
           x-protobuf-number: 123
           x-protobuf-type: repeated querator.Schedule
+        push:
+          description: Present while a node pushes the queue's items.
+          $ref: '#/components/schemas/PushStatus'
+          x-protobuf-name: push
+          x-protobuf-number: 170
+          x-protobuf-type: querator.PushStatus
     QueuePartition:
       type: object
       x-protobuf-message: querator.QueuePartition
@@ -6036,7 +6345,7 @@ components:
       additionalProperties: false
       properties:
         code:
-          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For an item, it can also be `waiting`, `redriven` or `gone`. Later versions may add codes.
+          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight` or `not_pushed`. For an item, it can also be `waiting`, `redriven` or `gone`. Later versions may add codes.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -6621,6 +6930,12 @@ components:
           x-protobuf-name: topic
           x-protobuf-number: 141
           x-protobuf-type: bool
+        push:
+          description: Only in responses, and only if the cluster pushes the queue's items. Change it with `push.put`.
+          $ref: '#/components/schemas/Push'
+          x-protobuf-name: push
+          x-protobuf-number: 170
+          x-protobuf-type: querator.Push
         drop_expired:
           description: If true, expired items are deleted instead of being dead-lettered. If it is absent in an update, it stays unchanged.
           type: boolean
@@ -7036,7 +7351,7 @@ components:
           x-protobuf-number: 14
           x-protobuf-type: int32
         notices:
-          description: 'Sorted by severity: `not_served`, `paused`, `no_consumer`, `stuck`, `failing`, `growing`, `retrying`, `late`, `held_back`, `behind`.'
+          description: 'Sorted by severity: `not_served`, `paused`, `no_consumer`, `endpoint_resting`, `stuck`, `failing`, `growing`, `retrying`, `late`, `held_back`, `behind`.'
           type: array
           items: {type: string}
           x-protobuf-name: notices

@@ -41,6 +41,8 @@ class CallTest {
             "/v1/schedules.list",
             "/v1/schedules.delete",
             "/v1/schedules.run",
+            "/v1/push.put",
+            "/v1/push.delete",
             "/v1/dead.overview",
             "/v1/queue.clear",
             "/v1/queue.reload",

@@ -25,6 +25,8 @@ import io.querator.client.message.OutboxesListResponse;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsListResponse;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.Push;
+import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExplainRequest;
@@ -251,6 +253,15 @@ record ClientMethod<Q extends Message>(
             ScheduleRequest.newBuilder().setName("s").build(),
             SchedulesRunResponse.newBuilder().setSkipped(true).build(),
             QueratorClient::runSchedule),
+        new ClientMethod<>(
+            Call.PUSH_PUT,
+            Push.newBuilder().setQueueName("q").build(),
+            Push.newBuilder().setInFlight(32).build(),
+            QueratorClient::putPush),
+        command(
+            Call.PUSH_DELETE,
+            PushDeleteRequest.newBuilder().setQueueName("q").build(),
+            QueratorClient::deletePush),
         new ClientMethod<>(
             Call.OUTBOXES_LIST,
             OutboxesListRequest.getDefaultInstance(),

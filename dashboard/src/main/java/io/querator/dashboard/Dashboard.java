@@ -44,6 +44,7 @@ public final class Dashboard {
     "lineup.js",
     "mark.svg",
     "outboxes.js",
+    "push.js",
     "overview.js",
     "parts.js",
     "payload.js",

@@ -26,6 +26,7 @@ export const NOTICES = {
   not_served: ['dead', 'not all served'],
   paused: ['warn', 'paused'],
   no_consumer: ['dead', 'no consumer'],
+  endpoint_resting: ['dead', 'receiver is down'],
   stuck: ['dead', 'nothing gets done'],
   failing: ['dead', 'most attempts fail'],
   growing: ['dead', 'falls behind'],

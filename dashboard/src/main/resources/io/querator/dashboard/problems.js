@@ -18,6 +18,7 @@ const ALONE_MAX = 3;
 const TOGETHER = {
   not_served: ['are partly unavailable', 'Another node should take over within seconds. If it does not, check the cluster.'],
   no_consumer: ['have items but no consumers', 'Start their workers.'],
+  endpoint_resting: ['push to receivers that are down', 'Fix the servers at their push URLs. Delivery resumes by itself.'],
   stuck: ['get nothing done', 'Check what their workers have in common, such as a database or a host.'],
   failing: ['fail in most of their attempts', 'Check what their errors have in common.'],
   retrying: ['have items that are retrying', 'Check what their errors have in common.'],
@@ -60,6 +61,12 @@ const PROBLEMS = {
     link: line.retrying > 0 || line.failed_rate > 0 ? 'See the errors' : 'See why',
     points: line.failed,
     of: 'failed, last 5 min',
+  }),
+  endpoint_resting: line => ({
+    ...PROBLEMS.stuck(line),
+    title: `The receiver of ${line.queue_name} is down`,
+    text: 'It gets only a trial request now and then.',
+    advice: 'Fix the server at its push URL. Delivery resumes by itself.',
   }),
   failing: line => ({
     ...PROBLEMS.stuck(line),

@@ -8,6 +8,7 @@ import { count, duration, number, span, visible } from './format.js';
 import * as forms from './forms.js';
 import { flowSettings, whoIsNext } from './lineup.js';
 import { figure, flow, tag } from './parts.js';
+import { failingEndpoints, pushSettings } from './push.js';
 import { SYSTEM, may } from './rights.js';
 import { link } from './router.js';
 import { schedules } from './schedules.js';
@@ -19,23 +20,23 @@ import './chart.js';
 /** @typedef {import('./types.js').Explained & {line: QueueOverview, history: import('./types.js').QueueHistory, last: string}} Seen */
 
 /** @type {Record<string, string>} what a reason is about, as a colour */
-const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', busy: 'leased', outbox_held: 'warn', outbox_refused: 'dead' };
+const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', busy: 'leased', outbox_held: 'warn', outbox_refused: 'dead', endpoint_resting: 'dead', endpoint_failing: 'warn', not_pushed: 'dead', in_flight: 'leased' };
 
 /** Reasons that somebody should do something about. */
-const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer', 'dying', 'too_many_holds', 'failing', 'outbox_held', 'outbox_refused']);
+const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer', 'dying', 'too_many_holds', 'failing', 'outbox_held', 'outbox_refused', 'not_pushed']);
 
 /** The lists that have the items of reasons. @type {Record<string, string>} */
 const LISTS = { leased: 'leased', retrying: 'retrying', scheduled: 'delayed' };
 
 /** Reasons whose like are in the tables below. */
-const TABLED = new Set(['tenant_paused', 'tenant_limit', 'group']);
+const TABLED = new Set(['tenant_paused', 'tenant_limit', 'group', 'endpoint_resting', 'endpoint_failing']);
 
 /** Of those, one of a kind is enough. @param {Seen} why */
 const told = ({ reasons: all, line }) =>
   all.filter(({ code }) => code !== 'scheduled' || line.delayed > 0).filter(({ code }, index) => (code === 'held_back' ? !all.some(other => TABLED.has(other.code)) : !TABLED.has(code) || all.findIndex(other => other.code === code) === index));
 
 /** Whether failures are the first thing to know about the queue. @param {Seen} why */
-const fails = ({ line }) => Boolean(line.notices?.some(notice => ['stuck', 'failing', 'retrying'].includes(notice)));
+const fails = ({ line }) => Boolean(line.notices?.some(notice => ['endpoint_resting', 'stuck', 'failing', 'retrying'].includes(notice)));
 
 /** @param {Seen} why @param {string} queue */
 const reasons = (why, queue) => html`<section class=${why.reasons.some(reason => BLOCKING.has(reason.code)) ? 'why blocked' : 'why'} aria-labelledby="why">
@@ -104,6 +105,7 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
     <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : html`<b class="warn">nowhere: they are deleted</b>`}</dd>
     ${info.retry_delay ? html`<dt>Retried</dt><dd>after up to ${duration(info.retry_delay)}${info.retry_factor ? `, times ${info.retry_factor} for each failure` : ''}</dd>` : nothing}
     ${flowSettings(info.flow)}
+    ${pushSettings(info.push)}
   </dl>
 </section>`;
 
@@ -178,6 +180,7 @@ export function queue({ path, query }, shell) {
         </div>
         ${flow(line)}
         ${reasons(seen, name)}
+        ${failingEndpoints(seen.push)}
         ${whoIsNext(line, seen.lineup)}
         ${charts(seen, choose)}
         ${schedules(seen.schedules)}

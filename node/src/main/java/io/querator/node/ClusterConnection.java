@@ -10,6 +10,7 @@ import io.querator.api.FeatureGate;
 import io.querator.api.Forwarded;
 import io.querator.api.ReplyException;
 import io.querator.api.Wiring;
+import io.querator.api.push.LocalPush;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
 import io.querator.client.Outcome;
@@ -319,8 +320,10 @@ final class ClusterConnection implements AutoCloseable {
       AccessData access,
       Quotas quotas,
       Supplier<List<Outbox>> outboxes,
+      LocalPush push,
       CallFilter filter) {
-    CallHandlers handlers = Wiring.handlers(opened, forwarding, access, quotas, outboxes, filter);
+    CallHandlers handlers =
+        Wiring.handlers(opened, forwarding, access, quotas, outboxes, push, filter);
     server.serve(
         new Api(
             handlers,

@@ -31,6 +31,8 @@ public final class CommandTraining {
           "queues resume a",
           "redrive a-dead --dry-run",
           "schedules ls a",
+          "push secret",
+          "push rm a",
           "doctor",
           "keys",
           "api queues.list",

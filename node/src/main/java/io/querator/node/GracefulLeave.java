@@ -27,13 +27,16 @@ record GracefulLeave(ClusterMember member, Duration drainDelay) {
   }
 
   /// Blocks until it has left, or could not.
-  void run() {
+  ///
+  /// @param lastWork runs after the hand-over, while this node is still a member
+  void run(Runnable lastWork) {
     CompletableFuture<Void> delay =
         new CompletableFuture<Void>()
             .completeOnTimeout(null, drainDelay.toMillis(), TimeUnit.MILLISECONDS);
     if (member.drain(member.node(), true)) {
       awaitEmpty(member.node());
     }
+    lastWork.run();
     delay.join();
     if (!member.leave()) {
       log.atWarn().log("the other nodes do not know that this one leaves");

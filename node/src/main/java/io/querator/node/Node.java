@@ -5,12 +5,14 @@ import io.querator.api.Api;
 import io.querator.api.CallHandlers;
 import io.querator.api.FeatureGate;
 import io.querator.api.outbox.OutboxCalls;
+import io.querator.api.push.PushTask;
 import io.querator.api.quota.Quotas;
 import io.querator.client.Permission;
 import io.querator.client.TlsFiles;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.connectors.outbox.Outboxes;
 import io.querator.connectors.sqs.signature.SignatureAuthenticator;
+import io.querator.connectors.webhook.Pushers;
 import io.querator.dashboard.Dashboard;
 import io.querator.node.access.AuditLog;
 import io.querator.node.access.GuardedPage;
@@ -26,6 +28,7 @@ import io.querator.node.http.HttpServer;
 import io.querator.node.http.Page;
 import io.querator.node.http.Tls;
 import io.querator.node.metric.NodeMetrics;
+import io.querator.node.metric.PushMeasures;
 import io.querator.node.page.BacklogPage;
 import io.querator.node.page.ClusterPage;
 import io.querator.node.page.DashboardPage;
@@ -84,6 +87,7 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable AccessData access;
   private volatile @Nullable Quotas quotas;
   private volatile @Nullable Outboxes outboxes;
+  private volatile @Nullable Pushers pushers;
   private volatile @Nullable Api api;
   private volatile Tracing tracing = Tracing.OFF;
 
@@ -168,8 +172,14 @@ public final class Node implements AutoCloseable {
           new Outboxes(OutboxSources.of(settings, opening), new OutboxCalls(opened, limits), clock);
       outboxes = tables;
       metrics.observe(tables);
+      PushMeasures pushes = metrics.pushes(settings.metrics());
+      Pushers pushing =
+          new Pushers(PushStart.settings(settings), pushes.andThen(tracing.pushes()), clock);
+      pushers = pushing;
+      pushes.observe(pushing);
       CallHandlers handlers =
-          connection.serve(opened, allowed, limits, tables::statuses, tracing.calls());
+          connection.serve(
+              opened, allowed, limits, tables::statuses, pushing.local(), tracing.calls());
       Api calls =
           new Api(
               handlers,
@@ -196,6 +206,9 @@ public final class Node implements AutoCloseable {
       open(settled, deadlineNanos);
       state.advance(Phase.SERVING);
       tables.start();
+      if (!pushing.local().allowed().isNone()) {
+        PushTask.schedule(opened, queue -> pushing.start(calls, queue));
+      }
       log.atInfo()
           .addKeyValue("host", settings.listen().host())
           .addKeyValue("port", server.port())
@@ -376,6 +389,7 @@ public final class Node implements AutoCloseable {
     if (connected != null && state.phase() == Phase.SERVING) {
       closing.step(() -> leave(connected));
     }
+    closing.step(this::stopPushing);
     boolean left = state.phase() == Phase.LEAVING;
     state.advance(left ? Phase.LEFT : Phase.STOPPING);
     stop.make();
@@ -427,7 +441,15 @@ public final class Node implements AutoCloseable {
         // a balancer that has a connection left at the end may lose a call on it
         server.drain();
       }
-      departure.run();
+      departure.run(this::stopPushing);
+    }
+  }
+
+  /// Pushers report their last results through the API, so this must run while calls are served.
+  private void stopPushing() {
+    Pushers pushing = pushers;
+    if (pushing != null) {
+      pushing.close();
     }
   }
 

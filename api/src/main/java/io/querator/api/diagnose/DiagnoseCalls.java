@@ -28,6 +28,7 @@ public final class DiagnoseCalls {
         Address.of(QueueExplainRequest::getQueueName, item::partition, ExplainItemHandler.TIMEOUT);
     FailuresHandler summaries = new FailuresHandler(wiring, SUMMARY_TIMEOUT);
     OutboxReports outboxes = new OutboxReports(wiring);
+    PushReports pushes = new PushReports(wiring);
     ExplainHandler explain =
         new ExplainHandler(
             service,
@@ -37,13 +38,17 @@ public final class DiagnoseCalls {
             wiring.routes().toOwner(Call.QUEUE_EXPLAIN, itemAddress, item),
             new FindItemHandler(wiring),
             summaries,
-            outboxes);
+            outboxes,
+            pushes);
     FailuresHandler failures = new FailuresHandler(wiring, FAILURES_TIMEOUT);
 
     wiring
         .calls()
         .on(Call.QUEUE_EXPLAIN, explain, explain::part)
         .on(Call.QUEUE_FAILURES, failures, failures.part())
-        .on(Call.QUEUES_OVERVIEW, new OverviewHandler(service, queues, summaries, outboxes));
+        .on(
+            Call.QUEUES_OVERVIEW,
+            new OverviewHandler(service, queues, summaries, outboxes, pushes),
+            (_, _) -> pushes.restingHere());
   }
 }

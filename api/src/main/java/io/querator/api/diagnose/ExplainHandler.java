@@ -8,6 +8,7 @@ import io.querator.api.RequestContext;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.queue.QueueInfos;
 import io.querator.client.ReplyCode;
+import io.querator.client.message.PushStatus;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueItem;
@@ -19,11 +20,13 @@ import io.querator.service.ServedQueue;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.WorkHistory;
 import io.querator.storage.Micros;
+import io.querator.storage.catalog.PushTarget;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Handles `queue.explain`, which says why a queue or one of its items is not being delivered.
 ///
@@ -40,7 +43,8 @@ public record ExplainHandler(
     CallHandler<QueueExplainRequest, QueueExplainResponse> item,
     CallHandler<StorageItemsFindRequest, QueueItem> finder,
     FailuresHandler failures,
-    OutboxReports outboxes)
+    OutboxReports outboxes,
+    PushReports pushes)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(1_000, 5);
 
@@ -60,8 +64,15 @@ public record ExplainHandler(
     answer.addAllReasons(OutboxReasons.of(queue.name(), outboxes.all(context)));
     answer.addAllReasons(ChainReasons.ofQueue(queue, condition.stats().chains(), service.queues()));
     DrainReason.of(queue).ifPresent(answer::addReasons);
+    Optional<PushStatus> pushed = pushes.of(queue, context);
+    PushTarget target = queue.record().definition().push();
+    if (target != null) {
+      new PushReasons(target, pushed.orElse(null), condition).write(answer);
+    }
+    Set<String> resting = PushReports.isUrlResting(queue, pushed) ? Set.of(queue.name()) : Set.of();
     new QueueDetails(queue, condition, service.router(), service.member().node())
-        .write(lines(queues, queue, condition.stats(), context.access()), answer);
+        .write(
+            lines(queues, queue, condition.stats(), context.access()).withResting(resting), answer);
     if (!lineup.equals(Lineups.NONE)) {
       answer.setLineup(lineup);
     }
@@ -77,13 +88,17 @@ public record ExplainHandler(
     return answer.build();
   }
 
-  /// The part that another node asks for: the location of one item, or this node's lineup.
+  /// The part that another node asks for: the location of one item, or this node's lineup and push
+  /// status.
   QueueExplainResponse part(QueueExplainRequest request, RequestContext context) {
     if (!request.getId().isEmpty()) {
       return item.handle(request, context);
     }
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    return QueueExplainResponse.newBuilder().setLineup(lineups.here(queue)).build();
+    QueueExplainResponse.Builder answer =
+        QueueExplainResponse.newBuilder().setLineup(lineups.here(queue));
+    pushes.here(queue).ifPresent(answer::setPush);
+    return answer.build();
   }
 
   /// Prepares the overview line of one queue. This also reads the statistics of its dead-letter
@@ -152,8 +167,13 @@ public record ExplainHandler(
       QueueExplainRequest request, RequestContext context, boolean free) {
     ServedQueue queue = queues.find(request.getQueueName());
     QueueCondition condition = condition(queue);
-    return reasons(queue, condition, lineups.of(queue, condition.stats(), context))
-        .blockingItem(free);
+    List<QueueReason> blocking =
+        reasons(queue, condition, lineups.of(queue, condition.stats(), context)).blockingItem(free);
+    PushTarget target = queue.record().definition().push();
+    return target == null
+        ? blocking
+        : new PushReasons(target, pushes.of(queue, context).orElse(null), condition)
+            .adapt(blocking);
   }
 
   private static Reasons reasons(ServedQueue queue, QueueCondition condition, QueueLineup lineup) {

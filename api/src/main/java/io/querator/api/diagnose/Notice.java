@@ -20,6 +20,8 @@ enum Notice {
   PAUSED(queue -> queue.definition().pause().lease() || queue.definition().pause().produce()),
   /// Items have been waiting for a minute, during which no client has asked for any.
   NO_CONSUMER(Notice::lacksConsumers),
+  /// The queue pushes to one `url`, which is down or overloaded.
+  ENDPOINT_RESTING(Subject::resting),
   /// The queue has workers and items, but nothing has been completed for five minutes.
   STUCK(Notice::isStuck),
   /// In the last minute, at least ten attempts failed, and more failed than succeeded.
@@ -54,8 +56,14 @@ enum Notice {
   /// @param notServed the number of partitions that no node serves
   /// @param dead whether it is a dead-letter queue, which is not expected to have workers
   /// @param now microseconds since 1970
+  /// @param resting whether its push `url` is resting
   record Subject(
-      QueueStats stats, QueueDefinition definition, int notServed, boolean dead, long now) {
+      QueueStats stats,
+      QueueDefinition definition,
+      int notServed,
+      boolean dead,
+      long now,
+      boolean resting) {
     boolean isLeasedFrom() {
       return !dead && !definition.keeping().topic() && !definition.pause().lease();
     }
@@ -101,6 +109,7 @@ enum Notice {
 
   private static boolean lacksConsumers(Subject queue) {
     return queue.isLeasedFrom()
+        && queue.definition().push() == null
         && queue.stats().waiting() > 0
         && queue.stats().consumers().isEmpty()
         && queue.oldestSeconds() >= Duration.ofMinutes(1).toSeconds()
@@ -150,7 +159,7 @@ enum Notice {
 
   /// Returns whether failed items can be the cause of this notice.
   boolean isAboutFailures() {
-    return this == STUCK || this == FAILING || this == RETRYING;
+    return this == ENDPOINT_RESTING || this == STUCK || this == FAILING || this == RETRYING;
   }
 
   /// See [#FAILING].

@@ -25,7 +25,11 @@ import java.util.stream.IntStream;
 
 /// Handles `queues.overview`.
 record OverviewHandler(
-    NodeService service, QueueLookup queues, FailuresHandler failures, OutboxReports outboxes)
+    NodeService service,
+    QueueLookup queues,
+    FailuresHandler failures,
+    OutboxReports outboxes,
+    PushReports pushes)
     implements CallHandler<QueuesOverviewRequest, QueuesOverviewResponse> {
   private static final int WITH_FAILURES_MAX = 3;
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(200, 0);
@@ -41,10 +45,11 @@ record OverviewHandler(
     ClusterStats.All stats = service.stats().all(served);
     OverviewLines lines =
         OverviewLines.of(
-            served,
-            stats.queues(),
-            new UnservedPartitions(service.member()),
-            Micros.of(service.clock().instant()));
+                served,
+                stats.queues(),
+                new UnservedPartitions(service.member()),
+                Micros.of(service.clock().instant()))
+            .withResting(pushes.resting(served, context));
     List<QueueOverview.Builder> all = served.stream().map(lines::line).toList();
     List<QueueOverview.Builder> matching =
         all.stream()

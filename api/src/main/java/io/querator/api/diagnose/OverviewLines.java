@@ -23,8 +23,13 @@ import java.util.stream.Collectors;
 /// @param stats the statistics of all queues, by name
 /// @param deadQueues the names of the queues that are used as dead-letter queues
 /// @param now microseconds since 1970
+/// @param resting the names of the queues whose push `url` is resting
 public record OverviewLines(
-    Map<String, QueueStats> stats, Set<String> deadQueues, UnservedPartitions unserved, long now) {
+    Map<String, QueueStats> stats,
+    Set<String> deadQueues,
+    UnservedPartitions unserved,
+    long now,
+    Set<String> resting) {
   /// A list of zeros in Protobuf's own list type, which a builder copies in one step. Adding the
   /// points one by one would reallocate the builder's list six times.
   private static final List<Integer> ZEROS =
@@ -41,7 +46,11 @@ public record OverviewLines(
         queues.stream()
             .map(queue -> queue.record().definition().deadQueue())
             .collect(Collectors.toSet());
-    return new OverviewLines(stats, deadQueues, unserved, now);
+    return new OverviewLines(stats, deadQueues, unserved, now, Set.of());
+  }
+
+  OverviewLines withResting(Set<String> names) {
+    return new OverviewLines(stats, deadQueues, unserved, now, names);
   }
 
   QueueStats stats(String queue) {
@@ -56,7 +65,8 @@ public record OverviewLines(
     int notServed = unserved.count(queue, known);
     QueueOverview.Builder line = numbers(known).setPartitions(queue.partitions().size());
     boolean dead = deadQueues.contains(queue.name());
-    Subject subject = new Subject(known, definition, notServed, dead, now);
+    Subject subject =
+        new Subject(known, definition, notServed, dead, now, resting.contains(queue.name()));
     Notice.of(subject).forEach(notice -> line.addNotices(notice.text()));
     Pause pause = definition.pause();
     if (!pause.equals(Pause.NONE)) {

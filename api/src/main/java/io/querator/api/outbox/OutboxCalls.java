@@ -1,5 +1,6 @@
 package io.querator.api.outbox;
 
+import io.querator.api.push.PushRoutes;
 import io.querator.api.queue.QueueChecks;
 import io.querator.api.quota.Quotas;
 import io.querator.api.work.ItemHeaders;
@@ -79,7 +80,11 @@ public final class OutboxCalls implements OutboxTargets {
   }
 
   @Override
-  public CheckedItem check(QueueProduceItem item, Instant createdAt) {
+  public CheckedItem check(String queue, QueueProduceItem item, Instant createdAt) {
+    ServedQueue served = service.queues().find(queue);
+    if (served != null) {
+      PushRoutes.check(served.record().definition(), List.of(item));
+    }
     Instant now = service.clock().instant();
     InstantSource insertedAt = InstantSource.fixed(createdAt.isAfter(now) ? now : createdAt);
     return new CheckedItem(ProduceHandler.newItem(item, HEADERS, insertedAt));

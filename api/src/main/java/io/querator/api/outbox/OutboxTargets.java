@@ -73,7 +73,7 @@ public interface OutboxTargets {
 
   /// @param createdAt the time from which the item's `delay` counts, unless it is in the future
   /// @throws ReplyException if `queue.produce` would reject the item
-  CheckedItem check(QueueProduceItem item, Instant createdAt);
+  CheckedItem check(String queue, QueueProduceItem item, Instant createdAt);
 
   /// Whether the quota of a namespace allows one more item.
   boolean hasRoom(String namespace);

@@ -3,6 +3,7 @@ package io.querator.api.queue;
 import io.querator.api.field.FlowFields;
 import io.querator.api.field.KeepFields;
 import io.querator.api.field.Timestamps;
+import io.querator.api.push.PushDefinitions;
 import io.querator.client.GoDuration;
 import io.querator.client.message.PartitionInfo;
 import io.querator.client.message.QueueInfo;
@@ -37,6 +38,9 @@ public final class QueueInfos {
     FlowFields.write(definition.flow(), info);
     KeepFields.write(definition.keeping(), info);
     OptionFields.write(definition.options(), info);
+    if (definition.push() != null) {
+      info.setPush(PushDefinitions.message(record.name(), definition.push()));
+    }
     Pause pause = definition.pause();
     if (!pause.equals(Pause.NONE)) {
       info.setPaused(paused(pause));

@@ -8,6 +8,7 @@ import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.FlowFields;
 import io.querator.api.field.KeepFields;
+import io.querator.api.push.PushDefinitions;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.Reply;
 import io.querator.service.NodeService;
@@ -74,7 +75,7 @@ public record UpdateQueueHandler(
                 FlowFields.flow(info, before.flow()))
             .withOptions(OptionFields.of(info, before.options()));
     checks.definition(after);
-    return KeepFields.updated(info, after, before.keeping());
+    return PushDefinitions.keep(before, KeepFields.updated(info, after, before.keeping()));
   }
 
   private static Duration given(Duration timeout, Duration before) {

@@ -7,6 +7,7 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.Wiring;
 import io.querator.api.field.Deadlines;
+import io.querator.api.push.PushRoutes;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;
 import io.querator.api.route.Routes;
@@ -27,6 +28,7 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.state.ScheduleDefinition;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 
 /// Handles `schedules.put`, `schedules.list`, `schedules.delete` and `schedules.run`. The owner of
@@ -63,6 +65,7 @@ public final class ScheduleHandlers {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     context.access().check(Permission.QUEUE_PRODUCE, queue.record().namespace(), queue.name());
     ScheduleDefinition definition = ScheduleChecks.definition(request, deadlines.clock().instant());
+    PushRoutes.check(queue.record().definition(), List.of(request.getItem()));
     boolean keepPaused = request.getKeepPaused() && !request.hasPaused();
     if (keepPaused && !queues.service().clusterSupports(Release.V0_3)) {
       Schedule explicit = withStoredPause(request, context);

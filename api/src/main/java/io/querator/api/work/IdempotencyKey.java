@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the idempotency key of a produce request, from the `Idempotency-Key` header or the
 /// `idempotency_key` field.
-final class IdempotencyKey {
+public final class IdempotencyKey {
+  private static final String REUSED =
+      "idempotency key is invalid; it has been used for a request with other items";
 
   private IdempotencyKey() {}
 
@@ -48,8 +50,12 @@ final class IdempotencyKey {
   }
 
   static ReplyException reused() {
-    return Refusals.invalid(
-        "idempotency key is invalid; it has been used for a request with other items");
+    return Refusals.invalid(REUSED);
+  }
+
+  /// Whether a produce was refused because its key has already added other items.
+  public static boolean isReused(ReplyException refusal) {
+    return refusal.text().equals(REUSED);
   }
 
   /// Hashes the items in a way that does not depend on whether the request was JSON or Protobuf.

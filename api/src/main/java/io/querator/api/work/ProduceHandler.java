@@ -11,6 +11,7 @@ import io.querator.api.field.Durations;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
 import io.querator.api.field.Timestamps;
+import io.querator.api.push.PushRoutes;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.PartitionCall;
 import io.querator.client.Call;
@@ -111,6 +112,7 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
           "items is invalid; max_produce_batch_size is 1000 but received " + count);
     }
     List<NewItem> items = items(request, new ItemHeaders(trace(context)));
+    PushRoutes.check(queue.record().definition(), request.getItemsList());
     Pause pause = queue.record().definition().pause();
     if (pause.produce()) {
       throw Refusals.paused(pause.note());

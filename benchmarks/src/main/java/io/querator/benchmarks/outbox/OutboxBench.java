@@ -1,5 +1,7 @@
 package io.querator.benchmarks.outbox;
 
+import static io.querator.benchmarks.sides.Samples.median;
+import static io.querator.benchmarks.sides.Samples.spread;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.querator.benchmarks.sides.LoadException;
@@ -19,7 +21,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -228,20 +229,6 @@ public final class OutboxBench {
         format(
             "%s: %s rows/s, %.2f of %s",
             name, spread(rates, "%,.0f"), median(rates) / baseline, baselineName));
-  }
-
-  private static String spread(double[] values, String number) {
-    double[] sorted = Arrays.stream(values).sorted().toArray();
-    return format(
-        number + " (" + number + " to " + number + ")",
-        median(values),
-        sorted[0],
-        sorted[sorted.length - 1]);
-  }
-
-  private static double median(double[] values) {
-    double[] sorted = Arrays.stream(values).sorted().toArray();
-    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 
   private static String format(String pattern, Object... values) {

@@ -27,6 +27,7 @@ public final class Checker {
     violations.addAll(ScheduleRule.check(evidence));
     violations.addAll(OutboxRule.check(history));
     violations.addAll(SqsRules.check(history));
+    violations.addAll(PushRule.check(history, evidence));
     violations.addAll(TimeRule.check(evidence));
     violations.addAll(StateRules.check(evidence));
     violations.addAll(Linearizability.check(evidence));

@@ -111,6 +111,7 @@ final class Evidence {
       case Entry.Lag _, Entry.LossReport _, Entry.Pause _ -> {} // see RollbackRules
       case Entry.Transaction _, Entry.Jobs _, Entry.Orders _ -> {} // see OutboxRule
       case Entry.SqsCall _ -> {} // see SqsRules
+      case Entry.Webhook _ -> {} // see PushRule
     }
   }
 

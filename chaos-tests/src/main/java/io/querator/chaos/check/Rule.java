@@ -44,6 +44,9 @@ public enum Rule {
   /// At an AWS SDK's default retries, no SQS call fails unless a fault other than a killed node is
   /// active, or has just ended.
   SQS_CALLS_SURVIVE_A_KILLED_NODE,
+  /// An acknowledged item of a pushed queue is accepted by its receiver. All its requests have one
+  /// `webhook-id`, and it is sent again after a 2xx response only if something was broken.
+  A_PUSHED_ITEM_ARRIVES,
   /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
   /// the way, or the machine stands still.
   A_CALL_ENDS_IN_TIME,

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,7 +71,7 @@ public final class Cluster implements AutoCloseable {
       List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private final Jars jars;
-  private final boolean outbox;
+  private final Set<NodeFeature> features;
   private final Path directory;
   private final Path logDirectory;
   private final CleanUp cleanUp;
@@ -116,7 +117,6 @@ public final class Cluster implements AutoCloseable {
   /// @param other a second one, over which partitions are spread, too; null: none
   /// @param size 3 to 7; all are seeds if that is an odd number up to 5, else the first three or
   ///   five
-  /// @param outbox whether the nodes drain an outbox in the first database
   /// @param hostSource makes what each runs on
   public Cluster(
       Jars jars,
@@ -125,11 +125,11 @@ public final class Cluster implements AutoCloseable {
       Storage storage,
       @Nullable Storage other,
       int size,
-      boolean outbox,
+      Set<NodeFeature> features,
       HostSource hostSource)
       throws IOException, InterruptedException {
     this.jars = jars;
-    this.outbox = outbox;
+    this.features = Set.copyOf(features);
     this.hostSource = hostSource;
     this.directory = Files.createDirectories(directory);
     this.logDirectory = Files.createDirectories(logDirectory);
@@ -254,7 +254,10 @@ public final class Cluster implements AutoCloseable {
     Map<String, String> settings = new HashMap<>();
     Map<String, String> first = database.settings(entry(database, databaseLinks, name, "database"));
     first.forEach((key, value) -> settings.put(ChildNode.variable("storages.0." + key), value));
-    if (outbox) {
+    if (features.contains(NodeFeature.PUSH)) {
+      settings.put(ChildNode.variable("push.allow"), "127.0.0.1");
+    }
+    if (features.contains(NodeFeature.OUTBOX)) {
       first.forEach((key, value) -> settings.put(ChildNode.variable("outboxes.0." + key), value));
     }
     if (second != null) {

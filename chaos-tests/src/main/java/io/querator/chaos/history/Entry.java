@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Jobs.class, name = "jobs"),
   @JsonSubTypes.Type(value = Entry.Orders.class, name = "orders"),
   @JsonSubTypes.Type(value = Entry.SqsCall.class, name = "sqs"),
+  @JsonSubTypes.Type(value = Entry.Webhook.class, name = "webhook"),
 })
 public sealed interface Entry {
   /// What the names of queues begin with that are only written to, to see when they do not serve.
@@ -302,6 +303,16 @@ public sealed interface Entry {
       return queue.endsWith(".fifo");
     }
   }
+
+  /// An item of the pushed queue, and the requests that had arrived for it by the end.
+  ///
+  /// @param acknowledged whether its produce call succeeded
+  record Webhook(int number, boolean acknowledged, List<WebhookRequest> requests)
+      implements Entry {}
+
+  /// @param id the header `webhook-id`
+  /// @param accepted whether the receiver responded with a 2xx status
+  record WebhookRequest(long at, String id, boolean accepted) {}
 
   /// What was in a partition after the last call.
   ///

@@ -35,6 +35,7 @@ public record Figures(
     double overrun,
     OrderCounts orders,
     SqsCounts sqs,
+    WebhookCounts webhooks,
     List<Service.Gaps> gaps) {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final String BUSY = "454 ";
@@ -62,6 +63,7 @@ public record Figures(
         verdict.overrunNanos() / NANOS_PER_SECOND,
         OrderCounts.of(history),
         SqsCounts.of(history),
+        WebhookCounts.of(history),
         new Service(history).byKind(faults));
   }
 
@@ -121,6 +123,7 @@ public record Figures(
             Entry.Jobs _,
             Entry.Orders _,
             Entry.SqsCall _,
+            Entry.Webhook _,
             Entry.Rest _ -> {}
       }
     }
@@ -176,7 +179,7 @@ public record Figures(
         unknown,
         bursts,
         overrun,
-        orders.line() + sqs.line(),
+        orders.line() + sqs.line() + webhooks.line(),
         gaps.stream().map(one -> "\n  " + one.text()).collect(Collectors.joining()));
   }
 }

@@ -93,6 +93,7 @@ final class Page {
           Entry.Jobs _,
           Entry.Orders _,
           Entry.SqsCall _,
+          Entry.Webhook _,
           Entry.Rest _ -> {}
     }
   }
@@ -247,6 +248,7 @@ final class Page {
           case Entry.Jobs jobs -> jobs.span();
           case Entry.SqsCall call -> call.span();
           case Entry.Orders _,
+              Entry.Webhook _,
               Entry.Setup _,
               Entry.Queue _,
               Entry.Scheduled _,

@@ -59,6 +59,7 @@ public final class DemoFaults implements TrialCluster.Adjustment, AutoCloseable 
             "lanes",
             "1")
         .forEach((key, value) -> settings.put(ChildNode.variable("storages.1." + key), value));
+    settings.put(ChildNode.variable("push.allow"), DemoWebhooks.HOST);
     if (home.endsWith(WRONG_CLOCK)) {
       Path offset =
           Files.writeString(home.resolveSibling("clock"), Long.toString(-BEHIND.toMillis()));

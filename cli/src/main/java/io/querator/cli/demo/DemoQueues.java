@@ -21,14 +21,14 @@ final class DemoQueues {
   static final String ARCHIVED = "orders.archive";
 
   /// The queue in which every attempt fails.
-  static final String FAILING = "webhooks.deliver";
+  static final String FAILING = "crm.sync";
 
   private static final String TIMEOUT =
       """
-      ConnectTimeout: hooks.example.com did not answer for order #
+      ConnectTimeout: crm.example.com did not answer for order #
       Traceback (most recent call last):
-        File "/app/webhooks/worker.py", line 41, in deliver
-          response = session.post(item.json()["url"], json=body, timeout=10)
+        File "/app/crm/worker.py", line 41, in sync
+          response = session.post(CRM_URL, json=body, timeout=10)
         File "/app/.venv/lib/python3.13/site-packages/requests/adapters.py", line 688, in send
           raise ConnectTimeout(e, request=request)\
       """;
@@ -36,9 +36,9 @@ final class DemoQueues {
       """
       KeyError: 'customer_id'
       Traceback (most recent call last):
-        File "/app/webhooks/worker.py", line 38, in deliver
+        File "/app/crm/worker.py", line 38, in sync
           body = render(load_order(#))
-        File "/app/webhooks/render.py", line 12, in render
+        File "/app/crm/render.py", line 12, in render
           return {"customer": order["customer_id"], "total": order["total"]}\
       """;
 
@@ -58,15 +58,12 @@ final class DemoQueues {
               .workers(
                   DemoWorkers.of("capture", 6, 2, Duration.ofSeconds(4))
                       .failing(0.02, "502 Bad Gateway: <html><h1>upstream went away</h1></html>")),
-          new DemoQueue(
-                  FAILING,
-                  0.7,
-                  new DemoItems("deliver", "{\"url\": \"https://hooks.example.com/orders/#\"}"))
+          new DemoQueue(FAILING, 0.7, new DemoItems("sync", "{\"order\": \"#\"}"))
               .backlog(60)
               .workers(
-                  DemoWorkers.of("hooks", 2, 10, Duration.ofSeconds(2))
+                  DemoWorkers.of("sync", 2, 10, Duration.ofSeconds(2))
                       .failing(
-                          1, TIMEOUT, "410 Gone: the receiver of order # was removed", KEY_ERROR)),
+                          1, TIMEOUT, "410 Gone: the contact of order # was removed", KEY_ERROR)),
           new DemoQueue("invoices.render", 0.9, new DemoItems("render", "{\"invoice\": \"#\"}"))
               .backlog(1_800),
           new DemoQueue("labels.print", 0, new DemoItems("label", "{\"parcel\": \"#\"}"))

@@ -4,6 +4,7 @@ import io.querator.client.QueratorClient;
 import io.querator.client.message.NamespaceInfo;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueuePauseRequest;
+import java.io.IOException;
 import java.net.URI;
 import java.util.Collection;
 import java.util.SplittableRandom;
@@ -19,14 +20,16 @@ public final class DemoTraffic implements AutoCloseable {
   /// Each thread gets one that is split from it.
   private final SplittableRandom random = new SplittableRandom(2319);
 
-  private DemoTraffic(QueratorClient client) {
+  private final DemoWebhooks webhooks = new DemoWebhooks();
+
+  private DemoTraffic(QueratorClient client) throws IOException {
     this.client = client;
   }
 
   /// Returns once all queues are there, with what they have from the start.
   ///
   /// @param nodes an empty cluster that serves everybody
-  public static DemoTraffic start(Collection<URI> nodes) {
+  public static DemoTraffic start(Collection<URI> nodes) throws IOException {
     DemoTraffic traffic = new DemoTraffic(QueratorClient.to(nodes.toArray(URI[]::new)));
     boolean started = false;
     try {
@@ -61,6 +64,7 @@ public final class DemoTraffic implements AutoCloseable {
       }
       use(queue);
     }
+    run(webhooks.begin(client, pace, random.split()));
     DemoSellers.schedules().forEach(client::putSchedule);
     client.movePartition(
         PartitionsMoveRequest.newBuilder()
@@ -85,9 +89,10 @@ public final class DemoTraffic implements AutoCloseable {
 
   /// Ends all threads. What they hold stays leased.
   @Override
-  public void close() {
+  public void close() throws IOException {
     pace.end();
     client.close();
     threads.close();
+    webhooks.close();
   }
 }

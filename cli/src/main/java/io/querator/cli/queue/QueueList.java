@@ -52,6 +52,8 @@ public final class QueueList {
           "not all served",
           "no_consumer",
           "no consumer",
+          "endpoint_resting",
+          "receiver is down",
           "stuck",
           "nothing gets done",
           "growing",

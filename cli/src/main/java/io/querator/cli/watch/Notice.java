@@ -60,6 +60,12 @@ record Notice(Severity severity, String title, String advice, String cause) {
               Severity.CRITICAL,
               name + " has no consumers",
               "Start its workers, or check that they lease from this queue.");
+      case "endpoint_resting" ->
+          new Notice(
+              Severity.CRITICAL,
+              "The receiver of " + name + " is down",
+              "Fix the server at its push URL. Delivery resumes by itself.",
+              Failures.mostFrequent(queue.getFailures()));
       case "stuck" ->
           new Notice(
               Severity.CRITICAL,

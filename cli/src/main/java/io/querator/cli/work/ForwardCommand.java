@@ -2,13 +2,19 @@ package io.querator.cli.work;
 
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.NodeUrl;
+import io.querator.cli.text.SecretFile;
 import io.querator.cli.text.UsageException;
 import io.querator.client.Limits;
 import io.querator.client.http.Request;
+import io.querator.client.push.PushFormat;
+import io.querator.client.push.WebhookSecret;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,6 +45,15 @@ public final class ForwardCommand extends WorkerCommand {
       description = "a header for each request; can be repeated")
   private Map<String, String> headers = new LinkedHashMap<>();
 
+  @Option(names = "--secret-file", paramLabel = "FILE", description = SecretFile.DESCRIPTION)
+  private @Nullable Path secretFile;
+
+  @Option(
+      names = "--format",
+      paramLabel = "NAME",
+      description = "plain, cloudevents or cloudevents-json; default: plain")
+  private String format = PushFormat.PLAIN.text();
+
   public ForwardCommand(Shell shell) {
     super(shell);
   }
@@ -53,9 +68,21 @@ public final class ForwardCommand extends WorkerCommand {
             "--to",
             "http://localhost:3000/hook",
             to.matches("[^/]+:\\d+(/.*)?") ? "http://" + to : to);
+    List<WebhookSecret> secrets = secretFile == null ? List.of() : SecretFile.read(secretFile);
+    return new Hook(template(url), pushFormat(), secrets, output(), stopped);
+  }
+
+  private PushFormat pushFormat() {
     try {
-      return new Hook(
-          Request.to(url, headers, null, Limits.ITEM_ERROR_BYTES_MAX), output(), stopped);
+      return PushFormat.parse(format);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException("--format " + e.getMessage());
+    }
+  }
+
+  private Request template(URI url) {
+    try {
+      return Request.to(url, headers, null, Limits.ITEM_ERROR_BYTES_MAX);
     } catch (IllegalArgumentException e) {
       throw new UsageException("--header is invalid: " + e.getMessage());
     }

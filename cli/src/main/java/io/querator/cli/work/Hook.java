@@ -2,7 +2,6 @@ package io.querator.cli.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.ByteString;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;
@@ -11,12 +10,16 @@ import io.querator.client.http.Exchange;
 import io.querator.client.http.HttpSender;
 import io.querator.client.http.Request;
 import io.querator.client.http.Response;
+import io.querator.client.push.PushFormat;
+import io.querator.client.push.Webhook;
+import io.querator.client.push.WebhookAnswer;
+import io.querator.client.push.WebhookSecret;
 import io.querator.client.work.Item;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
@@ -36,12 +39,24 @@ final class Hook implements Job {
 
   private final HttpSender sender = new HttpSender(CONNECT_TIMEOUT, null, null);
   private final Request template;
+  private final Webhook webhook;
+  private final List<WebhookSecret> secrets;
   private final Output output;
   private final Future<Void> stopped;
   private final AtomicBoolean away = new AtomicBoolean();
 
   /// @param template has the URL and the user's headers
-  Hook(Request template, Output output, Future<Void> stopped) {
+  Hook(
+      Request template,
+      PushFormat format,
+      List<WebhookSecret> secrets,
+      Output output,
+      Future<Void> stopped) {
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(template.headers());
+    headers.putIfAbsent("User-Agent", "querator");
+    this.webhook = new Webhook(format, headers, true, Hook::isJson);
+    this.secrets = secrets;
     this.template = template;
     this.output = output;
     this.stopped = stopped;
@@ -51,13 +66,14 @@ final class Hook implements Job {
   public Verdict run(Item<byte[]> item, Consumer<String> printed) throws InterruptedException {
     Exchange exchange = new Exchange(NO_TIMEOUT);
     try {
-      Response answer = sender.send(request(item), exchange);
+      Response answer =
+          sender.send(
+              webhook.request(item, template.origin(), template.target(), secrets), exchange);
       if (away.getAndSet(false)) {
         output.note(template.origin().authority() + " answers again");
       }
-      String text = new String(answer.body(), UTF_8);
-      printed.accept(text);
-      return verdict(answer, text.replace("\0", "").strip());
+      printed.accept(new String(answer.body(), UTF_8));
+      return verdict(WebhookAnswer.of(answer, Instant.now()));
     } catch (IOException | TimeoutException e) {
       if (exchange.wasSent() && !(e instanceof SSLHandshakeException)) {
         return new Verdict.Failed("no answer: " + e.getMessage());
@@ -74,60 +90,20 @@ final class Hook implements Job {
     }
   }
 
-  /// Items' headers get a prefix, so that a producer cannot set `Authorization` or `Cookie`.
-  private Request request(Item<byte[]> item) {
-    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    headers.putAll(template.headers());
-    headers.putIfAbsent("User-Agent", "querator");
-    headers.computeIfAbsent("Content-Type", _ -> contentType(item));
-    Job.facts(item).forEach((name, value) -> headers.put("querator-" + name, encoded(value)));
-    item.headers()
-        .forEach((name, value) ->
-            headers.put(
-                name.matches("traceparent|tracestate") ? name : "querator-header-" + name,
-                encoded(value)));
-    return new Request(
-        template.origin(), template.target(), headers, item.payload(), template.responseBytesMax());
+  private static boolean isJson(String text) {
+    try {
+      return !Json.parse(text).isMissingNode();
+    } catch (IOException e) {
+      return false;
+    }
   }
 
-  private static String contentType(Item<byte[]> item) {
-    if (item.encoding().matches("[\\w.+-]+/[\\w.+-]+(;[ -~]*)?")) {
-      return item.encoding();
-    }
-    ByteString payload = ByteString.copyFrom(item.payload());
-    if (!payload.isValidUtf8()) {
-      return "application/octet-stream";
-    }
-    return Json.document(payload.toStringUtf8()).isPresent()
-        ? "application/json"
-        : "text/plain; charset=utf-8";
-  }
-
-  /// Percent-encodes what a header cannot carry.
-  private static String encoded(String value) {
-    StringBuilder text = new StringBuilder();
-    for (byte b : value.getBytes(UTF_8)) {
-      if (b < ' ' || b > '~' || b == '%') {
-        text.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));
-      } else {
-        text.append((char) b);
-      }
-    }
-    return text.toString();
-  }
-
-  private static Verdict verdict(Response answer, String body) {
-    String error = "HTTP " + answer.status() + (body.isEmpty() ? "" : ": " + body);
-    return switch (answer.status()) {
-      case 422 -> new Verdict.Dead(error);
-      case 429, 503 ->
-          new Verdict.Later(
-              error,
-              Optional.of(answer.header("retry-after"))
-                  .filter(text -> text.matches("\\d{1,7}"))
-                  .map(seconds -> Duration.ofSeconds(Math.max(1, Long.parseLong(seconds))))
-                  .orElse(null));
-      default -> answer.status() / 100 == 2 ? new Verdict.Done() : new Verdict.Failed(error);
+  private static Verdict verdict(WebhookAnswer answer) {
+    return switch (answer.meaning()) {
+      case ACCEPTED -> new Verdict.Done();
+      case REJECTED -> new Verdict.Dead(answer.error());
+      case BUSY -> new Verdict.Later(answer.error(), answer.retryAfter());
+      case FAILED -> new Verdict.Failed(answer.error());
     };
   }
 

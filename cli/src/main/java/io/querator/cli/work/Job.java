@@ -1,7 +1,6 @@
 package io.querator.cli.work;
 
 import io.querator.client.work.Item;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /// What is done with each item. Called by many threads at once.
@@ -12,27 +11,4 @@ interface Job extends AutoCloseable {
 
   @Override
   void close();
-
-  /// What a job is told of its item besides payload and headers, by names such as `item-id`.
-  static Map<String, String> facts(Item<?> item) {
-    return Map.of(
-        "item-queue",
-        item.queue(),
-        "item-id",
-        item.id(),
-        "item-origin",
-        item.origin(),
-        "item-attempts",
-        Integer.toString(item.attempts()),
-        "item-kind",
-        item.kind(),
-        "item-reference",
-        item.reference(),
-        "item-encoding",
-        item.encoding(),
-        "item-tenant",
-        item.tenant(),
-        "item-group",
-        item.group());
-  }
 }

@@ -7,6 +7,7 @@ import io.querator.cli.spawn.Spawner;
 import io.querator.cli.spawn.Streams;
 import io.querator.cli.text.UsageException;
 import io.querator.client.Limits;
+import io.querator.client.push.ItemFacts;
 import io.querator.client.work.Item;
 import java.io.IOException;
 import java.nio.charset.CharsetEncoder;
@@ -98,7 +99,7 @@ final class Program implements Job {
 
   private Map<String, String> environment(Item<?> item) {
     Map<String, String> environment = new HashMap<>();
-    Map<String, String> variables = new HashMap<>(Job.facts(item));
+    Map<String, String> variables = new HashMap<>(ItemFacts.of(item));
     item.headers().forEach((name, value) -> variables.put("header-" + name, value));
     CharsetEncoder encoder = Spawner.LOCALE.newEncoder();
     variables.forEach((name, value) -> {

@@ -40,7 +40,7 @@ final class Connection {
     return sessions;
   }
 
-  Response exchange(Request request) throws IOException {
+  Response exchange(Request request, int headBytesMax) throws IOException {
     written = false;
     try {
       write(head(request), request.body() == null ? new byte[0] : request.body());
@@ -48,13 +48,18 @@ final class Connection {
     } catch (IOException writeFailure) {
       // A server that refuses a large body may respond and close without reading it.
       try {
-        return reader.read(request.responseBytesMax());
+        return reader.read(headBytesMax, request.responseBytesMax());
       } catch (IOException readFailure) {
         readFailure.addSuppressed(writeFailure);
         throw readFailure;
       }
     }
-    return reader.read(request.responseBytesMax());
+    return reader.read(headBytesMax, request.responseBytesMax());
+  }
+
+  /// See [ResponseReader#unfinished()].
+  @Nullable Response unfinished() {
+    return reader.unfinished();
   }
 
   private static byte[] head(Request request) {

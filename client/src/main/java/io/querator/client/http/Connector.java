@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param timeout for each address, and for each step of the TLS handshake
 /// @param tls null for the default of the JVM
-record Connector(Duration timeout, @Nullable SSLContext tls) {
+record Connector(Duration timeout, @Nullable SSLContext tls, Resolver resolver) {
   /// @throws ConnectException if no address accepts a connection
   Connection open(Origin origin, Exchange exchange)
       throws IOException, InterruptedException, TimeoutException {
@@ -70,10 +71,9 @@ record Connector(Duration timeout, @Nullable SSLContext tls) {
   }
 
   /// Resolves on another thread, because a lookup can be neither interrupted nor given a timeout.
-  private static InetAddress[] resolve(Origin origin, Exchange exchange)
+  private List<InetAddress> resolve(Origin origin, Exchange exchange)
       throws ConnectException, InterruptedException, TimeoutException {
-    FutureTask<InetAddress[]> lookup =
-        new FutureTask<>(() -> InetAddress.getAllByName(origin.host()));
+    FutureTask<List<InetAddress>> lookup = new FutureTask<>(() -> resolver.resolve(origin.host()));
     exchange.onAbort(() -> lookup.cancel(false));
     if (origin.host().matches("\\[.*|\\d+(\\.\\d+){3}")) {
       lookup.run();

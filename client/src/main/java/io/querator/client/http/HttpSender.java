@@ -26,6 +26,7 @@ public final class HttpSender implements AutoCloseable {
   private final Connector connector;
   private final SocketSender sockets;
   private final @Nullable JdkSender supplied;
+  private final boolean untrusted;
 
   /// For each server, the client that reaches it through a proxy, if it needs one.
   private final Map<String, Optional<JdkSender>> proxied = new ConcurrentHashMap<>();
@@ -37,9 +38,24 @@ public final class HttpSender implements AutoCloseable {
   /// @param supplied sends all requests with its own settings, and is not closed; may be null
   public HttpSender(
       Duration connectTimeout, @Nullable SSLContext tls, @Nullable HttpClient supplied) {
-    this.connector = new Connector(connectTimeout, tls);
-    this.sockets = new SocketSender(connector);
+    this(new Connector(connectTimeout, tls, Resolver.SYSTEM), supplied, false);
+  }
+
+  private HttpSender(Connector connector, @Nullable HttpClient supplied, boolean untrusted) {
+    this.connector = connector;
+    this.sockets = new SocketSender(connector, untrusted);
     this.supplied = supplied == null ? null : new JdkSender(supplied);
+    this.untrusted = untrusted;
+  }
+
+  /// Returns a sender for servers that other people run. It connects only to the addresses that
+  /// `resolver` returns, and never through a proxy. A response may have 16 KiB of headers, and if
+  /// its body breaks off or is late, it is returned as [truncated][Response#truncated()].
+  ///
+  /// @param tls null for the default of the JVM
+  public static HttpSender forUntrustedServers(
+      Duration connectTimeout, @Nullable SSLContext tls, Resolver resolver) {
+    return new HttpSender(new Connector(connectTimeout, tls, resolver), null, true);
   }
 
   /// After any exception, [Exchange#wasSent()] says whether the server may have the request.
@@ -54,7 +70,7 @@ public final class HttpSender implements AutoCloseable {
         exchange.cancel();
       }
       exchange.throwIfEnded();
-      JdkSender jdk = supplied == null ? proxyFor(request.origin()) : supplied;
+      JdkSender jdk = supplied == null && !untrusted ? proxyFor(request.origin()) : supplied;
       return jdk == null ? sockets.send(request, exchange) : jdk.send(request, exchange);
     } finally {
       inFlight.remove(exchange);

@@ -8,20 +8,21 @@ import java.net.ProtocolException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the responses of one connection, as RFC 9112 frames them. Owned by the thread that is
 /// using the connection.
 final class ResponseReader {
   private static final int BUFFER_BYTES = 16 * 1024;
 
-  /// The limit for the status line and headers together, and for each chunk header or trailer.
-  private static final int HEAD_BYTES_MAX = 256 * 1024;
-
   private final InputStream in;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private int position;
   private int limit;
+  private int headBytesMax;
   private int headBytesLeft;
+  private @Nullable Supplier<Response> unfinished;
   private boolean reusable;
 
   ResponseReader(InputStream in) {
@@ -33,9 +34,17 @@ final class ResponseReader {
     return reusable && position == limit;
   }
 
-  Response read(long bodyBytesMax) throws IOException {
+  /// After a [#read] that has failed within the body, returns what had arrived. Otherwise null.
+  @Nullable Response unfinished() {
+    return unfinished == null ? null : unfinished.get();
+  }
+
+  /// @param headBytesMax the limit for the status line and headers together, and for each chunk
+  ///   header or trailer
+  Response read(int headBytesMax, long bodyBytesMax) throws IOException {
+    this.headBytesMax = headBytesMax;
     reusable = false;
-    headBytesLeft = HEAD_BYTES_MAX;
+    headBytesLeft = headBytesMax;
     String statusLine;
     int status;
     Map<String, String> headers;
@@ -48,6 +57,8 @@ final class ResponseReader {
         statusLine.startsWith("HTTP/1.1")
             && !headers.getOrDefault("connection", "").toLowerCase(Locale.ROOT).contains("close");
     ByteArrayOutputStream body = new ByteArrayOutputStream();
+    Response head = new Response(status, headers, new byte[0], true);
+    unfinished = () -> new Response(head.status(), head.headers(), body.toByteArray(), true);
     String coding = headers.get("transfer-encoding");
     String length = headers.get("content-length");
     boolean whole;
@@ -61,6 +72,7 @@ final class ResponseReader {
       whole = copyUntilClosed(body, bodyBytesMax);
       keepAlive = false;
     }
+    unfinished = null;
     reusable = keepAlive && whole;
     return new Response(status, headers, body.toByteArray(), !whole);
   }
@@ -102,7 +114,7 @@ final class ResponseReader {
       throw new ProtocolException("the response has a transfer encoding other than chunked");
     }
     while (true) {
-      headBytesLeft = HEAD_BYTES_MAX;
+      headBytesLeft = headBytesMax;
       long size = number(line().split(";", 2)[0].strip(), 16);
       if (size == 0) {
         headers();
@@ -165,7 +177,7 @@ final class ResponseReader {
       require();
       char c = (char) (buffer[position++] & 0xFF);
       if (--headBytesLeft < 0) {
-        throw new ProtocolException("the response has over " + HEAD_BYTES_MAX + " header bytes");
+        throw new ProtocolException("the response has over " + headBytesMax + " header bytes");
       } else if (c == '\n') {
         return line.toString();
       } else if (c < '\t') {

@@ -13,22 +13,32 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests over a pool of blocking connections. Thread-safe: a lock guards the pool.
 ///
-/// The pool never holds more connections than were once in use at the same time.
+/// The pool never holds more connections to a server than were once in use at the same time.
 final class SocketSender {
   /// Less than the minute after which common load balancers drop an idle connection.
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
+  private static final int HEAD_BYTES_MAX = 256 * 1024;
+  private static final int UNTRUSTED_HEAD_BYTES_MAX = 16 * 1024;
+
+  /// For all untrusted servers together, of which there may be any number.
+  private static final int UNTRUSTED_IDLE_MAX = 1000;
+
   private record Idle(Connection connection, Alarms.Alarm expiry) {}
 
   private final Connector connector;
+  private final boolean untrusted;
   private final Alarms alarms = new Alarms();
 
   /// The most recently used connection comes first, so that surplus connections expire.
   private final Map<String, Deque<Idle>> pool = new HashMap<>();
 
+  private int idleCount;
   private boolean closed;
 
-  SocketSender(Connector connector) {
+  /// @param untrusted see [HttpSender#forUntrustedServers]
+  SocketSender(Connector connector, boolean untrusted) {
+    this.untrusted = untrusted;
     this.connector = connector;
   }
 
@@ -46,12 +56,17 @@ final class SocketSender {
       exchange.onAbort(connection::close);
       exchange.throwIfEnded();
       exchange.markSent();
-      Response response = connection.exchange(request);
+      Response response =
+          connection.exchange(request, untrusted ? UNTRUSTED_HEAD_BYTES_MAX : HEAD_BYTES_MAX);
       reusable = connection.isReusable();
       return response;
     } catch (IOException e) {
       if (Thread.interrupted()) {
         throw (InterruptedException) new InterruptedException().initCause(e);
+      }
+      Response unfinished = untrusted && connection != null ? connection.unfinished() : null;
+      if (unfinished != null) {
+        return unfinished;
       }
       exchange.throwIfEnded();
       throw e;
@@ -79,6 +94,7 @@ final class SocketSender {
     Deque<Idle> idle = pool.get(server);
     while (idle != null && !idle.isEmpty()) {
       Idle next = idle.removeFirst();
+      removed(server, idle);
       if (next.expiry().cancel()) {
         return next.connection();
       }
@@ -87,21 +103,33 @@ final class SocketSender {
   }
 
   private synchronized boolean offer(String server, Connection connection) {
-    if (closed) {
+    if (closed || (untrusted && idleCount >= UNTRUSTED_IDLE_MAX)) {
       return false;
     }
     Deque<Idle> idle = pool.computeIfAbsent(server, absent -> new ArrayDeque<>());
     Alarms.Alarm expiry =
-        alarms.set(System.nanoTime() + IDLE_TIMEOUT.toNanos(), () -> expire(idle, connection));
+        alarms.set(System.nanoTime() + IDLE_TIMEOUT.toNanos(), () -> expire(server, connection));
+    idleCount++;
     idle.addFirst(new Idle(connection, expiry));
     return true;
   }
 
-  private void expire(Deque<Idle> idle, Connection connection) {
+  private void expire(String server, Connection connection) {
     synchronized (this) {
-      idle.removeIf(one -> one.connection().equals(connection));
+      Deque<Idle> idle = pool.get(server);
+      if (idle != null && idle.removeIf(one -> one.connection().equals(connection))) {
+        removed(server, idle);
+      }
     }
     connection.close();
+  }
+
+  /// Counts a connection that has left `idle`. Call it with the lock held.
+  private void removed(String server, Deque<Idle> idle) {
+    idleCount--;
+    if (idle.isEmpty()) {
+      pool.remove(server);
+    }
   }
 
   private void discard(@Nullable Connection connection) {

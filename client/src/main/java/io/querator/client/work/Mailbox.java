@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.querator.client.QueratorException;
 import io.querator.client.http.Threads;
 import java.time.Duration;
@@ -8,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -16,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a [WorkLoop] waits for: messages of other threads, and points in time.
 ///
-/// Any thread may [#post]; all else is the loop's. The items in hand bound messages and threads.
-/// The threads are platform threads, since a few virtual ones that compute hold up all others, and
+/// Any thread may [#post]; all else is the loop's. The items in hand bound messages and threads. By
+/// default they are platform threads, since a few virtual ones that compute hold up all others, and
 /// with them the extension of leases.
 final class Mailbox implements AutoCloseable {
   /// A time that does not come.
@@ -25,13 +28,24 @@ final class Mailbox implements AutoCloseable {
 
   private final BlockingQueue<Runnable> messages = new LinkedBlockingQueue<>();
   private final AtomicInteger threadCount = new AtomicInteger();
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> Threads.daemon("querator-work-" + threadCount.incrementAndGet(), task));
+  private final ExecutorService threads;
   private final Relay relay = new Relay(this::onThread);
   private final long originNanos = System.nanoTime();
   private long nowNanos;
   private long wakeAtNanos = NEVER;
+
+  Mailbox() {
+    this(null);
+  }
+
+  /// @param factory null for platform threads
+  Mailbox(@Nullable ThreadFactory factory) {
+    threads = Executors.newCachedThreadPool(requireNonNullElse(factory, this::platformThread));
+  }
+
+  private Thread platformThread(Runnable task) {
+    return Threads.daemon("querator-work-" + threadCount.incrementAndGet(), task);
+  }
 
   /// The time of this turn, in nanoseconds from 0 on, whatever the wall clock does.
   long now() {

@@ -10,7 +10,7 @@ final class WorkLoop {
   private static final Duration LAST_CALLS = Duration.ofSeconds(3);
 
   private final WorkerSettings settings;
-  private final Mailbox mailbox = new Mailbox();
+  private final Mailbox mailbox;
   private final Hand hand;
   private final Polls polls;
   private final Extensions extensions;
@@ -18,7 +18,8 @@ final class WorkLoop {
   private long cancelAt = Mailbox.NEVER;
   private long abandonAt = Mailbox.NEVER;
 
-  WorkLoop(Queues queues, WorkerSettings settings) {
+  WorkLoop(Queues queues, WorkerSettings settings, Mailbox mailbox) {
+    this.mailbox = mailbox;
     this.settings = settings;
     this.hand = new Hand(mailbox, queues, settings);
     this.polls = new Polls(mailbox, queues.all(), hand, settings.polling());

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 public final class Worker implements AutoCloseable {
   private final WorkerSettings settings;
   private final WorkLoop loop;
+  private final @Nullable ThreadFactory threads;
   private final AtomicBoolean started = new AtomicBoolean();
   private final CompletableFuture<Summary> ended = new CompletableFuture<>();
 
-  private Worker(Queues queues, WorkerSettings settings) {
+  private Worker(Queues queues, WorkerSettings settings, @Nullable ThreadFactory threads) {
+    this.threads = threads;
     this.settings = settings;
-    this.loop = new WorkLoop(queues, settings);
+    this.loop = new WorkLoop(queues, settings, new Mailbox(threads));
   }
 
   public static Builder builder(QueratorClient client, String queue) {
@@ -87,19 +90,22 @@ public final class Worker implements AutoCloseable {
     if (!started.compareAndSet(false, true)) {
       throw new IllegalStateException("a worker runs once; build another");
     }
-    Thread thread =
-        Threads.daemon(
-            "querator-worker-" + settings.name(),
-            () -> {
-              try {
-                loop.run();
-                ended.complete(summary());
-              } catch (Throwable e) {
-                ended.completeExceptionally(e);
-              }
-            });
+    if (threads != null) {
+      threads.newThread(this::runLoop).start();
+      return;
+    }
+    Thread thread = Threads.daemon("querator-worker-" + settings.name(), this::runLoop);
     thread.setDaemon(false);
     thread.start();
+  }
+
+  private void runLoop() {
+    try {
+      loop.run();
+      ended.complete(summary());
+    } catch (Throwable e) {
+      ended.completeExceptionally(e);
+    }
   }
 
   /// Waits until the worker has stopped. An interrupt stops it, and is kept for the caller.
@@ -192,6 +198,7 @@ public final class Worker implements AutoCloseable {
     private boolean failWithoutQueue;
     private boolean linkTraces;
     private @Nullable OpenTelemetry openTelemetry;
+    private @Nullable ThreadFactory threads;
     private @Nullable BiConsumer<Item<byte[]>, Ending> onSettled;
     private Runnable onStopping = () -> {};
 
@@ -362,6 +369,13 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
+    /// Creates all threads of the worker, instead of platform threads. Virtual threads suit
+    /// handlers that mostly wait. Handlers that compute on them can delay the extension of leases.
+    public Builder threads(ThreadFactory value) {
+      threads = requireNonNull(value, "threads");
+      return this;
+    }
+
     /// Begins a new trace for each item, linked to its producer's, instead of continuing that.
     public Builder linkTraces() {
       linkTraces = true;
@@ -388,7 +402,8 @@ public final class Worker implements AutoCloseable {
                   clientId, pollTimeout, maxItems, prefetch, stopWhenEmpty, failWithoutQueue),
               new WorkerSettings.Patience(grace, maxRuntime, cancelTimeout),
               onSettled,
-              onStopping));
+              onStopping),
+          threads);
     }
   }
 }

@@ -105,7 +105,7 @@ final class Planner {
     Accepted valid = new Accepted(queue, new ArrayList<>(), new ArrayList<>());
     for (OutboxRow row : rows) {
       try {
-        valid.items().add(targets.check(rules.item(row), row.createdAt()));
+        valid.items().add(targets.check(queue, rules.item(row), row.createdAt()));
         valid.ids().add(row.id());
       } catch (ReplyException e) {
         plan.refused().put(row.id(), storable(e.text()));

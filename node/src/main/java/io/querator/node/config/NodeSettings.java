@@ -34,6 +34,7 @@ public record NodeSettings(
     ServiceSettings queue,
     List<StorageSettings> storages,
     List<OutboxSettings> outboxes,
+    PushSettings push,
     LogSettings log,
     MetricSettings metrics,
     TraceSettings traces,
@@ -58,6 +59,7 @@ public record NodeSettings(
           ServiceSettings.DEFAULT,
           List.of(StorageSettings.DEFAULT),
           List.of(OutboxSettings.DEFAULT),
+          PushSettings.DEFAULT,
           LogSettings.DEFAULT,
           MetricSettings.DEFAULT,
           TraceSettings.DEFAULT,
@@ -78,6 +80,7 @@ public record NodeSettings(
     requireNonNull(queue, "queue");
     storages = List.copyOf(storages);
     outboxes = List.copyOf(outboxes);
+    requireNonNull(push, "push");
     requireNonNull(log, "log");
     requireNonNull(metrics, "metrics");
     requireNonNull(traces, "traces");

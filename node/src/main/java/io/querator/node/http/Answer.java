@@ -62,6 +62,15 @@ record Answer(Status status, Header contentType, Encoded body, List<Header> head
         refusal.code() == ReplyCode.UNAUTHORIZED ? BEARER : List.of());
   }
 
+  /// A reply in JSON, whose status need not be one of the API's own.
+  static Answer reply(Status status, Reply reply) {
+    return new Answer(
+        status,
+        Accepted.JSON.format().header(),
+        Accepted.JSON.encode(REPLY, reply),
+        status.code() == ReplyCode.UNAUTHORIZED.code() ? BEARER : List.of());
+  }
+
   static Answer message(byte[] bytes) {
     return new Answer(Status.OK_200, BINARY, new Encoded(bytes, bytes.length));
   }

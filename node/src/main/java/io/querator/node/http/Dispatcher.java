@@ -18,6 +18,7 @@ import io.querator.client.BodyLimit;
 import io.querator.client.Call;
 import io.querator.client.ReplyCode;
 import io.querator.connectors.sqs.SqsAdapter;
+import io.querator.connectors.webhook.EventIntake;
 import io.querator.node.http.transport.Connection;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -183,7 +184,7 @@ final class Dispatcher implements HttpRouting {
       if (!exchange.has(Method.POST)) {
         throw refusal("http method '" + exchange.method() + "' not allowed; only POST");
       }
-      if (accept != null && wanted == null) {
+      if (accept != null && wanted == null && !isEvent(exchange)) {
         throw Accepted.refusal(accept);
       }
       sites.checkSite(exchange);
@@ -192,6 +193,10 @@ final class Dispatcher implements HttpRouting {
       if (message != null) {
         return message(message, exchange);
       }
+      Api served = api;
+      if (served != null && isEvent(exchange)) {
+        return EventRoute.answer(served, exchange, settings.produceBody());
+      }
       CallRoute<?, ?> route = routes.get(exchange.path());
       if (route == null) {
         throw Refusals.noSuchMethod(exchange.path());
@@ -199,12 +204,18 @@ final class Dispatcher implements HttpRouting {
       return route.answer(exchange, accepted);
     } catch (ReplyException e) {
       tell(exchange, e);
-      return Answer.refusal(e, accepted);
+      return isEvent(exchange)
+          ? EventRoute.answer(EventIntake.refusal(e))
+          : Answer.refusal(e, accepted);
     } catch (CloseConnectionException | RequestException e) {
       throw e;
     } catch (RuntimeException | Error e) {
       return failure(e, accepted, exchange);
     }
+  }
+
+  private static boolean isEvent(Exchange exchange) {
+    return exchange.path().startsWith(EventIntake.PATH);
   }
 
   private void tell(Exchange exchange, @Nullable ReplyException refusal) {

@@ -31,8 +31,10 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -143,6 +145,13 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
   /// All headers of that name.
   List<String> headers(HeaderName name) {
     return headers.contains(name) ? headers.all(name, List::of) : List.of();
+  }
+
+  /// The first value of each header, by its lower-case name.
+  Map<String, String> allHeaders() {
+    Map<String, String> all = new HashMap<>();
+    headers.forEach(header -> all.put(header.headerName().lowerCase(), header.get()));
+    return all;
   }
 
   /// @throws ReplyException with 401 if the client has shown no certificate, and needs one

@@ -124,6 +124,11 @@ public final class NodeMetrics implements AutoCloseable {
         .register(prometheus);
   }
 
+  /// Registers the metrics of push delivery. Call it once.
+  public PushMeasures pushes(MetricSettings settings) {
+    return new PushMeasures(prometheus, settings.queuesMax());
+  }
+
   /// Shows a number that is read when somebody asks.
   ///
   /// @param name with its unit last, such as `http_body_bytes`

@@ -23,6 +23,7 @@ final class Names {
   static final AttributeKey<String> ERROR = stringKey("error.type");
 
   static final AttributeKey<String> FORWARDED_TO = stringKey("querator.forwarded_to");
+  static final AttributeKey<String> PUSH_HOST = stringKey("querator.push.host");
   static final AttributeKey<Long> EPOCH = longKey("querator.epoch");
   static final AttributeKey<Double> MAILBOX_SECONDS = doubleKey("querator.mailbox.seconds");
   static final AttributeKey<Long> COMMIT_CALLS = longKey("querator.commit.calls");

@@ -2,16 +2,19 @@ package io.querator.node.trace;
 
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Tracer;
 import io.querator.api.CallFilter;
+import io.querator.connectors.webhook.PushObserver;
 import io.querator.node.config.TraceSettings;
 import java.time.InstantSource;
 
 /// Whether this node makes spans. If it does not, handlers are left as they are, and
 /// OpenTelemetry's SDK is not loaded.
 public final class Tracing implements AutoCloseable {
-  public static final Tracing OFF = new Tracing(CallFilter.NONE, () -> {});
+  public static final Tracing OFF = new Tracing(CallFilter.NONE, (_, _, _, _) -> {}, () -> {});
 
   private final CallFilter calls;
+  private final PushObserver pushes;
   private final Runnable end;
 
   /// Who makes the spans.
@@ -19,7 +22,8 @@ public final class Tracing implements AutoCloseable {
   /// @param clock by which items are dated
   public record Source(String node, String version, InstantSource clock) {}
 
-  private Tracing(CallFilter calls, Runnable end) {
+  private Tracing(CallFilter calls, PushObserver pushes, Runnable end) {
+    this.pushes = pushes;
     this.calls = calls;
     this.end = end;
   }
@@ -38,13 +42,16 @@ public final class Tracing implements AutoCloseable {
 
   /// @param end is run by [#close]
   public static Tracing by(OpenTelemetry telemetry, Source source, Runnable end) {
-    return new Tracing(
-        new TracedCalls(telemetry.getTracer("io.querator.node", source.version()), source.clock()),
-        end);
+    Tracer tracer = telemetry.getTracer("io.querator.node", source.version());
+    return new Tracing(new TracedCalls(tracer, source.clock()), new PushSpans(tracer), end);
   }
 
   public CallFilter calls() {
     return calls;
+  }
+
+  public PushObserver pushes() {
+    return pushes;
   }
 
   /// Sends the spans that wait, for ten seconds at most.

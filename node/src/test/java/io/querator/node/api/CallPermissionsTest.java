@@ -57,7 +57,7 @@ class CallPermissionsTest {
           "queue.produce",
           "storage/items.import schedules.run",
           "queue.update",
-          "queue.reload queue.pause queue.resume schedules.put schedules.delete storage/items.run subscriptions.delete",
+          "queue.reload queue.pause queue.resume schedules.put schedules.delete storage/items.run subscriptions.delete push.put push.delete",
           "queue.clear",
           "storage/items.delete queue.redrive redrives.stop",
           "queue.stats",
@@ -122,6 +122,9 @@ class CallPermissionsTest {
     }
     if (call.equals(Call.SCHEDULES_PUT)) {
       needed.add(Permission.QUEUE_PRODUCE.text());
+    }
+    if (call.equals(Call.PUSH_PUT) || call.equals(Call.PUSH_DELETE)) {
+      needed.addAll(List.of("queue.lease", "queue.complete", "queue.retry"));
     }
     return needed;
   }
@@ -266,6 +269,19 @@ class CallPermissionsTest {
             "{'queue_name':'orders','name':'x','every':'1h'}");
 
     assertThat(answer.detail("permission")).isEqualTo("queue.produce");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"queue.lease", "queue.complete", "queue.retry"})
+  void letsOnlyAConsumerOfAQueueChangeItsPushDelivery(String missing) {
+    makeQueue();
+    String key =
+        key("shop", needed(Call.PUSH_PUT).stream().filter(one -> !one.equals(missing)).toList());
+
+    for (String path : List.of("/v1/push.put", "/v1/push.delete")) {
+      assertThat(with(key, path, "{'queue_name':'orders'}").detail("permission"))
+          .isEqualTo(missing);
+    }
   }
 
   @Test

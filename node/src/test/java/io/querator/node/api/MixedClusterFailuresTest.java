@@ -14,6 +14,7 @@ import io.querator.api.FeatureGate;
 import io.querator.api.MovedException;
 import io.querator.api.RequestContext;
 import io.querator.api.Wiring;
+import io.querator.api.push.LocalPush;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
 import io.querator.client.Call;
@@ -92,7 +93,8 @@ class MixedClusterFailuresTest {
     AccessData access = new AccessData(new MemoryAccessLog(), List::of, InstantSource.system());
     Quotas quotas = new Quotas(access, service, Map::of);
     return new Api(
-        Wiring.handlers(service, new OldOwner(), access, quotas, List::of, CallFilter.NONE),
+        Wiring.handlers(
+            service, new OldOwner(), access, quotas, List::of, LocalPush.OFF, CallFilter.NONE),
         FeatureGate.OPEN,
         new Api.Policy(() -> {}, 1, CallObserver.NONE, AccessObserver.NONE));
   }

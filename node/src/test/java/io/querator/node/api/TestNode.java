@@ -12,6 +12,7 @@ import io.querator.api.CallHandlers;
 import io.querator.api.CallObserver;
 import io.querator.api.FeatureGate;
 import io.querator.api.Wiring;
+import io.querator.api.push.LocalPush;
 import io.querator.api.quota.Quotas;
 import io.querator.client.Limits;
 import io.querator.client.message.Reply;
@@ -131,6 +132,7 @@ final class TestNode implements AutoCloseable {
             access,
             new Quotas(access, service, Map::of),
             List::of,
+            LocalPush.OFF,
             filter);
     server.serve(
         new Api(

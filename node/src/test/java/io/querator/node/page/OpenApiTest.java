@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.querator.api.push.PushChecks;
 import io.querator.api.queue.QueueFlows;
 import io.querator.api.work.LeaseHandler;
 import io.querator.client.Call;
@@ -20,6 +21,7 @@ import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueratorProto;
 import io.querator.client.message.Reply;
+import io.querator.client.push.PushUrl;
 import io.querator.node.api.Documented;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +73,9 @@ class OpenApiTest {
           }
         });
 
-    assertThat(posts).containsExactlyElementsOf(calls().map(Call::path).toList());
+    assertThat(posts)
+        .containsExactlyElementsOf(
+            Stream.concat(calls().map(Call::path), Stream.of("/v1/events/{queue_name}")).toList());
   }
 
   @Test
@@ -246,6 +250,10 @@ class OpenApiTest {
                 Map.entry("QueueNextRequest.failed", Limits.COMPLETE_ITEMS_MAX),
                 Map.entry("QueueNextRequest.batch_size", Limits.LEASE_ITEMS_MAX),
                 Map.entry("QueueNextRequest.client_id", LeaseHandler.CLIENT_ID_BYTES_MAX),
+                Map.entry("Push.url", PushUrl.BYTES_MAX),
+                Map.entry("Push.prefixes", PushChecks.PREFIXES_MAX),
+                Map.entry("Push.secrets", PushChecks.SECRETS_MAX),
+                Map.entry("Push.in_flight", PushChecks.IN_FLIGHT_MAX),
                 Map.entry("QueuePauseRequest.note", Limits.PAUSE_NOTE_BYTES_MAX),
                 Map.entry("QueueRedriveRequest.kind", Limits.REDRIVE_TEXT_BYTES_MAX),
                 Map.entry("QueueRedriveRequest.reference", Limits.REDRIVE_TEXT_BYTES_MAX),

@@ -66,6 +66,8 @@ public final class OlderNodes {
     thread.runOnBeat(INTERVAL, this::look);
     drainOlderThan(Release.V0_2, OlderNodes::usesFlow, "flow control");
     drainOlderThan(Release.V0_3, OlderNodes::usesBatches, "transfer batches");
+    drainOlderThan(
+        Release.V0_3, queue -> queue.record().definition().push() != null, "push delivery");
   }
 
   private void drainOlderThan(Release release, Predicate<ServedQueue> uses, String feature) {

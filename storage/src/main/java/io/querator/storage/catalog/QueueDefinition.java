@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param partitions how many are asked for
 /// @param redrive of this queue as a dead queue, the latest one; null if there was none
 /// @param pauses as stored; read it through [QueueRecord#pauses]
+/// @param push null unless the cluster pushes the items
 public record QueueDefinition(
     String deadQueue,
     String reference,
@@ -29,7 +30,8 @@ public record QueueDefinition(
     Flow flow,
     PauseHistory pauses,
     QueueOptions options,
-    KeepRule keeping) {
+    KeepRule keeping,
+    @Nullable PushTarget push) {
   /// As a user gives it, without a history.
   public QueueDefinition(
       String deadQueue,
@@ -55,7 +57,8 @@ public record QueueDefinition(
         flow,
         PauseHistory.NONE,
         QueueOptions.NONE,
-        KeepRule.NONE);
+        KeepRule.NONE,
+        null);
   }
 
   /// Nothing was put back from it, and nothing is said of its flow.
@@ -106,7 +109,8 @@ public record QueueDefinition(
         flow,
         pauses,
         options,
-        keeping);
+        keeping,
+        push);
   }
 
   public QueueDefinition withPauses(PauseHistory changed) {
@@ -123,7 +127,8 @@ public record QueueDefinition(
         flow,
         changed,
         options,
-        keeping);
+        keeping,
+        push);
   }
 
   public QueueDefinition withOptions(QueueOptions changed) {
@@ -140,7 +145,8 @@ public record QueueDefinition(
         flow,
         pauses,
         changed,
-        keeping);
+        keeping,
+        push);
   }
 
   public QueueDefinition withKeeping(KeepRule changed) {
@@ -157,7 +163,8 @@ public record QueueDefinition(
         flow,
         pauses,
         options,
-        changed);
+        changed,
+        push);
   }
 
   public QueueDefinition withRedrive(@Nullable Redrive changed) {
@@ -174,7 +181,28 @@ public record QueueDefinition(
         flow,
         pauses,
         options,
-        keeping);
+        keeping,
+        push);
+  }
+
+  /// Push delivery comes with defaults for retries and flow control, so all three change together.
+  public QueueDefinition withPush(
+      @Nullable PushTarget changed, RetryRule newRetries, Flow newFlow) {
+    return new QueueDefinition(
+        deadQueue,
+        reference,
+        leaseTimeout,
+        expireTimeout,
+        maxAttempts,
+        partitions,
+        newRetries,
+        pause,
+        redrive,
+        newFlow,
+        pauses,
+        options,
+        keeping,
+        changed);
   }
 
   /// What happens to an item that its consumer retries without naming a time. The n-th time it

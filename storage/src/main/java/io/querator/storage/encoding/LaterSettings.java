@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.PauseHistory;
+import io.querator.storage.catalog.PushTarget;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.Pause;
@@ -34,7 +35,8 @@ public record LaterSettings(
     @JsonUnwrapped Flow flow,
     @JsonUnwrapped PauseHistory pauses,
     @JsonUnwrapped QueueOptions options,
-    @JsonUnwrapped KeepRule keeping) {
+    @JsonUnwrapped KeepRule keeping,
+    @Nullable PushTarget push) {
   private static final byte[] EMPTY = "{}".getBytes(StandardCharsets.UTF_8);
 
   public static LaterSettings of(QueueDefinition definition) {
@@ -48,7 +50,8 @@ public record LaterSettings(
         definition.flow(),
         definition.pauses(),
         definition.options(),
-        definition.keeping());
+        definition.keeping(),
+        definition.push());
   }
 
   /// The latest redrive, or null.

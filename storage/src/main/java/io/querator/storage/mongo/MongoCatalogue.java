@@ -195,7 +195,8 @@ public final class MongoCatalogue implements Catalogue {
             later.flow(),
             later.pauses(),
             later.options(),
-            later.keeping()),
+            later.keeping(),
+            later.push()),
         document.getArray("partitions").stream().map(MongoCatalogue::partition).toList(),
         intAt(document, "previous_partitions"),
         instant(document, "repartitioned_at"));

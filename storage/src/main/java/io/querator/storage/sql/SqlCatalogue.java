@@ -171,7 +171,8 @@ public final class SqlCatalogue implements Catalogue {
             later.flow(),
             later.pauses(),
             later.options(),
-            later.keeping()),
+            later.keeping(),
+            later.push()),
         layout.partitions(row),
         row.getInt(12),
         times.read(row, 13));

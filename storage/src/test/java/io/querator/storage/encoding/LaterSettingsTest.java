@@ -10,6 +10,7 @@ import io.querator.storage.StorageException;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.PauseHistory.Span;
+import io.querator.storage.catalog.PushTarget;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.Pause;
@@ -37,6 +38,8 @@ class LaterSettingsTest {
        "patience_micros":2000000,"max_leased":3,"rate":4.5,"burst":5,"paused":true,"group_batch":6,
        "tenants":[{"name":"acme","weight":2.5,"max_leased":7,"rate":8.5,"burst":9,"paused":true},{}],
        "queue_pauses":[[0,20],[30,9223372036854775807]],"tenant_pauses":{"":[[1,2]],"acme":[]},
+       "push":{"url":"https://a.test/","prefixes":["https://"],"secrets":["whsec_a"],
+         "headers":{"X-Key":"k"},"timeout_micros":3000000,"in_flight":4,"format":"plain"},
        "redrive":{"id":"r1","to":"orders","max":10,"rate":11,"started_at_micros":12,"kind":"mail",
          "reference":"ref","error":"","came_before_micros":13,"partition":14,"moved":5000000000,
          "leased":15,"homeless":16,"ended_at_micros":17,"stopped":true}}
@@ -49,6 +52,16 @@ class LaterSettingsTest {
     assertThat(settings.retries())
         .isEqualTo(new RetryRule(Duration.ofSeconds(1), Duration.ofMinutes(1), 1.5, true));
     assertThat(settings.pause()).isEqualTo(new Pause(true, true, "repair"));
+    assertThat(settings.push())
+        .isEqualTo(
+            new PushTarget(
+                "https://a.test/",
+                List.of("https://"),
+                List.of("whsec_a"),
+                Map.of("X-Key", "k"),
+                Duration.ofSeconds(3),
+                4,
+                "plain"));
     TenantRule acme = new TenantRule("acme", 2.5, new FlowLimit(7, 8.5, 9, true));
     assertThat(settings.flow())
         .isEqualTo(

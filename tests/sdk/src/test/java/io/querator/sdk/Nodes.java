@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -58,7 +59,7 @@ final class Nodes implements AutoCloseable {
             Storage.Own.POSTGRES,
             Storage.Own.POSTGRES,
             NAMES.size(),
-            false,
+            Set.of(),
             () -> Host.SHARED);
     client = QueratorClient.to(uris().toArray(URI[]::new));
   }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -81,7 +82,7 @@ final class SqsFailoverIT {
         Storage.Own.POSTGRES,
         null,
         Nodes.NAMES.size(),
-        false,
+        Set.of(),
         () -> Host.SHARED);
   }
 

@@ -9,6 +9,7 @@ import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.PauseHistory.Span;
+import io.querator.storage.catalog.PushTarget;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.Pause;
@@ -90,7 +91,17 @@ public abstract class CatalogueContract {
             partitions == 0 ? PauseHistory.NONE : PAUSES,
             new QueueOptions(
                 true, Map.of("Team", "a 😀", "empty", ""), Map.of("DelaySeconds", "5")),
-            new KeepRule(Duration.ofHours(partitions), false, List.of())),
+            new KeepRule(Duration.ofHours(partitions), false, List.of()),
+            partitions == 0
+                ? null
+                : new PushTarget(
+                    "",
+                    List.of("https://"),
+                    List.of("whsec_a"),
+                    Map.of("X-A.b", "'é'"),
+                    Duration.ofSeconds(30),
+                    partitions,
+                    "plain")),
         records,
         partitions + 1,
         Instant.EPOCH);

@@ -173,7 +173,7 @@ final class DrainerIT {
   @Test
   void givesABatchAndItsCancellationTheSameAnswerIfTheyArriveTogether() {
     ServedQueue queue = node.service.queue(1);
-    var item = node.calls.check(QueueProduceItem.getDefaultInstance(), now);
+    var item = node.calls.check(queue.name(), QueueProduceItem.getDefaultInstance(), now);
     Route route = node.calls.route(queue.name(), List.of(item)).getFirst();
     int accepted = 0;
 

@@ -27,8 +27,8 @@ class TestTargets implements OutboxTargets {
   }
 
   @Override
-  public CheckedItem check(QueueProduceItem item, Instant createdAt) {
-    return node.check(item, createdAt);
+  public CheckedItem check(String queue, QueueProduceItem item, Instant createdAt) {
+    return node.check(queue, item, createdAt);
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestBody;
 import io.querator.api.RequestContext;
 import io.querator.api.Wiring;
+import io.querator.api.push.LocalPush;
 import io.querator.api.queue.QueueDirectory;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Forwarding;
@@ -68,7 +69,14 @@ class SqsFailuresIT {
     AccessData access = new AccessData(new MemoryAccessLog(), List::of, InstantSource.system());
     quotas = new Quotas(access, service.node, Map::of);
     CallHandlers handlers =
-        Wiring.handlers(service.node, new NoOtherNodes(), access, quotas, List::of, new Faulty());
+        Wiring.handlers(
+            service.node,
+            new NoOtherNodes(),
+            access,
+            quotas,
+            List::of,
+            LocalPush.OFF,
+            new Faulty());
     Api api =
         new Api(
             handlers,

@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.cli.shell.Json;
 import io.querator.client.AwsAccessKeyId;
+import io.querator.client.push.WebhookSecret;
 import io.querator.node.command.User.Ended;
 import io.querator.node.command.User.Running;
+import io.querator.node.contract.TestReceiver;
 import io.querator.node.contract.TestServer;
 import java.io.IOException;
 import java.io.PipedInputStream;
@@ -160,6 +162,44 @@ final class CommandsIT {
     assertThat(user.ok("queues -ojson list behind").json()).hasSize(2);
     assertThat(user.ok("queues -o json --help").out())
         .contains("create a queue and its dead-letter queue");
+  }
+
+  @Test
+  void managesPushDelivery(@TempDir Path own) throws IOException {
+    try (TestServer node = TestServer.start(TestReceiver.ALLOW);
+        TestReceiver receiver = new TestReceiver()) {
+      String url = "--url=" + node.uri();
+      user.ok("queues create pushed", url);
+
+      String secret =
+          user.ok(
+                  "push put pushed --request-timeout 5s -H X-Key=hidden",
+                  url,
+                  "--to",
+                  receiver.url("/"))
+              .out();
+
+      assertThat(secret).matches("whsec_\\S+\n");
+      assertThat(user.ok("queues info pushed -o json", url).json().path("push").toString())
+          .contains(receiver.url("/"), "\"5s\"", "X-Key")
+          .doesNotContain("whsec", "hidden");
+      Path file = Files.writeString(own.resolve("secret"), secret);
+      assertThat(
+              user.ok(
+                      "push put pushed",
+                      url,
+                      "--secret-file=" + file,
+                      "--prefix",
+                      receiver.url("/"))
+                  .out())
+          .isEmpty();
+      assertThat(
+              user.ok("push secret --tenant acme --label 2", "--secret-file=" + file).out().strip())
+          .isEqualTo(WebhookSecret.parse(secret.strip()).forTenant("acme", "2").text());
+      assertThat(user.ok("push secret").out()).startsWith("whsec_").isNotEqualTo(secret);
+      user.ok("push rm pushed", url);
+      assertThat(user.ok("queues info pushed -o json", url).json().has("push")).isFalse();
+    }
   }
 
   @Test
@@ -601,6 +641,8 @@ final class CommandsIT {
         "bench -o json --batch 0 | 2 | --batch must be a number from 1",
         "work q -j 0 -o json -- true | 2 | --jobs must be a number from 1",
         "forward q -H Authorization:secret -o json | 2 | --header must be NAME=VALUE;",
+        "push put q -o json | 2 | give either --to or --prefix",
+        "push secret --tenant a -o json | 2 | to derive a tenant",
         "forward q --to nowhere -o json | 2 | --to must be like",
       })
   void printsErrorsAsJson(String command, int status, String message) {

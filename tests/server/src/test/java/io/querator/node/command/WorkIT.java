@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.querator.client.push.WebhookSecret;
 import io.querator.node.command.User.Ended;
 import io.querator.node.command.User.Running;
 import io.querator.node.contract.SharedServer;
+import io.querator.node.contract.TestReceiver;
 import io.querator.node.contract.TestServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -211,6 +213,24 @@ final class WorkIT {
     assertThat(seen.getFirst().get("Authorization")).containsExactly("mine");
     assertThat(seen.getFirst().get("Querator-Item-Kind")).containsExactly("%C3%BC%0D%0Ax: y");
     assertThat(seen.getFirst().get("Querator-Item-Tenant")).containsExactly("acme");
+  }
+
+  @Test
+  void signsAForwardedCloudEvent(@TempDir Path directory) throws IOException {
+    Path secret = Files.writeString(directory.resolve("secret"), WebhookSecret.generate().text());
+    user.ok("produce --kind mail", queue, "a");
+    try (TestReceiver receiver = new TestReceiver()) {
+      user.ok(
+          "forward -n 1 --format cloudevents",
+          "--secret-file=" + secret,
+          "--to=" + receiver.url("/"),
+          queue);
+
+      TestReceiver.Received request = receiver.received().getFirst();
+      assertThat(request.header("ce-type")).isEqualTo("mail");
+      assertThat(request.header("webhook-id")).isNotEmpty().isEqualTo(request.header("ce-id"));
+      assertThat(request.header("webhook-signature")).startsWith("v1,");
+    }
   }
 
   @Test

@@ -23,8 +23,8 @@ public final class DemoTour {
       tab.refreshWithoutBackOff();
       tab.load(demo);
 
-      Locator notice = page.locator(".problems li:has(h2:has-text('in webhooks.deliver'))");
-      notice.getByText("ConnectTimeout: hooks.example.com did not answer").waitFor();
+      Locator notice = page.locator(".problems li:has(h2:has-text('in crm.sync'))");
+      notice.getByText("ConnectTimeout: crm.example.com did not answer").waitFor();
       notice.getByText("See the errors").click();
 
       Locator cause = page.locator("[aria-labelledby=causes] tbody tr").first();
@@ -42,6 +42,11 @@ public final class DemoTour {
       page.waitForFunction(
           "before => Number(document.querySelector('[aria-labelledby=most] td b')?.textContent) > before",
           attempts);
+
+      tab.open("#/queue/webhooks.deliver");
+      page.locator("[aria-labelledby=endpoints] tr:has-text('globex')")
+          .getByText("HTTP 503: down for maintenance")
+          .waitFor();
 
       tab.open("#/");
       page.locator(".problems li:has-text('The clock of n2 is off')")

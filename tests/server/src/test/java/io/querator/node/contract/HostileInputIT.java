@@ -54,6 +54,8 @@ class HostileInputIT {
                 "--http-request-timeout=10s",
                 "--http-write-timeout=5s",
                 "--http-idle-timeout=4s",
+                // random push settings must not make the node call anything
+                "--push-allow=none",
                 "--access-admin-key=" + ADMIN)
             .awaitReady();
     api = new ApiClient(node::uri, Duration.ofSeconds(1));

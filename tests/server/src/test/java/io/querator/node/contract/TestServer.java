@@ -110,6 +110,9 @@ public final class TestServer implements AutoCloseable {
 
   private Node started() {
     List<String> arguments = new ArrayList<>(flags);
+    if (flags.stream().noneMatch(flag -> flag.startsWith("--push-allow="))) {
+      arguments.add("--push-allow=none");
+    }
     arguments.add("--listen=127.0.0.1:0");
     arguments.add("--data=" + data);
     NodeSettings settings = SettingsReader.read(CommandLine.parse(arguments), Map.of()).settings();

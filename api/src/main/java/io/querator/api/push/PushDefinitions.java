@@ -1,0 +1,92 @@
+package io.querator.api.push;
+
+import io.querator.api.Refusals;
+import io.querator.api.queue.QueueFlows;
+import io.querator.client.GoDuration;
+import io.querator.client.message.Push;
+import io.querator.storage.catalog.FlowLimit;
+import io.querator.storage.catalog.PushTarget;
+import io.querator.storage.catalog.QueueDefinition;
+import io.querator.storage.catalog.QueueDefinition.Flow;
+import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.catalog.TenantRule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Adds push delivery to a queue's definition, and converts it to its API message.
+public final class PushDefinitions {
+  /// Replaces the query of `url` in responses, because a query may hold a token.
+  static final String HIDDEN_QUERY = "?...";
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY_MAX = Duration.ofHours(6);
+  private static final double RETRY_FACTOR = 4;
+  private static final int TENANT_LEASED_MAX = 8;
+
+  private PushDefinitions() {}
+
+  /// Sets the target. Every failed request then counts as an attempt, and is followed by a
+  /// back-off.
+  static QueueDefinition start(QueueDefinition queue, PushTarget target) {
+    RetryRule given = queue.retries();
+    RetryRule retries =
+        given.delay().isZero()
+            ? new RetryRule(
+                RETRY_DELAY,
+                given.delayMax().compareTo(RETRY_DELAY) < 0 ? RETRY_DELAY_MAX : given.delayMax(),
+                given.factor() == 0 ? RETRY_FACTOR : given.factor(),
+                true)
+            : new RetryRule(given.delay(), given.delayMax(), given.factor(), true);
+    return queue.withPush(target, retries, flow(queue.flow(), target));
+  }
+
+  /// Returns `after` with the push delivery of `before`, for calls that change other settings.
+  public static QueueDefinition keep(QueueDefinition before, QueueDefinition after) {
+    PushTarget target = before.push();
+    return target == null
+        ? after
+        : after.withPush(target, after.retries(), flow(after.flow(), target));
+  }
+
+  /// With prefixes, every tenant needs a `max_leased`. It keeps a slow endpoint from taking all
+  /// requests, and holds back the items of an endpoint that rests.
+  private static Flow flow(Flow flow, PushTarget target) {
+    if (target.prefixes().isEmpty()) {
+      return flow;
+    }
+    List<TenantRule> rules = new ArrayList<>(flow.tenants());
+    if (rules.stream().noneMatch(rule -> rule.name().isEmpty())) {
+      rules.add(TenantRule.NONE);
+    }
+    if (rules.size() > QueueFlows.TENANTS_MAX) {
+      throw Refusals.invalid(
+          "tenants is invalid; at most 1000 can be listed, and one without a name stands for all others");
+    }
+    rules.replaceAll(PushDefinitions::limited);
+    return new Flow(flow.patience(), flow.limit(), flow.groupBatch(), rules);
+  }
+
+  private static TenantRule limited(TenantRule rule) {
+    FlowLimit limit = rule.limit();
+    int maxLeased = limit.maxLeased() > 0 ? limit.maxLeased() : TENANT_LEASED_MAX;
+    return new TenantRule(
+        rule.name(),
+        rule.weight(),
+        new FlowLimit(maxLeased, limit.rate(), limit.burst(), limit.paused()));
+  }
+
+  /// Leaves out the secrets and the values of the headers.
+  public static Push message(String queue, PushTarget target) {
+    return Push.newBuilder()
+        .setQueueName(queue)
+        .setUrl(target.url().replaceFirst("\\?.*", HIDDEN_QUERY))
+        .addAllPrefixes(target.prefixes())
+        .setTimeout(GoDuration.format(target.timeout()))
+        .setInFlight(target.inFlight())
+        .setFormat(target.format())
+        .addAllHeaderNames(new TreeSet<>(target.headers().keySet()))
+        .build();
+  }
+}

@@ -1,0 +1,84 @@
+package io.querator.api.push;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.ownership.OwnerTask;
+import io.querator.service.routing.PartitionSlot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a [Consumer] for each queue with push delivery whose first partition this node owns, and
+/// replaces it when the queue's settings change.
+public final class PushTask implements OwnerTask {
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  private final Function<PushedQueue, Consumer> starter;
+
+  /// Pushes the items of one queue. Its methods are called by one thread at a time.
+  public interface Consumer {
+    /// Does periodic work, about four times a second. If it throws, the consumer is replaced after
+    /// a back-off.
+    ///
+    /// @return false if the consumer has stopped
+    boolean maintain();
+
+    /// Called once at the end. It must not wait for requests that are still running.
+    void stop();
+  }
+
+  private PushTask(Function<PushedQueue, Consumer> starter) {
+    this.starter = starter;
+  }
+
+  /// Starts consumers from now on, until the service closes.
+  public static void schedule(NodeService service, Function<PushedQueue, Consumer> starter) {
+    service.schedule(new PushTask(starter));
+  }
+
+  @Override
+  public String name() {
+    return "push";
+  }
+
+  @Override
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
+    PartitionSlot first =
+        queue.record().definition().push() == null ? null : queue.partition(PushedQueue.PARTITION);
+    return first == null ? List.of() : List.of(first);
+  }
+
+  @Override
+  public Job start(ServedQueue queue, PartitionSlot slot) {
+    PushedQueue pushed =
+        new PushedQueue(queue, slot, requireNonNull(queue.record().definition().push()));
+    return new Job() {
+      /// It is started by the first step, because this method runs on the service thread.
+      private @Nullable Consumer consumer;
+
+      @Override
+      public Optional<Duration> step() {
+        if (consumer == null) {
+          consumer = starter.apply(pushed);
+        }
+        return consumer.maintain() ? Optional.of(INTERVAL) : Optional.empty();
+      }
+
+      @Override
+      public void stop() {
+        if (consumer != null) {
+          consumer.stop();
+        }
+      }
+    };
+  }
+}

@@ -1,0 +1,9 @@
+package io.querator.chaos.cluster;
+
+/// An optional feature that the nodes of a [Cluster] are set up for.
+public enum NodeFeature {
+  /// The nodes drain an outbox in the first database.
+  OUTBOX,
+  /// The nodes may push items to 127.0.0.1.
+  PUSH
+}

@@ -1,0 +1,185 @@
+package io.querator.connectors.webhook;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.querator.api.field.Texts;
+import io.querator.client.message.PushEndpoint;
+import io.querator.client.message.PushStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A circuit breaker for each endpoint of a queue. An endpoint is named by its tenant, or by the
+/// empty string if the queue has one `url`. Thread-safe.
+///
+/// After five requests in a row show that an endpoint is down or overloaded, it *rests*: it gets no
+/// requests for a second. Then one trial request is sent. If that fails in the same way, the rest
+/// doubles, up to a minute. Any other response ends the rest.
+final class Endpoints {
+  private static final int TROUBLES_BEFORE_REST = 5;
+  private static final Duration REST_FIRST = Duration.ofSeconds(1);
+  private static final Duration REST_MAX = Duration.ofMinutes(1);
+  private static final Duration FORGET_AFTER = Duration.ofMinutes(15);
+  private static final int TRACKED_MAX = 100_000;
+  private static final int SHOWN_MAX = 20;
+  private static final int ERROR_BYTES_MAX = 200;
+
+  private final InstantSource clock;
+
+  /// The endpoints whose last request failed.
+  private final Map<String, Failing> failing = new HashMap<>();
+
+  /// Whether an endpoint may be sent a request.
+  enum State {
+    OPEN,
+    /// Its rest is over, and the next request is its trial.
+    DUE,
+    /// It rests, or its trial is running.
+    BLOCKED
+  }
+
+  /// A failed request.
+  ///
+  /// @param isTrouble whether it shows that the endpoint is down or overloaded
+  /// @param retryAfter for how long the endpoint has asked to be left alone, or null
+  record Failure(String host, String error, boolean isTrouble, @Nullable Duration retryAfter) {}
+
+  /// The permission to send one request. It must be passed to [#ended] or [#abandoned].
+  record Permit(String endpoint, boolean isTrial) {}
+
+  private static final class Failing {
+    String host = "";
+    String error = "";
+    int failures;
+    int troubles;
+    Duration rest = Duration.ZERO;
+    boolean inTrial;
+
+    /// When the rest ends, or when the last request failed.
+    Instant until = Instant.MIN;
+
+    boolean isResting() {
+      return !rest.isZero();
+    }
+  }
+
+  Endpoints(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  synchronized State state(String endpoint) {
+    Failing known = failing.get(endpoint);
+    if (known == null || !known.isResting()) {
+      return State.OPEN;
+    }
+    return known.inTrial || known.until.isAfter(clock.instant()) ? State.BLOCKED : State.DUE;
+  }
+
+  /// Waits until the endpoint is not blocked.
+  synchronized void awaitUnblocked(String endpoint) throws InterruptedException {
+    while (state(endpoint) == State.BLOCKED) {
+      Failing known = requireNonNull(failing.get(endpoint));
+      wait(known.inTrial ? 0 : Math.max(1, clock.instant().until(known.until).toMillis()));
+    }
+  }
+
+  /// Returns empty if the endpoint is blocked.
+  synchronized Optional<Permit> begin(String endpoint) {
+    State state = state(endpoint);
+    if (state == State.DUE) {
+      requireNonNull(failing.get(endpoint)).inTrial = true;
+    }
+    return state == State.BLOCKED
+        ? Optional.empty()
+        : Optional.of(new Permit(endpoint, state == State.DUE));
+  }
+
+  /// For a request that was broken off, and says nothing about its endpoint.
+  synchronized void abandoned(Permit permit) {
+    Failing known = failing.get(permit.endpoint());
+    if (known != null && permit.isTrial()) {
+      known.inTrial = false;
+      notifyAll();
+    }
+  }
+
+  /// @param failure null if the request has succeeded
+  synchronized void ended(Permit permit, @Nullable Failure failure) {
+    abandoned(permit);
+    Failing known = failing.get(permit.endpoint());
+    // A request that began before the rest neither ends nor doubles it.
+    boolean isOutdated = known != null && known.isResting() && !permit.isTrial();
+    if (failure == null) {
+      if (!isOutdated) {
+        failing.remove(permit.endpoint());
+      }
+    } else if (known != null || failing.size() < TRACKED_MAX) {
+      known = known == null ? new Failing() : known;
+      failing.put(permit.endpoint(), known);
+      count(known, failure, isOutdated);
+    }
+  }
+
+  private void count(Failing known, Failure failure, boolean isOutdated) {
+    known.host = failure.host();
+    known.error = Texts.beginning(failure.error().lines().findFirst().orElse(""), ERROR_BYTES_MAX);
+    known.failures++;
+    Duration asked = requireNonNullElse(failure.retryAfter(), Duration.ZERO);
+    if (isOutdated) {
+      known.until = Collections.max(List.of(known.until, clock.instant().plus(asked)));
+      return;
+    }
+    known.troubles = failure.isTrouble() ? known.troubles + 1 : 0;
+    known.rest = asked.isZero() ? nextRest(known) : asked;
+    known.until = clock.instant().plus(known.rest);
+  }
+
+  private static Duration nextRest(Failing known) {
+    if (known.troubles > 0 && known.isResting()) {
+      return Collections.min(List.of(known.rest.multipliedBy(2), REST_MAX));
+    }
+    return known.troubles >= TROUBLES_BEFORE_REST ? REST_FIRST : Duration.ZERO;
+  }
+
+  /// Forgets the endpoints that have had no items for a long time.
+  synchronized void forgetIdle() {
+    Instant longAgo = clock.instant().minus(FORGET_AFTER);
+    failing.values().removeIf(known -> !known.inTrial && known.until.isBefore(longAgo));
+  }
+
+  /// Returns a status with the failing endpoints and their numbers.
+  synchronized PushStatus.Builder status() {
+    PushStatus.Builder status =
+        PushStatus.newBuilder()
+            .setFailing(failing.size())
+            .setResting((int) failing.values().stream().filter(Failing::isResting).count());
+    Comparator<Failing> worstLast =
+        Comparator.comparing(Failing::isResting).thenComparingInt(known -> known.failures);
+    failing.entrySet().stream()
+        .sorted(
+            Map.Entry.<String, Failing>comparingByValue(worstLast.reversed())
+                .thenComparing(Map.Entry.comparingByKey()))
+        .limit(SHOWN_MAX)
+        .forEach(entry -> status.addEndpoints(message(entry.getKey(), entry.getValue())));
+    return status;
+  }
+
+  private PushEndpoint message(String tenant, Failing known) {
+    return PushEndpoint.newBuilder()
+        .setTenant(tenant)
+        .setHost(known.host)
+        .setFailures(known.failures)
+        .setError(known.error)
+        .setResting(known.isResting())
+        .setRestSeconds(Math.max(0, clock.instant().until(known.until).toMillis()) / 1e3)
+        .build();
+  }
+}

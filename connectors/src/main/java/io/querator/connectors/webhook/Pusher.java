@@ -1,0 +1,309 @@
+package io.querator.connectors.webhook;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.opentelemetry.api.OpenTelemetry;
+import io.querator.api.ReplyException;
+import io.querator.api.push.PushRoutes;
+import io.querator.api.push.PushRoutes.Destination;
+import io.querator.api.push.PushTask;
+import io.querator.api.push.PushedQueue;
+import io.querator.client.ClientSettings;
+import io.querator.client.LocalCalls;
+import io.querator.client.QueratorClient;
+import io.querator.client.QueratorException;
+import io.querator.client.http.Request;
+import io.querator.client.message.PushStatus;
+import io.querator.client.message.QueuePauseRequest;
+import io.querator.client.push.PushFormat;
+import io.querator.client.push.PushUrl;
+import io.querator.client.push.Webhook;
+import io.querator.client.push.WebhookAnswer;
+import io.querator.client.work.Codec;
+import io.querator.client.work.GiveBack;
+import io.querator.client.work.Item;
+import io.querator.client.work.Reject;
+import io.querator.client.work.RetryLater;
+import io.querator.client.work.Worker;
+import io.querator.storage.catalog.PushTarget;
+import java.net.URI;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Pushes the items of one queue with one version of its settings. Thread-safe.
+///
+/// It is an ordinary [Worker], which leases, extends, completes and retries. This class is the
+/// handler, and a [LeaseGate] controls what the worker leases.
+final class Pusher implements PushTask.Consumer {
+  /// The name of the endpoint of a queue that has one `url`.
+  static final String ONLY_ENDPOINT = "";
+
+  private static final int PREFETCH = 200;
+  private static final int GONE = 410;
+
+  /// The statuses with which a server says that it is down or overloaded.
+  private static final Set<Integer> TROUBLE = Set.of(429, 502, 503, 504);
+
+  private static final Duration RETRY_AFTER_MAX = Duration.ofHours(1);
+
+  /// After a change of the settings, running requests end by their own timeout, which is shorter.
+  private static final Duration GRACE = Duration.ofMinutes(20);
+
+  private static final Logger log = LoggerFactory.getLogger(Pusher.class);
+
+  private final Context node;
+  private final PushedQueue queue;
+  private final PushRoutes routes;
+  private final Webhook webhook;
+  private final Redaction redaction;
+  private final Endpoints endpoints;
+  private final ParkedLeases parked;
+  private final QueratorClient client;
+  private final Worker worker;
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicBoolean stopped = new AtomicBoolean();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /// What the pushers of a node share.
+  record Context(
+      Pushers.Settings settings,
+      LocalCalls calls,
+      Receivers receivers,
+      RequestBudget budget,
+      PushObserver observer,
+      InstantSource clock) {}
+
+  Pusher(Context node, PushedQueue queue) {
+    this.node = node;
+    this.queue = queue;
+    PushTarget target = queue.target();
+    routes = new PushRoutes(target);
+    Map<String, String> headers = new HashMap<>(target.headers());
+    headers.put("User-Agent", "Querator/" + node.settings().version());
+    webhook = new Webhook(PushFormat.parse(target.format()), headers, hasUrl(), JsonText::isValue);
+    redaction = new Redaction(target);
+    endpoints = new Endpoints(node.clock());
+    parked = new ParkedLeases(queue.name(), node.clock());
+    // A client needs an address, but this one never connects to it.
+    client =
+        new QueratorClient(
+            ClientSettings.of(URI.create("http://node.invalid")),
+            new LeaseGate(node.calls(), queue, node.budget(), endpoints, parked));
+    worker =
+        Worker.builder(client, queue.name())
+            .handle(Codec.bytes(), this::handle)
+            .clientId("push@" + node.settings().node())
+            .concurrency(target.inFlight())
+            .prefetch(queue.allowsPrefetch() ? PREFETCH : 0)
+            .grace(GRACE)
+            .threads(Thread.ofVirtual().name("push").factory())
+            .openTelemetry(OpenTelemetry.noop())
+            // Without a listener, the worker logs each rejected item with the receiver's response.
+            .onSettled((_, _) -> {})
+            .build();
+  }
+
+  void start() {
+    worker.start();
+  }
+
+  private boolean hasUrl() {
+    return !queue.target().url().isEmpty();
+  }
+
+  private void handle(Item<byte[]> item) throws InterruptedException {
+    node.budget().acquire(item.payload().length);
+    try {
+      if (stopped.get() || !queue.isCurrent()) {
+        throw new GiveBack();
+      }
+      Destination destination = destination(item);
+      Endpoints.Permit permit =
+          endpoints.begin(hasUrl() ? ONLY_ENDPOINT : item.tenant()).orElseThrow(GiveBack::new);
+      Receivers.Result result;
+      try {
+        result = send(item, destination);
+      } catch (InterruptedException | RuntimeException e) {
+        endpoints.abandoned(permit);
+        throw e;
+      }
+      settle(item, permit, destination.url().origin().authority(), result);
+    } finally {
+      node.budget().release(item.payload().length);
+    }
+  }
+
+  /// An item may have been imported or redriven, or be older than the queue's settings.
+  private Destination destination(Item<?> item) {
+    try {
+      return routes.destination(item.tenant(), item.headers());
+    } catch (ReplyException e) {
+      throw new Reject(e.text());
+    }
+  }
+
+  private Receivers.Result send(Item<byte[]> item, Destination destination)
+      throws InterruptedException {
+    PushUrl url = destination.url();
+    Request request =
+        webhook.request(
+            item, url.origin(), url.target(), routes.secrets(item.tenant(), destination));
+    long startNanos = System.nanoTime();
+    inFlight.incrementAndGet();
+    try {
+      Receivers.Result result =
+          node.receivers().send(request, destination.publicOnly(), queue.target().timeout());
+      Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
+      node.observer().requested(item, url.origin().authority(), result.label(), took);
+      return result;
+    } finally {
+      inFlight.decrementAndGet();
+    }
+  }
+
+  /// Records the result for the endpoint, and throws what the worker must do unless it succeeded.
+  private void settle(Item<?> item, Endpoints.Permit permit, String host, Receivers.Result result) {
+    switch (result) {
+      case Receivers.Result.Unanswered(var _, var error) -> {
+        endpoints.ended(permit, new Endpoints.Failure(host, error, true, null));
+        throw new RetryLater(error);
+      }
+      case Receivers.Result.Answered(var given) -> {
+        WebhookAnswer answer = redaction.of(given);
+        if (answer.meaning() == WebhookAnswer.Meaning.ACCEPTED) {
+          endpoints.ended(permit, null);
+          if (queue.keepsItems()) {
+            item.setResultText(result(answer));
+          }
+          return;
+        }
+        Duration delay =
+            answer.retryAfter() == null
+                ? null
+                : Collections.min(List.of(answer.retryAfter(), RETRY_AFTER_MAX));
+        endpoints.ended(
+            permit,
+            new Endpoints.Failure(host, answer.error(), TROUBLE.contains(answer.status()), delay));
+        throw verdict(item, answer, delay);
+      }
+    }
+  }
+
+  private static String result(WebhookAnswer answer) {
+    String body = new String(JsonStringEncoder.getInstance().quoteAsString(answer.body()));
+    return "{\"status\":" + answer.status() + ",\"body\":\"" + body + "\"}";
+  }
+
+  private RuntimeException verdict(Item<?> item, WebhookAnswer answer, @Nullable Duration delay) {
+    if (answer.status() == GONE && !item.headers().containsKey(Webhook.URL_HEADER)) {
+      return pause() ? new GiveBack() : new RetryLater(answer.error());
+    }
+    if (answer.status() == GONE || answer.meaning() == WebhookAnswer.Meaning.REJECTED) {
+      return new Reject(answer.error());
+    }
+    return delay == null ? new RetryLater(answer.error()) : new RetryLater(delay, answer.error());
+  }
+
+  /// Pauses the queue because its `url` is gone. The lock makes concurrent responses share one
+  /// call.
+  ///
+  /// @return false if the item would be sent to the same URL again at once
+  private synchronized boolean pause() {
+    if (queue.pause().lease() || !queue.isCurrent()) {
+      return true;
+    }
+    try {
+      client.pause(
+          QueuePauseRequest.newBuilder()
+              .setQueueName(queue.name())
+              .setLease(true)
+              .setProduce(queue.pause().produce())
+              .setNote("push: HTTP 410")
+              .build());
+      log.atWarn()
+          .addKeyValue("queue", queue.name())
+          .log("paused a queue whose url responded with 410");
+      return true;
+    } catch (QueratorException e) {
+      log.atWarn()
+          .addKeyValue("queue", queue.name())
+          .addKeyValue("error", e.getMessage())
+          .log("cannot pause a queue whose url responded with 410");
+      return false;
+    }
+  }
+
+  @Override
+  public boolean maintain() {
+    if (stopped.get() || !queue.isCurrent()) {
+      return false;
+    }
+    if (!worker.isRunning()) {
+      throw new IllegalStateException("the worker has ended, and has logged the reason");
+    }
+    // With `url`, only a lease call that was already waiting can have brought items. They are
+    // released at once, because the gate holds back further calls.
+    parked.maintain(
+        client, endpoint -> !hasUrl() && endpoints.state(endpoint) == Endpoints.State.BLOCKED);
+    endpoints.forgetIdle();
+    return true;
+  }
+
+  @Override
+  public void stop() {
+    stop(!queue.isOwnedHere());
+  }
+
+  /// Leases no more items, and releases those whose requests have not begun.
+  ///
+  /// @param breaksOff whether requests that outlast the node's shutdown timeout are broken off
+  void stop(boolean breaksOff) {
+    if (stopped.compareAndSet(false, true)) {
+      worker.stop();
+      Thread.ofVirtual().name("push-stop").start(this::finish);
+    }
+    if (breaksOff) {
+      long millis = node.settings().shutdownTimeout().toMillis();
+      var _ =
+          ended
+              .copy()
+              .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+              .thenRun(worker::stopNow);
+    }
+  }
+
+  private void finish() {
+    try (client) {
+      parked.maintain(client, _ -> false);
+      worker.close();
+      // The worker's last lease calls may have parked more.
+      parked.maintain(client, _ -> false);
+    } finally {
+      ended.complete(true);
+    }
+  }
+
+  /// Completes after a stop, when every item has been settled or released.
+  CompletableFuture<?> whenEnded() {
+    return ended;
+  }
+
+  PushStatus status() {
+    return endpoints.status().setNode(node.settings().node()).setInFlight(inFlight.get()).build();
+  }
+
+  boolean isStopped() {
+    return stopped.get();
+  }
+}

@@ -1,0 +1,97 @@
+package io.querator.connectors.webhook;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.querator.api.push.AllowedAddresses;
+import io.querator.client.GoDuration;
+import io.querator.client.http.Exchange;
+import io.querator.client.http.HttpSender;
+import io.querator.client.http.Request;
+import io.querator.client.http.Resolver;
+import io.querator.client.http.Response;
+import io.querator.client.push.WebhookAnswer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// Sends requests to receivers, and connects only to allowed addresses. Thread-safe.
+///
+/// The addresses are checked when a connection is opened, and the connection then uses exactly
+/// those addresses. A host name that changes its address therefore gains nothing. Redirects are not
+/// followed, cookies are not kept, and no request is repeated.
+final class Receivers implements AutoCloseable {
+  /// For each address of a host, so that there is time to try the next one.
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+  private final InstantSource clock;
+  private final HttpSender anyAllowed;
+
+  /// Has its own connections, so that it never reuses one to a listed network.
+  private final HttpSender publicOnly;
+
+  /// What has become of a request.
+  sealed interface Result {
+    /// The value of the metrics' label `result`.
+    String label();
+
+    record Answered(WebhookAnswer answer) implements Result {
+      @Override
+      public String label() {
+        return Math.min(answer.status() / 100, 5) + "xx";
+      }
+    }
+
+    record Unanswered(String label, String error) implements Result {}
+  }
+
+  private static final class AddressRefusedException extends IOException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /// @param tls null for the default of the JVM
+  Receivers(
+      AllowedAddresses allowed, @Nullable SSLContext tls, Resolver names, InstantSource clock) {
+    this.clock = clock;
+    anyAllowed = HttpSender.forUntrustedServers(CONNECT_TIMEOUT, tls, only(allowed, names));
+    publicOnly =
+        HttpSender.forUntrustedServers(CONNECT_TIMEOUT, tls, only(allowed.publicOnly(), names));
+  }
+
+  private static Resolver only(AllowedAddresses allowed, Resolver names) {
+    return host -> {
+      List<InetAddress> addresses = names.resolve(host).stream().filter(allowed::allows).toList();
+      if (addresses.isEmpty()) {
+        throw new AddressRefusedException();
+      }
+      return addresses;
+    };
+  }
+
+  /// @param timeout for everything from resolving the name to the end of the response
+  Result send(Request request, boolean onlyPublic, Duration timeout) throws InterruptedException {
+    try {
+      Response response =
+          (onlyPublic ? publicOnly : anyAllowed).send(request, new Exchange(timeout));
+      return new Result.Answered(WebhookAnswer.of(response, clock.instant()));
+    } catch (TimeoutException e) {
+      return new Result.Unanswered("timeout", "no answer within " + GoDuration.format(timeout));
+    } catch (IOException e) {
+      if (e.getCause() instanceof AddressRefusedException) {
+        return new Result.Unanswered("refused", "address refused; see push.allow");
+      }
+      String cause = requireNonNullElse(e.getMessage(), e.getClass().getSimpleName());
+      return new Result.Unanswered("connection", "no connection: " + cause);
+    }
+  }
+
+  @Override
+  public void close() {
+    anyAllowed.close();
+    publicOnly.close();
+  }
+}

@@ -1,0 +1,48 @@
+package io.querator.node.contract;
+
+import static io.querator.node.contract.PushQueue.item;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.client.QueratorClient;
+import io.querator.client.message.Push;
+import io.querator.node.contract.TestReceiver.Response;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What the dashboard shows about push delivery.
+@Tag("long")
+class DashboardPushIT {
+  @Test
+  void showsWhichEndpointIsFailingAndWhy() throws Exception {
+    try (Browser browser = Browser.start();
+        TestReceiver receiver = new TestReceiver();
+        TestServer server = TestServer.start(TestReceiver.ALLOW);
+        QueratorClient client = server.client()) {
+      receiver.respond(request ->
+          request.target().equals("/acme")
+              ? Response.of(200, "thanks")
+              : new Response(503, "<b>maintenance", Map.of("Retry-After", "3600")));
+      PushQueue customers = PushQueue.create(client, settings -> settings);
+      customers.push(Push.newBuilder().addPrefixes(receiver.url("/")));
+      customers.produce(
+          item("a", "acme", receiver.url("/acme")), item("b", "globex", receiver.url("/globex")));
+      PushQueue function = PushQueue.create(client, settings -> settings);
+      function.push(Push.newBuilder().setUrl(receiver.url("/function")));
+      function.produce(item("c"));
+      DashboardTab tab = new DashboardTab(browser.newPage());
+
+      tab.load(server.uri());
+      tab.awaitText("The receiver of " + function.name() + " is down");
+      tab.open("#/queue/" + customers.name());
+      tab.awaitText("1 failing endpoint");
+
+      assertThat(tab.page().locator("[aria-labelledby=endpoints] tbody").innerText())
+          .contains("globex", receiver.host(), "rests for", "HTTP 503: <b>maintenance")
+          .doesNotContain("acme");
+      tab.awaitText("URLs below " + receiver.url("/"));
+      assertThat(tab.barriers()).isEmpty();
+      assertThat(tab.takeProblems()).isEmpty();
+    }
+  }
+}
