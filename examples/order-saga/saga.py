@@ -1,25 +1,18 @@
 """An order passes through three queues. If a step cannot succeed, the earlier ones are undone.
 
-    stock: reserve ──► payment: charge ──► shipping: ship
-                            │ declined          │ no such address
-    stock: restock ◄────────┴─ payment: refund ◄┘
-
-Each step produces the next before its own item is completed, so a crash loses no order. After a crash the
-step runs again, and the idempotency key keeps it from starting the next one twice within 15 minutes. Here a
-step only prints; a real one would give the order's id to its service, to be safe from repeats there, too.
+The order itself is an item. It splits once for each step, and continues when that step has ended, so a crash
+neither loses a step nor starts it twice. A step can still run again if its worker crashes. Here a step only
+prints; a real one would give `item.parent`, the order's id, to its service to be safe from such repeats.
 """
 
 import asyncio
-import uuid
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
-from querator import AsyncClient, Item, RetryLater, Worker
+from querator import AsyncClient, Done, Item, NewItem, Reject, RetryLater, Split, Worker
 
-STOCK, PAYMENT, SHIPPING = "saga-stock", "saga-payment", "saga-shipping"
+ORDERS, STOCK, PAYMENT, SHIPPING = "saga-orders", "saga-stock", "saga-payment", "saga-shipping"
+STEPS = [(STOCK, "reserve", "restock"), (PAYMENT, "charge", "refund"), (SHIPPING, "ship", "")]
 CARD_LIMIT = 1000
-
-client = AsyncClient()
-finished: asyncio.Queue[str] = asyncio.Queue()
 
 
 @dataclass
@@ -27,73 +20,74 @@ class Order:
     article: str
     price: int
     address: str
-    id: str = field(default_factory=lambda: uuid.uuid4().hex)
 
 
-async def begin(queue: str, step: str, order: Order) -> None:
-    await client.produce(queue, order, kind=step, reference=order.id, idempotency_key=f"{order.id}-{step}")
+def order(item: Item[Order]) -> Done | Split:
+    """The memo is the number of steps that are left to undo, or None while all goes well."""
+    to_undo = item.memo
+    if to_undo is None and item.parts.ok:
+        if item.step == len(STEPS):
+            return Done("shipped")
+        queue, do, _ = STEPS[item.step]
+        return Split([NewItem(item.payload, queue=queue, kind=do)])
+    if to_undo is None:
+        to_undo = item.step - 1  # The last step has failed, so it needs no undoing.
+    if to_undo == 0:
+        return Done("cancelled")
+    queue, _, undo = STEPS[to_undo - 1]
+    return Split([NewItem(item.payload, queue=queue, kind=undo)], memo=to_undo - 1)
 
 
-def note(item: Item[Order], text: str) -> None:
+def note(item: Item[Order], text: str) -> str:
     print(f"{item.payload.article}: {text}")
+    return text
 
 
 async def reserve(item: Item[Order]) -> None:
     note(item, "reserved")
-    await begin(PAYMENT, "charge", item.payload)
-
-
-async def charge(item: Item[Order]) -> None:
-    if item.payload.price > CARD_LIMIT:
-        note(item, "card declined")
-        await begin(STOCK, "restock", item.payload)
-    else:
-        note(item, "charged")
-        await begin(SHIPPING, "ship", item.payload)
-
-
-async def ship(item: Item[Order]) -> None:
-    if not item.payload.address:
-        note(item, "no such address")
-        await begin(PAYMENT, "refund", item.payload)
-    elif item.attempts == 1:  # A failure that passes is retried, and undoes nothing.
-        note(item, "carrier busy")
-        raise RetryLater(0.2, "the carrier is busy")
-    else:
-        note(item, "shipped")
-        finished.put_nowait(item.payload.id)
-
-
-async def refund(item: Item[Order]) -> None:
-    note(item, "refunded")
-    await begin(STOCK, "restock", item.payload)
 
 
 async def restock(item: Item[Order]) -> None:
     note(item, "back in stock")
-    finished.put_nowait(item.payload.id)
+
+
+async def charge(item: Item[Order]) -> None:
+    if item.payload.price > CARD_LIMIT:
+        raise Reject(note(item, "card declined"))
+    note(item, "charged")
+
+
+async def refund(item: Item[Order]) -> None:
+    note(item, "refunded")
+
+
+async def ship(item: Item[Order]) -> None:
+    if not item.payload.address:
+        raise Reject(note(item, "no such address"))
+    if item.attempts == 1:  # A failure that passes is retried, and undoes nothing.
+        raise RetryLater(0.2, note(item, "carrier busy"))
+    note(item, "shipped")
 
 
 async def main() -> None:
-    for queue in (STOCK, PAYMENT, SHIPPING):
-        await client.put_queue(queue, dead_queue="saga-dead")
     orders = [
         Order("book", 20, "1 Main Street"),
         Order("piano", 9000, "2 Main Street"),
         Order("lamp", 60, ""),
     ]
-    # Each worker could be a service of its own.
-    async with (
-        client,
-        Worker(STOCK, {"reserve": reserve, "restock": restock}),
-        Worker(PAYMENT, {"charge": charge, "refund": refund}),
-        Worker(SHIPPING, {"ship": ship}),
-    ):
-        for order in orders:
-            await begin(STOCK, "reserve", order)
-        waiting = {order.id for order in orders}
-        while waiting:
-            waiting.discard(await finished.get())
+    async with AsyncClient() as client:
+        await client.put_queue(ORDERS, dead_queue="saga-dead", keep=3600)
+        for queue, _, _ in STEPS:
+            await client.put_queue(queue, dead_queue="saga-dead")
+        # Each worker could be a service of its own.
+        async with (
+            Worker(ORDERS, order),
+            Worker(STOCK, {"reserve": reserve, "restock": restock}),
+            Worker(PAYMENT, {"charge": charge, "refund": refund}),
+            Worker(SHIPPING, {"ship": ship}),
+        ):
+            for job in await client.produce_all(ORDERS, map(NewItem, orders)):
+                print(f"order {job.id} was {await client.result(ORDERS, job.id)}")
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ from pathlib import Path
 from subprocess import PIPE, STDOUT
 
 import httpx
+import pytest
 from aiosmtpd.smtp import SMTP
 from support import output_of, running, stored, until
 
@@ -62,6 +63,24 @@ def test_guide(url, client, queue, tmp_path):
     assert all(line in output for line in printed.splitlines())
     client.delete_queue(names["invoices"])
     client.delete_queue(names["jobs-dead"], force=True)
+
+
+@pytest.mark.parametrize(
+    ("program", "printed"),
+    [
+        ("report.py", r"(\d/4\n)+/reports/2026.pdf\n"),
+        ("pipeline.py", r"\['ONE', 'THREE', 'TWO'\]\n"),
+        ("video.py", r"holiday: 1000 segments, 0.ts to 999.ts\n"),
+        ("events.py", r"billing got order.paid\n(notices got order.\w+\n){2}(search got order.\w+\n){2}"),
+    ],
+)
+def test_workflows(url, program, printed):
+    async def output():
+        async with python(EXAMPLES / "workflows" / program, QUERATOR_URL=url) as process:
+            return (await process.communicate())[0].decode()
+
+    text = run(output())
+    assert re.fullmatch(printed, text), text
 
 
 def test_order_saga(url):

@@ -6,12 +6,16 @@ from ._client import Client
 from ._errors import QueratorError
 from ._flow import Flow, Tenant
 from ._handlers import Handler, Middleware
-from ._items import Cancelled, CancelReason, Item, NewItem, Produced
+from ._items import Cancelled, CancelReason, Failure, Item, NewItem, Produced
 from ._outbox import OutboxRow, outbox_row
+from ._outputs import Done, Split
+from ._parts import Part, Parts
 from ._push import Push, tenant_secret
 from ._queues import QueueStats
 from ._redrives import Redrive, RedriveCount, RedrivePreview
+from ._results import Dead, Gone
 from ._schedules import Schedule, ScheduleRun, ScheduleState
+from ._subscriptions import Subscription
 from ._verdicts import Counts, GiveBack, Reject, RetryLater, Verdict
 from ._worker import Worker
 
@@ -22,13 +26,19 @@ __all__ = [
     "Cancelled",
     "Client",
     "Counts",
+    "Dead",
+    "Done",
+    "Failure",
     "Flow",
     "GiveBack",
+    "Gone",
     "Handler",
     "Item",
     "Middleware",
     "NewItem",
     "OutboxRow",
+    "Part",
+    "Parts",
     "Produced",
     "Push",
     "QueratorError",
@@ -41,6 +51,8 @@ __all__ = [
     "Schedule",
     "ScheduleRun",
     "ScheduleState",
+    "Split",
+    "Subscription",
     "Tenant",
     "Verdict",
     "Worker",

@@ -4,7 +4,7 @@ import asyncio
 import os
 import threading
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Literal
 
@@ -37,8 +37,10 @@ from ._redrives import (
     read_redrive,
     write_redrive,
 )
+from ._results import wait_for_result
 from ._schedules import Schedule, ScheduleRun, ScheduleState, put, read_run, read_state, set_paused
 from ._settings import Configured
+from ._subscriptions import Subscription, read_subscriptions, write_subscription
 from ._telemetry import Telemetry
 
 
@@ -111,6 +113,8 @@ class AsyncClient(Configured):
         flow: Flow | None = None,
         drop_expired: bool | None = None,
         tags: Mapping[str, str] | None = None,
+        keep: Duration | None = None,
+        topic: bool = False,
     ) -> PutResult:
         """Declares a queue, as `Client.put_queue` does."""
         durations = {
@@ -118,9 +122,12 @@ class AsyncClient(Configured):
             "expire_timeout": expire_timeout,
             "retry_delay": retry_delay,
             "retry_delay_max": retry_delay_max,
+            "keep": keep,
         }
         settings = write_settings(dead_queue, partitions, max_attempts, flow, **durations)
         settings |= write_options(drop_expired, tags)
+        if topic:
+            settings["topic"] = True
         return await declare(self.call, name, settings)
 
     async def create_queue(
@@ -135,6 +142,8 @@ class AsyncClient(Configured):
         retry_delay: Duration = 1,
         retry_delay_max: Duration = 3600,
         flow: Flow | None = None,
+        keep: Duration | None = None,
+        topic: bool = False,
     ) -> bool:
         """Creates a queue, as `Client.create_queue` does. Returns false if it exists."""
         settings = write_settings(
@@ -146,7 +155,10 @@ class AsyncClient(Configured):
             expire_timeout=expire_timeout,
             retry_delay=retry_delay,
             retry_delay_max=retry_delay_max,
+            keep=keep,
         )
+        if topic:
+            settings["topic"] = True
         try:
             await self.call("queues.create", write_create(name, settings))
         except QueratorError as error:
@@ -167,6 +179,7 @@ class AsyncClient(Configured):
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
         flow: Flow | None = None,
+        keep: Duration | None = None,
     ) -> None:
         """Changes the settings that you give, as `Client.update_queue` does."""
         settings = write_settings(
@@ -178,6 +191,7 @@ class AsyncClient(Configured):
             expire_timeout=expire_timeout,
             retry_delay=retry_delay,
             retry_delay_max=retry_delay_max,
+            keep=keep,
         )
         info = await self.call("queues.info", {"queue_name": name})
         await self.call("queues.update", write_update(info, settings))
@@ -302,6 +316,40 @@ class AsyncClient(Configured):
     async def delete_push(self, queue: str) -> None:
         """Stops push delivery, and deletes its settings and secrets. The items stay."""
         await self.call("push.delete", {"queue_name": queue})
+
+    async def result(
+        self,
+        queue: str,
+        item_id: str,
+        *,
+        timeout: Duration | None = None,
+        on_progress: Callable[[str], object] | None = None,
+    ) -> Any:
+        """Waits for the result of an item, as `Client.result` does."""
+        return await wait_for_result(self.call, queue, item_id, timeout, on_progress)
+
+    async def subscribe(
+        self,
+        queue: str,
+        *,
+        to: str,
+        name: str = "",
+        kinds: Sequence[str] = (),
+        since: datetime | None = None,
+        until: datetime | None = None,
+    ) -> None:
+        """Creates or replaces a subscription, as `Client.subscribe` does."""
+        await self.call(
+            "subscriptions.put", write_subscription(queue, to, name, kinds, since=since, until=until)
+        )
+
+    async def list_subscriptions(self, queue: str) -> list[Subscription]:
+        """All subscriptions of a queue, by name."""
+        return read_subscriptions(await self.call("subscriptions.list", {"queue_name": queue}))
+
+    async def unsubscribe(self, queue: str, name: str) -> None:
+        """Deletes a subscription, if it exists. The copies that it has made stay."""
+        await self.call("subscriptions.delete", {"queue_name": queue, "name": name})
 
     async def call(self, name: str, fields: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Makes any call of the API, such as `call("queue.stats", {"queue_name": "email"})`."""

@@ -3,7 +3,7 @@
 import os
 import threading
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Literal
 
@@ -37,8 +37,10 @@ from ._redrives import (
     read_redrive,
     write_redrive,
 )
+from ._results import wait_for_result
 from ._schedules import Schedule, ScheduleRun, ScheduleState, put, read_run, read_state, set_paused
 from ._settings import Configured, Settings
+from ._subscriptions import Subscription, read_subscriptions, write_subscription
 from ._telemetry import Telemetry
 from ._thread_gathering import ThreadProducer
 
@@ -145,6 +147,8 @@ class Client(Configured):
         flow: Flow | None = None,
         drop_expired: bool | None = None,
         tags: Mapping[str, str] | None = None,
+        keep: Duration | None = None,
+        topic: bool = False,
     ) -> PutResult:
         """Creates a queue, or applies the settings that you give to an existing one. Call it at every start.
 
@@ -160,15 +164,20 @@ class Client(Configured):
         - `flow`: replaces all limits and tenant rules. Paused tenants stay paused; `set_flow` resumes them.
         - `drop_expired`: deletes expired items instead of dead-lettering them. Default: false.
         - `tags`: replaces the queue's tags, which are for your own use.
+        - `keep`: how long completed and dead items are kept, with their results. Default: not at all.
+        - `topic`: the new queue has no workers. Its items are copied to the queues that `subscribe`.
         """
         durations = {
             "lease_timeout": lease_timeout,
             "expire_timeout": expire_timeout,
             "retry_delay": retry_delay,
             "retry_delay_max": retry_delay_max,
+            "keep": keep,
         }
         settings = write_settings(dead_queue, partitions, max_attempts, flow, **durations)
         settings |= write_options(drop_expired, tags)
+        if topic:
+            settings["topic"] = True
         return finish(declare(self._call_without_suspending, name, settings))
 
     def create_queue(
@@ -183,6 +192,8 @@ class Client(Configured):
         retry_delay: Duration = 1,
         retry_delay_max: Duration = 3600,
         flow: Flow | None = None,
+        keep: Duration | None = None,
+        topic: bool = False,
     ) -> bool:
         """Creates a queue. Returns false, and changes nothing, if it exists. Prefer `put_queue`.
 
@@ -191,6 +202,7 @@ class Client(Configured):
         - `max_attempts`: default: 10 with a dead-letter queue, otherwise 0, which means no limit.
         - `lease_timeout`: how long the items of a crashed worker stay leased. Handlers can run longer.
         - `retry_delay`: the back-off after the first failure. It doubles up to `retry_delay_max`.
+        - `keep`, `topic`: as in `put_queue`.
         """
         settings = write_settings(
             dead_queue,
@@ -201,7 +213,10 @@ class Client(Configured):
             expire_timeout=expire_timeout,
             retry_delay=retry_delay,
             retry_delay_max=retry_delay_max,
+            keep=keep,
         )
+        if topic:
+            settings["topic"] = True
         try:
             self.call("queues.create", write_create(name, settings))
         except QueratorError as error:
@@ -222,6 +237,7 @@ class Client(Configured):
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
         flow: Flow | None = None,
+        keep: Duration | None = None,
     ) -> None:
         """Changes the settings that you give, and keeps the others. `create_queue` explains them.
 
@@ -237,6 +253,7 @@ class Client(Configured):
             expire_timeout=expire_timeout,
             retry_delay=retry_delay,
             retry_delay_max=retry_delay_max,
+            keep=keep,
         )
         info = self.call("queues.info", {"queue_name": name})
         self.call("queues.update", write_update(info, settings))
@@ -370,6 +387,47 @@ class Client(Configured):
     def delete_push(self, queue: str) -> None:
         """Stops push delivery, and deletes its settings and secrets. The items stay."""
         self.call("push.delete", {"queue_name": queue})
+
+    def result(
+        self,
+        queue: str,
+        item_id: str,
+        *,
+        timeout: Duration | None = None,
+        on_progress: Callable[[str], object] | None = None,
+    ) -> Any:
+        """Waits until an item has ended, and returns its result. The queue needs `keep`.
+
+        Raises `Dead` or `Gone` if there is no result, and `TimeoutError` after `timeout`. `on_progress` gets
+        each new text that the handler reports.
+        """
+        return finish(wait_for_result(self._call_without_suspending, queue, item_id, timeout, on_progress))
+
+    def subscribe(
+        self,
+        queue: str,
+        *,
+        to: str,
+        name: str = "",
+        kinds: Sequence[str] = (),
+        since: datetime | None = None,
+        until: datetime | None = None,
+    ) -> None:
+        """Copies the items that a topic, or a queue with `keep`, completes. Call it at every start.
+
+        - `name`: default: `to`.
+        - `kinds`: only items of these kinds, where `*` matches any text.
+        - `since`, `until`: only items completed in this period. A `since` in the past replays kept items.
+        """
+        self.call("subscriptions.put", write_subscription(queue, to, name, kinds, since=since, until=until))
+
+    def list_subscriptions(self, queue: str) -> list[Subscription]:
+        """All subscriptions of a queue, by name."""
+        return read_subscriptions(self.call("subscriptions.list", {"queue_name": queue}))
+
+    def unsubscribe(self, queue: str, name: str) -> None:
+        """Deletes a subscription, if it exists. The copies that it has made stay."""
+        self.call("subscriptions.delete", {"queue_name": queue, "name": name})
 
     def call(self, name: str, fields: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Makes any call of the API, such as `call("queue.stats", {"queue_name": "email"})`."""

@@ -33,6 +33,9 @@ _HARMLESS_VERBS = (
     "complete",
     "retry",
     "extend",
+    "split",
+    "parts",
+    "wait",
     "pause",
     "resume",
     "stats",
@@ -43,8 +46,15 @@ _HARMLESS_VERBS = (
     "overview",
     "me",
 )
-_HARMLESS_CALLS = ("queues.put", "schedules.put", "schedules.delete", "push.delete")
-_TIMED_CALLS = ("queue.produce", "queue.complete", "queue.extend", "queue.release")
+_HARMLESS_CALLS = (
+    "queues.put",
+    "schedules.put",
+    "schedules.delete",
+    "subscriptions.put",
+    "subscriptions.delete",
+    "push.delete",
+)
+_TIMED_CALLS = ("queue.produce", "queue.complete", "queue.extend", "queue.release", "queue.split")
 _CERTIFICATE_ERROR = re.compile(r"CERTIFICATE_VERIFY_FAILED|ALERT_\w*(CERTIFICATE|UNKNOWN_CA)")
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode
 

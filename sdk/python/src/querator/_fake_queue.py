@@ -15,16 +15,16 @@ from ._connection import Json
 from ._durations import parse
 from ._fake_checks import RefusedError, check_produce, check_request, check_schedule, require
 from ._items import NewItem
-from ._payloads import decode
+from ._payloads import decode, to_json
 from ._schedules import Schedule
 
 
 class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
     """Records what `Client(transport=fake)` or `AsyncClient(transport=fake)` produces, without a network.
 
-    It refuses the items that a node refuses, honours idempotency keys, records schedules, and accepts
-    `put_queue` and `create_queue`. For all other calls, use `local_node`. No time passes: its items wait
-    for ever, and its schedules never run.
+    It refuses the items that a node refuses, honours idempotency keys, records schedules and
+    subscriptions, and accepts `put_queue` and `create_queue`. For all other calls, use `local_node`. No time
+    passes: its items wait for ever, its schedules never run, and its subscriptions copy nothing.
     """
 
     _querator_in_memory = True  # It has no connections, so a forked child may use it.
@@ -34,6 +34,12 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
         self._answers: dict[tuple[str, str], tuple[list[Json], Json]] = {}
         self._queues: dict[str, Json] = {}
         self._schedules: dict[str, dict[str, Json]] = {}
+        self._subscriptions: dict[str, dict[str, Json]] = {}
+        self._results: dict[str, str] = {}
+
+    def set_result(self, queue: str, result: object) -> None:
+        """Makes `Client.result` return this for every item of the queue. Without it, the items are `Gone`."""
+        self._results[queue] = to_json(result)
 
     def items(self, queue: str) -> list[NewItem]:
         """What was produced, in order, with payloads as parsed JSON or bytes. `run_item` takes these."""
@@ -54,6 +60,10 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
             "schedules.put": self._put_schedule,
             "schedules.list": self._list_schedules,
             "schedules.delete": self._delete_schedule,
+            "subscriptions.put": self._subscribe,
+            "subscriptions.list": self._list_subscriptions,
+            "subscriptions.delete": self._unsubscribe,
+            "queue.wait": self._wait,
         }
         if not (call := calls.get(request.url.path.rpartition("/")[2])):
             message = "FakeQueue only records produces and schedules; use local_node"
@@ -97,6 +107,22 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
         before = self._queues.get(queue)
         after = self._queues[queue] = {**(before or {}), **fields}
         return {"result": "created" if before is None else "unchanged" if after == before else "updated"}
+
+    def _wait(self, queue: str, fields: Json) -> Json:
+        if queue not in self._results:
+            return {"state": "gone"}
+        return {"state": "completed", "item": {"id": fields["id"], "result": self._results[queue]}}
+
+    def _subscribe(self, queue: str, fields: Json) -> Json:
+        self._subscriptions.setdefault(queue, {})[fields["name"]] = fields
+        return {}
+
+    def _list_subscriptions(self, queue: str, _: Json) -> Json:
+        return {"items": [each for _, each in sorted(self._subscriptions.get(queue, {}).items())]}
+
+    def _unsubscribe(self, queue: str, fields: Json) -> Json:
+        self._subscriptions.get(queue, {}).pop(fields["name"], None)
+        return {}
 
     def _put_schedule(self, queue: str, fields: Json) -> Json:
         check_schedule(fields)

@@ -2,15 +2,18 @@
 
 import functools
 import inspect
-from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
-from ._items import Item
+from ._durations import as_text
+from ._items import Item, NewItem, write_item
+from ._outputs import Done, Split
 from ._payload_types import require_decodable
-from ._payloads import decode
+from ._payloads import decode, to_json
+from ._producing import traced
 from ._telemetry import Carrier, Telemetry
 from ._verdicts import Reject, Verdict, verdict_of
 
@@ -22,6 +25,29 @@ Middleware = Callable[[Item[Any]], AbstractContextManager[object]]
 class Result:
     verdict: Verdict = field(default=Verdict("complete"))
     trace: Carrier = field(default_factory=dict)
+    output: dict[str, Any] = field(default_factory=dict)
+    """The request fields for a `Done` or `Split`."""
+
+    def accept(self, returned: object) -> None:
+        """Encodes what the handler returned. Anything but `Done` and `Split` is ignored."""
+        if isinstance(returned, Done):
+            self.output = {**_json("result", returned.result), **self._items("then", returned.then)}
+            self.verdict = Verdict("complete", output=returned)
+        elif isinstance(returned, Split):
+            self.output = {**_json("memo", returned.memo), **self._items("parts", returned.parts)}
+            if returned.timeout is not None:
+                self.output["timeout"] = as_text("timeout", returned.timeout)
+            self.verdict = Verdict("split", output=returned)
+
+    def _items(self, name: str, items: Iterable[NewItem]) -> dict[str, Any]:
+        written = [write_item(each) for each in items]
+        for fields in written if self.trace else ():
+            fields["headers"] = traced(fields.get("headers", {}), self.trace)
+        return {name: written} if written else {}
+
+
+def _json(name: str, value: object) -> dict[str, str]:
+    return {} if value is None else {name: to_json(value)}
 
 
 class _Route:
@@ -109,7 +135,9 @@ class Handlers:
             with ExitStack() as stack:
                 returned = self._call(item, stack, result)
                 if returned is not None and inspect.isawaitable(returned):
-                    wait(_awaiting(returned))
+                    wait(_awaiting(returned, result))
+                else:
+                    result.accept(returned)
         except BaseException as raised:  # Even sys.exit() in a handler only fails its item.
             result.verdict = verdict_of(raised)
         return result
@@ -119,7 +147,8 @@ class Handlers:
         try:
             with ExitStack() as stack:
                 if inspect.isawaitable(returned := self._call(item, stack, result)):
-                    await returned
+                    returned = await returned
+                result.accept(returned)
         except BaseException as raised:
             result.verdict = verdict_of(raised)
         return result
@@ -151,5 +180,5 @@ class Handlers:
         return route.handler(item)
 
 
-async def _awaiting(awaitable: Awaitable[object]) -> None:
-    await awaitable
+async def _awaiting(awaitable: Awaitable[object], result: Result) -> None:
+    result.accept(await awaitable)

@@ -2,18 +2,21 @@
 
 import base64
 import threading
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
 from typing import Any, Generic, Literal, TypeVar
 
 from ._attributes import Attribute, Attributes, read_attributes, write_attributes
-from ._durations import Duration, as_text, seconds
+from ._durations import Duration, as_text, parse_time, seconds
+from ._parts import Parts, read_value
 from ._payloads import to_json
 
 T = TypeVar("T")
 
 CancelReason = Literal["lease-lost", "stopping", "max-runtime"]
+
+_PROGRESS_BYTES_MAX = 256
 
 
 @dataclass(frozen=True)
@@ -51,6 +54,8 @@ class NewItem:
     """It replaces a waiting duplicate. With a `delay`, that debounces."""
     max_delay: Duration | None = None
     """With `replace`: how long the work may be put off, counted from the first item."""
+    queue: str = ""
+    """For a follow-up or a part, the queue that gets it. Default: the queue of the handler's item."""
 
 
 @dataclass(frozen=True)
@@ -68,6 +73,15 @@ class Produced:
 
     Unknown, and false, if `id` is empty.
     """
+
+
+@dataclass(frozen=True)
+class Failure:
+    """A failed attempt."""
+
+    attempt: int
+    at: datetime
+    error: str
 
 
 class Cancelled(BaseException):
@@ -113,9 +127,33 @@ class Item(Generic[T]):
     """The typed values that the producer set (SQS: message attributes)."""
     message_id: str = field(default="", kw_only=True)
     """The `MessageId` in the SQS API. Empty unless the item has attributes or the queue has SQS settings."""
+    step: int = field(default=0, kw_only=True)
+    """How often the item has split."""
+    memo: Any = field(default=None, kw_only=True)
+    """The memo of the last `Split`."""
+    parts: Parts = field(default_factory=Parts, kw_only=True)
+    """The parts of the last `Split`, with their results."""
+    parent_queue: str = field(default="", kw_only=True)
+    """For a follow-up, a part or a subscription's copy, the queue of the item that it came from."""
+    parent: str = field(default="", kw_only=True)
+    """The origin of that item."""
+    part: int | None = field(default=None, kw_only=True)
+    """For a part, its place in the split, from 0."""
+    failures: Sequence[Failure] = field(default=(), kw_only=True)
+    """In a queue with `keep`, the last ten failed attempts, oldest first."""
     cancelled: CancelReason | None = None
     """`lease-lost`, `stopping` or `max-runtime` once the handler should stop. Its result is then ignored."""
     _wake: threading.Event = field(default_factory=threading.Event, repr=False)
+
+    _progress: str = field(default="", repr=False)
+    _on_progress: Callable[[], object] | None = field(default=None, repr=False)
+
+    def progress(self, text: str) -> None:
+        """Reports progress, such as `3/12`, without waiting. The latest text is sent once a second."""
+        data = str(text).replace("\0", " ").encode(errors="replace")
+        self._progress = data[:_PROGRESS_BYTES_MAX].decode(errors="ignore")
+        if notify := self._on_progress:
+            notify()
 
     def raise_if_cancelled(self) -> None:
         """Raises `Cancelled` if the handler should stop. Call it between the steps of a plain handler."""
@@ -159,6 +197,8 @@ def write_item(item: NewItem) -> dict[str, Any]:
         fields["enqueue_at"] = item.delay.isoformat()
     elif item.delay is not None:
         fields["delay"] = as_text("delay", item.delay)
+    if item.queue:
+        fields["queue_name"] = item.queue
     _write_flow(item, fields)
     return fields
 
@@ -184,6 +224,7 @@ def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
 
 def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any]:
     """Reads a QueueLeaseItem. The payload is decoded later, where the handler runs."""
+    counts = fields.get("parts") or {}
     return Item(
         payload=None,
         data=base64.b64decode(fields.get("bytes", "")),
@@ -203,4 +244,14 @@ def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any
         group=fields.get("group", ""),
         attributes=read_attributes(fields["attributes"]) if "attributes" in fields else {},
         message_id=fields.get("message_id", ""),
+        step=fields.get("step", 0),
+        memo=read_value(fields.get("memo", "")),
+        parts=Parts(*(counts.get(name, 0) for name in ("total", "completed", "failed"))),
+        parent_queue=fields.get("parent_queue", ""),
+        parent=fields.get("parent", ""),
+        part=fields.get("part"),
+        failures=[
+            Failure(each.get("attempt", 0), parse_time(each["at"]), each.get("error", ""))
+            for each in fields.get("failures", ())
+        ],
     )

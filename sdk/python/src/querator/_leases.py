@@ -5,6 +5,7 @@ import math
 import time
 from collections import deque
 from collections.abc import Callable, Coroutine
+from contextlib import suppress
 from typing import Any
 
 from ._connection import ATTEMPT_SECONDS, Call, Connection
@@ -15,6 +16,7 @@ from ._items import CancelReason, Item
 from ._log import warn
 
 _INTERVAL_SECONDS_MIN = 0.05
+_PROGRESS_SECONDS = 1.0
 
 
 class Lease:
@@ -35,6 +37,9 @@ class Lease:
         self.extending = False
         self.check_at = 0.0
         """When it is to be extended or, while an extension is under way, lost."""
+        self.reported = ""
+        """The progress that the last extension carried."""
+        self.reported_at = -math.inf
 
     def interrupt(self, reason: CancelReason) -> None:
         if not self.interrupted:
@@ -72,9 +77,28 @@ class LeaseKeeper:
         lease.check_at = now + max((lease.deadline - now) / 3, _INTERVAL_SECONDS_MIN)
         self._leases.add(lease)
         self._check_by(lease.check_at)
+        self._follow_progress(lease)
 
     def drop(self, lease: Lease) -> None:
         self._leases.discard(lease)
+        lease.item._on_progress = None
+
+    def _follow_progress(self, lease: Lease) -> None:
+        """Brings the next extension forward if there is new progress, and else waits for some."""
+        if lease.extending or lease not in self._leases:
+            return
+        loop, item = asyncio.get_running_loop(), lease.item
+
+        def notify() -> None:  # It runs in the handler's thread.
+            item._on_progress = None
+            with suppress(RuntimeError):  # The worker has stopped.
+                loop.call_soon_threadsafe(self._follow_progress, lease)
+
+        item._on_progress = notify
+        if item._progress != lease.reported:
+            item._on_progress = None
+            lease.check_at = min(lease.check_at, lease.reported_at + _PROGRESS_SECONDS)
+            self._check_by(max(lease.check_at, 0))
 
     def interrupt_all(self) -> None:
         for lease in self._leases:
@@ -102,23 +126,27 @@ class LeaseKeeper:
         self._check_by(min((lease.check_at for lease in self._leases), default=math.inf))
 
     def _extend_partition(self, first: Lease) -> None:
+        progress = first.item._progress
         leases = [
             each
             for each in self._leases
-            if each.item.partition == first.item.partition and not each.extending
+            if each.item.partition == first.item.partition
+            and not each.extending
+            and (each is first or each.item._progress == progress)
         ]
         for lease in leases:
             lease.extending, lease.check_at = True, lease.deadline
+            if progress != lease.reported:
+                lease.reported, lease.reported_at = progress, time.monotonic()
         for start in range(0, len(leases), ITEMS_MAX):
             self._spawn(self._extend(first, leases[start : start + ITEMS_MAX]))
 
     async def _extend(self, first: Lease, leases: list[Lease]) -> None:
         ids = [lease.item.id for lease in leases]
-        call = Call(
-            "queue.extend",
-            {"queue_name": self._queue, "partition": first.item.partition, "ids": ids},
-            persistent=True,
-        )
+        fields = {"queue_name": self._queue, "partition": first.item.partition, "ids": ids}
+        if first.reported:
+            fields["progress"] = first.reported
+        call = Call("queue.extend", fields, persistent=True)
         try:
             answer = await self._connection.repeat(call, first.deadline, first.patience)
         except QueratorError as error:

@@ -12,11 +12,13 @@ from ._errors import QueratorError, ends_worker
 from ._items import read_item
 from ._leases import Lease
 from ._log import warn
+from ._parts import FetchPage, Page
 from ._telemetry import Telemetry
 
 WAIT_SECONDS = 30.0
 _CUT_SECONDS_MIN = 0.5
 _SHORT_POLLS = 100
+_PARTS_SECONDS = 60
 
 
 class Poller:
@@ -62,9 +64,22 @@ class Poller:
             )
             for each in answer.get("items", ())
         ]
+        for lease in leases:
+            if lease.item.step:
+                lease.item.parts._fetch = self._parts_of(lease.item.origin)
         if leases:
             self._telemetry.received([lease.item for lease in leases], time.monotonic() - began)
         return leases
+
+    def _parts_of(self, origin: str) -> FetchPage:
+        """Lets a handler read pages of parts, from any thread, through the worker's connection."""
+        loop = asyncio.get_running_loop()
+
+        async def fetch(pivot: int) -> Page:
+            call = Call("queue.parts", {"queue_name": self._queue, "id": origin, "pivot": pivot})
+            return await self._connection.repeat(call, time.monotonic() + _PARTS_SECONDS)
+
+        return lambda pivot: asyncio.run_coroutine_threadsafe(fetch(pivot), loop)
 
     async def _recover(self, error: QueratorError, waited: float) -> None:
         # Behind a proxy, the node may still hold the old call under the old id.

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from ._connection import Call, Connection, Json
 from ._durations import as_text
 from ._error_text import stack_trace
+from ._errors import QueratorError
 from ._gathering import Entry, Gatherer
 from ._handlers import Result
 from ._leases import Lease
@@ -25,6 +26,7 @@ class _Lane(NamedTuple):
     verb: str
     partition: int
     delay: float | None
+    adds: bool = False
 
 
 class _Settlement(NamedTuple):
@@ -46,37 +48,53 @@ class Settler:
         """Returns false if the item was no longer leased."""
         item, verdict = lease.item, result.verdict
         verb = "retry" if verdict.action == "reject" else verdict.action
-        written = _retry_item(item.id, verdict) if verb == "retry" else item.id
+        written: Json | str = item.id
+        if verb == "retry":
+            written = _retry_item(item.id, verdict)
+        elif verb == "split" or (verb == "complete" and result.output):
+            written = {"id": item.id, **result.output}
         lane = _Lane(verb, item.partition, verdict.delay if verb == "release" else None)
         with self._telemetry.settle(verb, item, result.trace) as trace:
             answer: asyncio.Future[bool] = asyncio.Future()
             settlement = _Settlement(lease, written, trace.get("traceparent", ""))
-            self._gatherer.add(
-                lane,
-                Entry(
-                    settlement, answer, len(written if isinstance(written, str) else json.dumps(written)) + 3
-                ),
-            )
+            size = len(written if isinstance(written, str) else json.dumps(written)) + 3
+            # A refusal of follow-ups, for example by a quota, must not hold up the other items.
+            lane = lane._replace(adds=verb == "complete" and "then" in result.output)
+            items = 1 + len(result.output.get("then", ()))
+            self._gatherer.add(lane, Entry(settlement, answer, size, items, alone=verb == "split"))
             return await answer
 
     async def _send(self, lane: _Lane, batch: list[_Settlement]) -> list[bool]:
         fields: Json = {"queue_name": self._queue, "partition": lane.partition}
-        fields["items" if lane.verb == "retry" else "ids"] = [each.written for each in batch]
-        if lane.verb != "release":
-            fields["partial"] = True
-        elif lane.delay:
-            fields["delay"] = as_text("delay", lane.delay)
+        fields |= _fields(lane, [each.written for each in batch])
         call = Call(
             f"queue.{lane.verb}", fields, first_sampled(each.traceparent for each in batch), persistent=True
         )
         deadline = max(time.monotonic() + _TRY_SECONDS_MIN, *(each.lease.deadline for each in batch))
-        answer = await self._connection.repeat(call, deadline, batch[0].lease.patience)
-        gone = set(answer.get("details", {}).get("ids", "").split(","))
+        try:
+            answer = await self._connection.repeat(call, deadline, batch[0].lease.patience)
+            gone = set(answer.get("details", {}).get("ids", "").split(","))
+        except QueratorError as error:
+            if not str(error).startswith("item(s) cannot be split"):
+                raise
+            gone = {batch[0].lease.item.id}
         for each in batch:
             each.lease.confirmed = each.lease.item.id not in gone
         # If an item is gone while its lease lasts, the attempt whose answer was lost has settled it.
         now = time.monotonic()
         return [each.lease.confirmed or (call.uncertain and now < each.lease.deadline) for each in batch]
+
+
+def _fields(lane: _Lane, written: list[Json | str]) -> Json:
+    ids = [each for each in written if isinstance(each, str)]
+    objects = [each for each in written if not isinstance(each, str)]
+    if lane.verb == "split":
+        return objects[0]
+    if lane.verb == "retry":
+        return {"items": objects, "partial": True}
+    if lane.verb == "release":
+        return {"ids": ids, "delay": as_text("delay", lane.delay)} if lane.delay else {"ids": ids}
+    return {"ids": ids, "done": objects, "partial": True} if objects else {"ids": ids, "partial": True}
 
 
 def _retry_item(item_id: str, verdict: Verdict) -> Json:

@@ -6,6 +6,7 @@ from typing import Literal
 
 from ._durations import Duration, seconds
 from ._error_text import describe, members, safe_str
+from ._outputs import Done, Split
 
 
 class RetryLater(Exception):
@@ -36,12 +37,14 @@ class Reject(Exception):
 class Verdict:
     """What the worker tells the node when a handler has ended."""
 
-    action: Literal["complete", "retry", "release", "reject"]
+    action: Literal["complete", "retry", "release", "reject", "split"]
     delay: float | None = None
     """Seconds. A retry without a delay follows the queue's back-off."""
     error: str = ""
     cause: BaseException | None = field(default=None, compare=False)
     """The exception, if the handler failed or rejected the item."""
+    output: Done | Split | None = field(default=None, compare=False)
+    """What the handler returned, if it has a result, follow-ups or parts."""
 
 
 @dataclass(frozen=True)
@@ -49,6 +52,7 @@ class Counts:
     """What became of a worker's items."""
 
     completed: int
+    """Includes splits."""
     retried: int
     released: int
     rejected: int

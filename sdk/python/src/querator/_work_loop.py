@@ -243,8 +243,8 @@ class WorkLoop:
         elif result and result.verdict.cause:
             warn_of(item, "handler failed", result.verdict.cause)
         try:
-            if result and await source.settler.settle(lease, result):
-                fate = result.verdict.action
+            if result and (action := await _report(source, lease, result)):
+                fate = action
             else:
                 warn_of(item, "lease lost; the item may be delivered again")
         except QueratorError as error:
@@ -253,8 +253,20 @@ class WorkLoop:
                 self._fail(error)
         finally:
             source.keeper.drop(lease)
-        self._counts[fate] += 1
+        self._counts["complete" if fate == "split" else fate] += 1
         return fate
+
+
+async def _report(source: Source, lease: Lease, result: Result) -> str | None:
+    """Returns the action that took effect. An output that the node refuses fails the attempt instead."""
+    try:
+        return result.verdict.action if await source.settler.settle(lease, result) else None
+    except QueratorError as error:
+        refused = error.code in (400, 403, 413, 455) and error.outcome != "unknown"
+        if not (refused and result.verdict.output) or error.reason == "no-queue":
+            raise
+        warn_of(lease.item, "the node refused what the handler returned", error=str(error))
+        return await _report(source, lease, Result(Verdict("retry", error=str(error)), result.trace))
 
 
 async def _change_of(lease: Lease, run: Run, seconds: float | None) -> None:

@@ -9,6 +9,7 @@ import tempfile
 import time
 import uuid
 from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import Future
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -18,6 +19,8 @@ import httpx
 from ._fake_queue import FakeQueue, payload_bytes
 from ._handlers import Handler, Handlers, Middleware
 from ._items import Item, NewItem, read_item, write_item
+from ._parts import Page, Part, Parts, read_value
+from ._payloads import to_json
 from ._telemetry import Telemetry
 from ._verdicts import Verdict
 from ._worker import Worker
@@ -35,14 +38,21 @@ def run_item(
     attempts: int = 1,
     middleware: Sequence[Middleware] = (),
     queue: str | None = None,
+    step: int = 0,
+    memo: object = None,
+    parts: Sequence[Part] = (),
 ) -> Verdict:
     """Runs a plain or async handler as a worker would, without a network.
 
     The payload is encoded and decoded on the way. Pass a `NewItem` to give it a kind, reference or headers.
     Pass a `Worker` as `handler` to use its routing and middleware. The item then comes from `queue`, by
     default the worker's first queue.
+
+    To test a later step, pass `step`, `memo` and the `parts` that have ended. The verdict's `output` is the
+    `Done` or `Split` that the handler returned.
     """
     handlers, item = _prepared(handler, middleware, payload, attempts, queue)
+    _continue(item, step, memo, parts)
     return handlers.run(item, asyncio.run).verdict
 
 
@@ -53,9 +63,13 @@ async def run_item_async(
     attempts: int = 1,
     middleware: Sequence[Middleware] = (),
     queue: str | None = None,
+    step: int = 0,
+    memo: object = None,
+    parts: Sequence[Part] = (),
 ) -> Verdict:
     """`run_item` for async tests."""
     handlers, item = _prepared(handler, middleware, payload, attempts, queue)
+    _continue(item, step, memo, parts)
     return (await handlers.run_async(item)).verdict
 
 
@@ -77,6 +91,18 @@ def _prepared(
     item = read_item(queue or handlers.queues[0], 0, {**fields, "id": uuid.uuid4().hex, "attempts": attempts})
     item.data = payload_bytes(fields)
     return handlers, item
+
+
+def _continue(item: Item[Any], step: int, memo: object, parts: Sequence[Part]) -> None:
+    def fetch(pivot: int) -> "Future[Page]":
+        page: Future[Page] = Future()
+        written = [{**vars(each), "part": each.number, "result": to_json(each.result)} for each in parts]
+        page.set_result({"items": [each for each in written if each["part"] >= pivot]})
+        return page
+
+    completed = sum(each.ok for each in parts)
+    item.step, item.memo = step, read_value(to_json(memo))
+    item.parts = Parts(len(parts), completed, len(parts) - completed, fetch)
 
 
 @contextmanager

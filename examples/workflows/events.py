@@ -1,0 +1,27 @@
+"""Gives events to two teams, and then replays them for a third."""
+
+from datetime import datetime, timedelta, timezone
+from queue import SimpleQueue
+
+from querator import Client, Item, Worker
+
+seen: SimpleQueue[str] = SimpleQueue()
+
+
+def consume(item: Item[int]) -> None:
+    seen.put(f"{item.queue} got {item.kind}")
+
+
+with Client() as client:
+    client.put_queue("events", topic=True, keep=timedelta(days=30))
+    for name in ("billing", "notices", "search"):
+        client.put_queue(name)
+    client.subscribe("events", to="billing", kinds=["order.paid"])
+    client.subscribe("events", to="notices", kinds=["order.*"])
+    with Worker(["billing", "notices", "search"], consume):
+        client.produce("events", 17, kind="order.placed")
+        client.produce("events", 17, kind="order.paid")
+        print(*sorted(seen.get() for _ in range(3)), sep="\n")
+
+        client.subscribe("events", to="search", since=datetime.now(timezone.utc) - timedelta(days=1))
+        print(*sorted(seen.get() for _ in range(2)), sep="\n")

@@ -1,0 +1,38 @@
+"""What a handler can return."""
+
+from collections.abc import Iterable
+from dataclasses import KW_ONLY, dataclass
+from typing import Any
+
+from ._durations import Duration
+from ._items import NewItem
+
+
+@dataclass
+class Done:
+    """Return it to complete the item with a result or with follow-ups."""
+
+    result: Any = None
+    """Up to 64 KiB of JSON, for `Client.result` or for the item's parent."""
+    _: KW_ONLY
+    then: Iterable[NewItem] = ()
+    """Up to 10,000 items, which are added exactly once if this worker completes the item."""
+
+    def __post_init__(self) -> None:
+        self.then = list(self.then)
+
+
+@dataclass
+class Split:
+    """Return it to add parts. The handler gets the item again, at the next `step`, when all have ended."""
+
+    parts: Iterable[NewItem]
+    """Up to 10,000 items."""
+    _: KW_ONLY
+    memo: Any = None
+    """Up to 4 KiB of JSON, which the next step reads as `item.memo`."""
+    timeout: Duration | None = None
+    """How long to wait for the parts. Default: the queue's `expire_timeout`."""
+
+    def __post_init__(self) -> None:
+        self.parts = list(self.parts)
