@@ -13,8 +13,10 @@ import { writePush, type Push } from "./push.js";
 import { readStats, withDefaults, writeQueue, type QueueOptions, type QueueStats } from "./queues.js";
 import { readPreview, readRedrive, writeRedrive } from "./redrives.js";
 import type { Redrive, RedriveOptions, RedrivePreview } from "./redrives.js";
+import { waitForResult, type ResultOptions } from "./results.js";
 import { readState, writeSchedule, type Schedule, type ScheduleRun, type ScheduleState } from "./schedules.js";
 import { settingsOf, type ClientOptions, type Settings } from "./settings.js";
+import { readSubscription, writeSubscription, type Subscription, type SubscriptionState } from "./subscriptions.js";
 import { observe } from "./telemetry.js";
 
 /** Options of a produce. */
@@ -209,6 +211,33 @@ export class Client {
   /** Stops push delivery, and deletes its settings and secrets. The items stay. */
   async deletePush(queue: string): Promise<void> {
     await this.call("push.delete", { queue_name: queue });
+  }
+
+  /**
+   * Waits until an item has ended, and resolves to its result. The queue needs `keepMs`. Rejects with `Dead` or `Gone` if
+   * there is no result, and with a `TimeoutError` after `timeoutMs`.
+   */
+  async result<R = unknown>(queue: string, id: string, options: ResultOptions = {}): Promise<R> {
+    return (await waitForResult(
+      (fields) => this.call("queue.wait", { queue_name: queue, id, ...fields }),
+      options,
+    )) as R;
+  }
+
+  /** Creates a subscription, or replaces the one of that name. Call it at every start. */
+  async subscribe(queue: string, subscription: Subscription): Promise<void> {
+    await this.call("subscriptions.put", writeSubscription(queue, subscription));
+  }
+
+  /** All subscriptions of a queue, by name. */
+  async listSubscriptions(queue: string): Promise<SubscriptionState[]> {
+    const answer = await this.call<messages.SubscriptionsListResponse>("subscriptions.list", { queue_name: queue });
+    return (answer.items ?? []).map(readSubscription);
+  }
+
+  /** Deletes a subscription, if it exists. The copies that it has made stay. */
+  async unsubscribe(queue: string, name: string): Promise<void> {
+    await this.call("subscriptions.delete", { queue_name: queue, name });
   }
 
   /** Makes any call of the API, such as `call("queue.stats", { queue_name: "email" })`. */

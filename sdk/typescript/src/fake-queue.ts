@@ -4,18 +4,19 @@ import { readAttributes } from "./attributes.js";
 import { Client } from "./client.js";
 import { checkProduce, checkRequest, checkSchedule, demand, Refused } from "./fake-checks.js";
 import type { NewItem } from "./items.js";
+import { writeJson } from "./json.js";
 import type * as messages from "./messages.js";
 import type { QueueProduceItem } from "./messages.js";
 import { decode } from "./payloads.js";
 import type { Schedule } from "./schedules.js";
 import { parseDuration } from "./time.js";
 
-type Fields = messages.QueueProduceRequest & messages.Schedule & { pivot?: string };
+type Fields = messages.QueueProduceRequest & messages.Schedule & messages.Subscription & { pivot?: string };
 
 /**
  * Records what its `client` produces, without a network. It refuses the items that a node refuses, honours idempotency
- * keys, records schedules, and accepts `putQueue` and `createQueue`. For all other calls, use `localNode`. No time passes:
- * its items wait for ever, and its schedules never run.
+ * keys, records schedules and subscriptions, and accepts `putQueue` and `createQueue`. For all other calls, use
+ * `localNode`. No time passes: its items wait for ever, its schedules never run, and its subscriptions copy nothing.
  */
 export class FakeQueue {
   /** Give it to the code under test. */
@@ -26,6 +27,8 @@ export class FakeQueue {
   readonly #waiting: { queue: string; id: string; item: QueueProduceItem }[] = [];
   readonly #queues = new Map<string, Fields>();
   #schedules: messages.Schedule[] = [];
+  #subscriptions: Fields[] = [];
+  readonly #results = new Map<string, string>();
   readonly #calls = new Map<string, (fields: Fields) => object>([
     ["queue.produce", (fields) => this.#produce(fields)],
     ["queues.create", () => ({})],
@@ -33,7 +36,25 @@ export class FakeQueue {
     ["schedules.put", (fields) => this.#putSchedule(fields)],
     ["schedules.list", ({ queue_name, pivot }) => ({ items: this.#listSchedules(queue_name, pivot) })],
     ["schedules.delete", (fields) => this.#deleteSchedule(fields) ?? {}],
+    ["subscriptions.put", (fields) => this.#replaceSubscription(fields, [fields])],
+    ["subscriptions.delete", (fields) => this.#replaceSubscription(fields, [])],
+    [
+      "subscriptions.list",
+      ({ queue_name }) => ({ items: this.#subscriptions.filter((each) => each.queue_name === queue_name) }),
+    ],
+    [
+      "queue.wait",
+      ({ queue_name }) => ({
+        state: this.#results.has(queue_name) ? "completed" : "gone",
+        item: { result: this.#results.get(queue_name) },
+      }),
+    ],
   ]);
+
+  /** Makes `client.result` return this for every item of the queue. Without it, the items are `Gone`. */
+  setResult(queue: string, result: unknown): void {
+    this.#results.set(queue, writeJson(result, "a result is JSON"));
+  }
 
   /** What was produced, in order, with payloads as parsed JSON or bytes. */
   items(queue: string): NewItem[] {
@@ -85,6 +106,12 @@ export class FakeQueue {
     if (other) Object.assign(other, { id, item });
     else this.#waiting.push({ queue, id, item });
     return { id, duplicate: false };
+  }
+
+  #replaceSubscription({ queue_name, name }: Fields, replacement: Fields[]): object {
+    const others = this.#subscriptions.filter((each) => each.queue_name !== queue_name || each.name !== name);
+    this.#subscriptions = [...others, ...replacement].sort((a, b) => (a.name < b.name ? -1 : 1));
+    return {};
   }
 
   #putQueue(fields: Fields): messages.QueuesPutResponse {

@@ -1,8 +1,9 @@
 import type { Item } from "./items.js";
+import { Done, Split } from "./outputs.js";
 import { decode, readings } from "./payloads.js";
 import { describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
 
-/** Does the work for an item. Returning completes the item; throwing retries it. */
+/** Does the work for an item. Returning completes the item, unless it returns a `Split`; throwing retries it. */
 export type Handler<T = unknown> = (item: Item<T>) => unknown;
 
 /** A function that returns the checked value or throws, or an object with such a `parse`, as Zod's schemas are. */
@@ -95,11 +96,14 @@ export class Router {
   async dispatch(raw: Item): Promise<unknown> {
     const route = this.#find(raw);
     const item = Object.assign(raw, { payload: await payloadOf(raw, route) }) as Item<never>;
+    let returned: unknown;
     const from = async (index: number): Promise<unknown> => {
       const layer = this.#middleware[index];
-      return await (layer ? around(layer, item, () => from(index + 1)) : route.handler(item));
+      return layer ? await around(layer, item, () => from(index + 1)) : (returned = await route.handler(item));
     };
-    return from(0);
+    const outer = await from(0);
+    // A middleware that only awaits `next()` must not lose the handler's follow-ups or parts.
+    return outer instanceof Done || outer instanceof Split ? outer : (returned ?? outer);
   }
 
   #find({ queue, kind }: Item): Route {

@@ -15,6 +15,10 @@ export {
   type Route,
   type Schema,
 } from "./handlers.js";
+export { Done, Split, type NextItem } from "./outputs.js";
+export type { Part, Parts } from "./parts.js";
+export { Dead, Gone, type ResultOptions } from "./results.js";
+export type { Subscription, SubscriptionState } from "./subscriptions.js";
 export type { PutResult } from "./declaring.js";
 export type { QueueOptions, QueueStats } from "./queues.js";
 export type { Redrive, RedriveOptions, RedrivePreview } from "./redrives.js";

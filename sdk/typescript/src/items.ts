@@ -3,6 +3,7 @@ import { types } from "node:util";
 import { readAttributes, writeAttributes, type Attribute } from "./attributes.js";
 import type { QueueLeaseItem, QueueProduceItem } from "./messages.js";
 import { checkOptions, finite, type OptionNames } from "./options.js";
+import { Parts, readValue, type FetchParts } from "./parts.js";
 import { encode } from "./payloads.js";
 import { durationText, optionalDuration } from "./time.js";
 
@@ -90,11 +91,33 @@ export interface Item<T = unknown> {
   readonly releases: number;
   /** Why the previous attempt failed. */
   readonly error: string;
+  /** How often the item has split. */
+  readonly step: number;
+  /** The memo of the last `Split`. */
+  readonly memo: unknown;
+  /** The parts of the last `Split`, with their results. */
+  readonly parts: Parts;
+  /** For a follow-up, a part or a subscription's copy, the queue of the item that it came from. */
+  readonly parentQueue: string;
+  /** The origin of that item. */
+  readonly parent: string;
+  /** For a part, its place in the split, from 0. */
+  readonly part: number | undefined;
+  /** In a queue with `keepMs`, the last ten failed attempts, oldest first. */
+  readonly failures: readonly { attempt: number; at: Date; error: string }[];
+  /** Reports progress, such as `3/12`, without waiting. The latest text is sent once a second at most. */
+  readonly progress: (text: string) => void;
   /** Aborted with a `Cancelled` when the handler should stop. Its result is then ignored. */
   readonly signal: AbortSignal;
 }
 
 type Cancellation = Pick<AbortController, "signal">;
+
+/** How an item reaches its node. */
+export interface ItemLinks {
+  parts?: FetchParts;
+  progress?: (text: string) => void;
+}
 
 /** Why a handler should stop. */
 export type CancelReason = "lease-lost" | "stopping" | "max-runtime";
@@ -179,7 +202,13 @@ const LAZY_SIGNAL: PropertyDescriptor = {
 };
 
 /** The payload is decoded later, for the item's handler. */
-export function readItem(queue: string, partition: number, leased: QueueLeaseItem, cancel: Cancellation): Item {
+export function readItem(
+  queue: string,
+  partition: number,
+  leased: QueueLeaseItem,
+  cancel: Cancellation,
+  links: ItemLinks = {},
+): Item {
   const item: Omit<Item, "signal"> = {
     payload: undefined,
     data: Buffer.from(leased.bytes ?? "", "base64"),
@@ -199,6 +228,18 @@ export function readItem(queue: string, partition: number, leased: QueueLeaseIte
     attempts: leased.attempts ?? 1,
     releases: leased.releases ?? 0,
     error: leased.error ?? "",
+    step: leased.step ?? 0,
+    memo: readValue(leased.memo),
+    parts: new Parts(leased.parts, links.parts),
+    parentQueue: leased.parent_queue ?? "",
+    parent: leased.parent ?? "",
+    part: leased.part,
+    failures: (leased.failures ?? []).map(({ attempt = 0, at = 0, error = "" }) => ({
+      attempt,
+      at: new Date(at),
+      error,
+    })),
+    progress: links.progress ?? (() => {}),
   };
   Object.defineProperty(item, CANCELLATION, { value: cancel });
   return Object.defineProperty(item, "signal", LAZY_SIGNAL) as Item;

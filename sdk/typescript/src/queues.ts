@@ -37,6 +37,10 @@ export interface QueueOptions {
   dropExpired?: boolean;
   /** Replaces the queue's tags, which are for your own use. */
   tags?: Readonly<Record<string, string>>;
+  /** How long completed and dead items are kept, with their results. Default: not at all. */
+  keepMs?: number;
+  /** The new queue has no workers. Its items are copied to the queues that `subscribe`. */
+  topic?: boolean;
 }
 
 /** The backlog of a queue, summed over all nodes. */
@@ -71,6 +75,8 @@ const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
   flow: true,
   dropExpired: true,
   tags: true,
+  keepMs: true,
+  topic: true,
 };
 
 /** Returns only the fields that `options` sets. */
@@ -90,6 +96,8 @@ export function writeQueue(name: string, options: QueueOptions): QueueInfo {
     flow: options.flow && writeFlow(options.flow),
     drop_expired: options.dropExpired,
     tags: options.tags && { entries: { ...options.tags } },
+    keep: optionalDuration("keepMs", options.keepMs ?? undefined),
+    topic: options.topic,
   };
   const given = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null);
   return Object.fromEntries(given) as unknown as QueueInfo;

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { inspect, types } from "node:util";
+import type { Done, Split } from "./outputs.js";
 import { checkedMs } from "./time.js";
 
 /** The most errors that one error text names, and the most characters of each, so that the innermost cause has room. */
@@ -45,16 +46,19 @@ export class Reject extends Error {
 
 /** What the worker reports to the node when a handler has ended. */
 export interface Verdict {
-  action: "complete" | "retry" | "release" | "reject";
+  action: "complete" | "retry" | "release" | "reject" | "split";
   /** A retry without a delay follows the queue's back-off. */
   delayMs?: number;
   error?: string;
   /** What the handler threw, if it failed. */
   cause?: unknown;
+  /** What the handler returned, if it has a result, follow-ups or parts. */
+  output?: Done | Split;
 }
 
 /** The outcomes of a worker's items. */
 export interface Counts {
+  /** Includes splits. */
   completed: number;
   retried: number;
   released: number;

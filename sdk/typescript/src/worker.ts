@@ -7,12 +7,16 @@ import { Cancelled, readItem, type CancelReason, type Item } from "./items.js";
 import { CANCELLED, COMPLETED, setFlag, STARTED } from "./loop/flags.js";
 import { launch, type Send } from "./loop/launch.js";
 import type { Command, Failure, Plan, Report, Start } from "./loop/protocol.js";
+import type { QueuePartsResponse } from "./messages.js";
 import { checkOptions, type OptionNames } from "./options.js";
+import { verdictOfReturn, writeOutput, type Output } from "./outputs.js";
 import { onStopSignals } from "./signals.js";
 import { observe, type Operation } from "./telemetry.js";
 import { checkedMs, deferred, TIMER_MS_MAX, type Deferred } from "./time.js";
 import type { Carrier } from "./trace-context.js";
 import { describe, verbOf, verdictOf, withStackTrace, type Counts, type Verdict } from "./verdicts.js";
+
+type Processed = [verdict: Verdict, trace: Carrier, output?: Output];
 
 /** The settings of a worker. */
 export interface WorkerOptions {
@@ -57,6 +61,7 @@ interface Held {
 export class Worker<T = unknown> {
   readonly #plan: Plan;
   readonly #options: WorkerOptions;
+  #client: Client | undefined;
   readonly #router: Router;
   readonly #held = new Map<number, Held>();
   readonly #counts: Counts = { completed: 0, retried: 0, released: 0, rejected: 0, lost: 0 };
@@ -164,14 +169,17 @@ export class Worker<T = unknown> {
     this.#unstarted--;
     // The flag overtakes a `cancel` message that is still unread.
     if (setFlag(flags, STARTED) & CANCELLED) held.cancelled = true;
-    const item = readItem(queue, start.partition, start.item, held.controller);
+    const item: Item = readItem(queue, start.partition, start.item, held.controller, {
+      parts: (pivot) => this.#parts(item, pivot),
+      progress: (text) => this.#send({ type: "progress", key, text: String(text) }),
+    });
     const mayRun = !this.#stopping.signal.aborted && !held.cancelled;
-    const [verdict, parent]: [Verdict, Carrier] = mayRun ? await this.#process(key, item) : [{ action: "release" }, {}];
-    const { cause, ...sendable } = verdict;
+    const [verdict, parent, output]: Processed = mayRun ? await this.#process(key, item) : [{ action: "release" }, {}];
+    const { cause, ...sendable }: Verdict = { ...verdict, output: undefined };
     if ("cause" in verdict) sendable.error = withStackTrace(verdict.error ?? "", cause);
     const settle = ({ traceparent }: Carrier) => {
-      if (verdict.action === "complete" && !traceparent && this.#unstarted > 0) setFlag(flags, COMPLETED);
-      else this.#send({ type: "handled", key, result: { verdict: sendable, traceparent } });
+      if (verdict.action === "complete" && !output && !traceparent && this.#unstarted > 0) setFlag(flags, COMPLETED);
+      else this.#send({ type: "handled", key, result: { verdict: sendable, traceparent, output } });
       return held.settled.promise;
     };
     // The loop has already decided about a cancelled item, and only needs to know that its slot is free.
@@ -182,16 +190,26 @@ export class Worker<T = unknown> {
     return this.#observe({ queue, type: "settle", name: verbOf(verdict), parent, item }, settle);
   }
 
-  async #process(key: number, item: Item): Promise<[Verdict, Carrier]> {
+  async #parts({ queue, origin }: Item, pivot: number) {
+    this.#client ??= this.#options.client ?? new Client();
+    const fields = { queue_name: queue, id: origin, pivot };
+    return (await this.#client.call<QueuePartsResponse>("queue.parts", fields)).items ?? [];
+  }
+
+  async #process(key: number, item: Item): Promise<Processed> {
     if (this.#plan.maxRuntimeMs) (await this.#loop)?.({ type: "handling", key });
     const parent = this.#options.trace === "link" ? {} : item.headers;
     let own: Carrier = {};
     try {
-      await this.#observe({ queue: item.queue, type: "process", parent, links: [item.headers], item }, (trace) => {
-        own = trace;
-        return this.#router.dispatch(item);
-      });
-      return [{ action: "complete" }, own];
+      const returned = await this.#observe(
+        { queue: item.queue, type: "process", parent, links: [item.headers], item },
+        (trace) => {
+          own = trace;
+          return this.#router.dispatch(item);
+        },
+      );
+      const verdict = verdictOfReturn(returned);
+      return [verdict, own, verdict.output && writeOutput(verdict.output, own)];
     } catch (thrown) {
       return [verdictOf(thrown), own];
     }

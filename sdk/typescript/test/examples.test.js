@@ -19,6 +19,16 @@ nodeTest("guide", async ({ t }) => {
   await program.stops();
 });
 
+for (const [file, printed] of [
+  ["report.mjs", /\d\/4\n\/reports\/2026.pdf/],
+  ["video.mjs", /holiday: 1000 segments, 0.ts to 999.ts/],
+]) {
+  nodeTest(file, async ({ t }) => {
+    const text = readFileSync(`${root}../../examples/workflows/${file}`, "utf8");
+    await runNode(t, root, "--input-type=module", "--eval", text).prints(printed);
+  });
+}
+
 nodeTest("next-route", async ({ t }) => {
   const folder = mkdtempSync(`${tmpdir()}/next-route-`);
   t.after(() => rmSync(folder, { recursive: true }));

@@ -1,5 +1,5 @@
 import type { Connection } from "../connection.js";
-import { endsWorker } from "../errors.js";
+import { endsWorker, QueratorError } from "../errors.js";
 import { atMost } from "../time.js";
 import type { Counts } from "../verdicts.js";
 import { CANCELLED, COMPLETED, setFlag } from "./flags.js";
@@ -10,7 +10,14 @@ import { Settler, type Refiller } from "./settling.js";
 
 const LONG_RUN_MS = 3_600_000;
 const CLEAN_UP_MS = 500;
-const FATES = { complete: "completed", retry: "retried", release: "released", reject: "rejected" } as const;
+const FATES = {
+  complete: "completed",
+  split: "completed",
+  retry: "retried",
+  release: "released",
+  reject: "rejected",
+} as const;
+const REFUSED = [400, 403, 413, 455];
 const RELEASE: Result = { verdict: { action: "release" } };
 
 /** One item on its way through a handler. */
@@ -26,6 +33,7 @@ export class Deliveries {
   readonly #keeper: LeaseKeeper;
   readonly #settler: Settler;
   readonly #onHandling = new Map<number, () => void>();
+  readonly #running = new Map<number, Lease>();
   readonly #inbox = new Inbox();
   #nextKey = 0;
 
@@ -55,6 +63,7 @@ export class Deliveries {
 
   receive(command: Exclude<Command, { type: "stop" }>): void {
     if (command.type === "handling") return this.#onHandling.get(command.key)?.();
+    if (command.type === "progress") return this.#keeper.report(this.#running.get(command.key), command.text);
     this.#inbox.receive(command.key, command.result);
   }
 
@@ -82,10 +91,13 @@ export class Deliveries {
   }
 
   async #finish(key: number, lease: Lease, handled: Promise<Result>): Promise<boolean> {
-    const fate = await this.#settle(lease, await this.#watch(key, lease, handled));
+    this.#running.set(key, lease);
+    const result = await this.#watch(key, lease, handled);
+    this.#running.delete(key);
+    const fate = await this.#settle(lease, result);
     this.#keeper.drop(lease);
     this.report({ type: "settled", key, fate });
-    return lease.confirmed && (fate === "completed" || fate === "rejected");
+    return lease.confirmed && result?.verdict.action !== "split" && (fate === "completed" || fate === "rejected");
   }
 
   /** Resolves to the result to report, or to nothing if the lease is lost. */
@@ -117,6 +129,10 @@ export class Deliveries {
       if (result && (await this.#settler.settle(lease, result))) return FATES[result.verdict.action];
       this.#warn(lease, "lease lost; the item may be delivered again");
     } catch (error) {
+      if (result?.output && isRefusal(error)) {
+        this.#warn(lease, "the node refused what the handler returned", { error: error.message });
+        return this.#settle(lease, { verdict: { action: "retry", error: error.message } });
+      }
       this.#warn(lease, "cannot report the result; the item may be delivered again", { error: String(error) });
       if (endsWorker(error)) this.fail(error);
     }
@@ -127,4 +143,13 @@ export class Deliveries {
     const values = { queue, id: item.origin ?? item.id, attempt: item.attempts, ...more };
     this.report({ type: "warn", message, values });
   }
+}
+
+function isRefusal(error: unknown): error is QueratorError {
+  return (
+    error instanceof QueratorError &&
+    REFUSED.includes(error.code) &&
+    error.outcome !== "unknown" &&
+    error.reason !== "no-queue"
+  );
 }

@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { ATTEMPT_MS, type Connection } from "../connection.js";
 import { ITEMS_MAX } from "../gathering.js";
 import type { CancelReason } from "../items.js";
@@ -6,6 +7,8 @@ import { deferred, parseDuration, TIMER_MS_MAX } from "../time.js";
 import { newFlagArray, type Flags } from "./flags.js";
 
 const INTERVAL_MS_MIN = 50;
+const PROGRESS_MS = 1000;
+const PROGRESS_BYTES_MAX = 256;
 
 /** An item that the worker holds. Times are by `performance.now()`, so a wrong clock does no harm. */
 export class Lease {
@@ -19,6 +22,10 @@ export class Lease {
   /** A node has confirmed the result. Otherwise another client may have released the item. */
   confirmed = false;
   extending = false;
+  progress = "";
+  /** The progress that the last extension carried. */
+  reported = "";
+  reportedAt = -Infinity;
 
   constructor(
     { queue, partition }: { queue: string; partition: number },
@@ -67,6 +74,21 @@ export class LeaseKeeper {
       setTimeout(() => this.#due(lease), Math.max(left / 3, INTERVAL_MS_MIN)),
       setTimeout(() => this.#lose(lease), left),
     ]);
+    if (lease.progress !== lease.reported) this.#reportSoon(lease);
+  }
+
+  /** Brings the next extension forward, so that it carries the progress. */
+  report(lease: Lease | undefined, text: string): void {
+    if (!lease) return;
+    const wasReported = lease.progress === lease.reported;
+    const bytes = Buffer.alloc(PROGRESS_BYTES_MAX);
+    lease.progress = bytes.toString("utf8", 0, bytes.write(text.replaceAll("\0", " ")));
+    if (wasReported && lease.progress !== lease.reported && !lease.extending) this.#reportSoon(lease);
+  }
+
+  #reportSoon(lease: Lease): void {
+    const waitMs = Math.max(lease.reportedAt + PROGRESS_MS - performance.now(), 0);
+    this.#timers.get(lease)?.push(setTimeout(() => this.#due(lease), waitMs));
   }
 
   drop(lease: Lease): void {
@@ -87,14 +109,27 @@ export class LeaseKeeper {
   #due(first: Lease): void {
     if (first.extending) return;
     const leases = [...this.#timers.keys()].filter(
-      (lease) => lease.queue === first.queue && lease.partition === first.partition && !lease.extending,
+      (lease) =>
+        lease.queue === first.queue &&
+        lease.partition === first.partition &&
+        lease.progress === first.progress &&
+        !lease.extending,
     );
-    for (const lease of leases) lease.extending = true;
+    for (const lease of leases) {
+      lease.extending = true;
+      if (lease.reported !== lease.progress) lease.reportedAt = performance.now();
+      lease.reported = lease.progress;
+    }
     while (leases.length > 0) void this.#extend(first, leases.splice(0, ITEMS_MAX));
   }
 
-  async #extend({ queue, partition, deadline, patienceMs }: Lease, leases: Lease[]): Promise<void> {
-    const fields = { queue_name: queue, partition, ids: leases.map((lease) => lease.item.id) };
+  async #extend({ queue, partition, deadline, patienceMs, reported }: Lease, leases: Lease[]): Promise<void> {
+    const fields = {
+      queue_name: queue,
+      partition,
+      ids: leases.map((lease) => lease.item.id),
+      progress: reported || undefined,
+    };
     let answer: QueueExtendResponse = {};
     try {
       answer = await this.connection.repeat({ name: "queue.extend", fields, persistent: true }, deadline, patienceMs);

@@ -1,6 +1,7 @@
 // The messages between the main thread, which runs the handlers, and the thread of the work loop.
 import type { CancelReason } from "../items.js";
 import type { QueueLeaseItem } from "../messages.js";
+import type { Output } from "../outputs.js";
 import type { Settings } from "../settings.js";
 import type { Carrier } from "../trace-context.js";
 import type { Counts, Verdict } from "../verdicts.js";
@@ -17,6 +18,7 @@ export interface Plan {
 export interface Result {
   verdict: Verdict;
   traceparent?: string;
+  output?: Output;
 }
 
 /** An error loses its class and its fields on the way to another thread. */
@@ -31,6 +33,7 @@ export type Warn = (message: string, values: Record<string, unknown>) => void;
 /** A `key` identifies one delivery. An id does not, because a released item comes back with the same id. */
 export type Command =
   | { type: "handling"; key: number }
+  | { type: "progress"; key: number; text: string }
   | { type: "handled"; key: number; result: Result }
   | { type: "stop"; graceMs: number };
 

@@ -15,7 +15,7 @@ const TRY_MS_MIN = 60_000;
 
 interface Settlement extends Share, Result {
   lease: Lease;
-  written: QueueRetryItem | string;
+  written: object | string;
 }
 
 /** Lets results share a call with the next lease. */
@@ -38,21 +38,26 @@ export class Settler {
   }
 
   /** Resolves to false if the item was no longer leased. */
-  settle(lease: Lease, { verdict, traceparent }: Result): Promise<boolean> {
+  settle(lease: Lease, { verdict, traceparent, output }: Result): Promise<boolean> {
     const verb = verbOf(verdict);
-    const written = verb === "retry" ? retryItem(lease.item.id, verdict) : lease.item.id;
-    const lane = `${verb} ${lease.queue} ${lease.partition} ${verb === "release" ? verdict.delayMs : ""}`;
+    const { id } = lease.item;
+    const written = verb === "retry" ? retryItem(id, verdict) : output ? { id, ...output } : id;
+    const followUps = output?.then?.length ?? 0;
+    // A split takes a call of its own. A refusal of follow-ups, for example by a quota, must not hold up other items.
+    const variant = verb === "release" ? verdict.delayMs : verb === "split" ? id : `${!output} ${followUps > 0}`;
+    const lane = `${verb} ${lease.queue} ${lease.partition} ${variant}`;
     const bytes = Buffer.byteLength(JSON.stringify(written));
-    return this.#gatherer.add(lane, { lease, verdict, traceparent, written, bytes, count: 1 });
+    return this.#gatherer.add(lane, { lease, verdict, traceparent, output, written, bytes, count: 1 + followUps });
   }
 
   async #send(batch: Settlement[]): Promise<boolean[]> {
-    const { lease: first, verdict } = batch[0]!;
+    const { lease: first, verdict, output, written } = batch[0]!;
     const verb = verbOf(verdict);
     const fields: Record<string, unknown> = { queue_name: first.queue, partition: first.partition };
-    fields[verb === "retry" ? "items" : "ids"] = batch.map((each) => each.written);
-    if (verb !== "release") fields.partial = true;
-    else if (verdict.delayMs) fields.delay = durationText("delayMs", verdict.delayMs);
+    if (verb === "split") Object.assign(fields, written);
+    else fields[verb === "retry" ? "items" : output ? "done" : "ids"] = batch.map((each) => each.written);
+    if (verb === "complete" || verb === "retry") fields.partial = true;
+    if (verb === "release" && verdict.delayMs) fields.delay = durationText("delayMs", verdict.delayMs);
     const call: Call = {
       name: `queue.${verb}`,
       fields,
@@ -61,7 +66,7 @@ export class Settler {
     };
     const leases = batch.map((each) => each.lease);
     // An item with a group may pass its slot on to the next item of that group.
-    const freesSlots = verb === "complete" && !leases.some((lease) => lease.item.group);
+    const freesSlots = verb === "complete" && !output && !leases.some((lease) => lease.item.group);
     const gone = new Set((freesSlots && (await this.#refill(call, leases))) || (await this.#repeat(call, leases)));
     for (const { lease } of batch) lease.confirmed = !gone.has(lease.item.id);
     // If an item is gone while its lease lasts, the attempt whose answer was lost has settled it.
@@ -85,8 +90,13 @@ export class Settler {
   /** Resolves to the ids that were no longer leased. */
   async #repeat(call: Call, leases: Lease[]): Promise<string[]> {
     const deadline = Math.max(performance.now() + TRY_MS_MIN, ...leases.map((lease) => lease.deadline));
-    const answer = await this.connection.repeat(call, deadline, leases[0]!.patienceMs);
-    return answer.details?.ids?.split(",") ?? [];
+    try {
+      const answer = await this.connection.repeat(call, deadline, leases[0]!.patienceMs);
+      return answer.details?.ids?.split(",") ?? [];
+    } catch (error) {
+      if (!(error instanceof QueratorError) || !error.message.startsWith("item(s) cannot be split")) throw error;
+      return [leases[0]!.item.id];
+    }
   }
 }
 

@@ -1,0 +1,57 @@
+import type { QueueItem } from "./messages.js";
+import { checkOptions } from "./options.js";
+import { readValue } from "./parts.js";
+import { checkedMs, durationText } from "./time.js";
+
+const WAIT_MS_MIN = 50;
+const WAIT_MS_MAX = 20_000;
+
+/** How to wait for a result. */
+export interface ResultOptions {
+  /** Default: no limit. */
+  timeoutMs?: number;
+  /** Gets each new text that the handler reports. */
+  onProgress?: (progress: string) => void;
+}
+
+/** The item has died, so it has no result. */
+export class Dead extends Error {
+  override name = "Dead";
+
+  /** `reason` is `attempts`, `expired` or `rejected`, and `error` is the error of the last attempt. */
+  constructor(
+    readonly reason: string,
+    readonly error: string,
+  ) {
+    super(`the item is dead (${reason})${error && `: ${error}`}`);
+  }
+}
+
+/** The item never existed, was removed, or ended more than the queue's `keepMs` ago. */
+export class Gone extends Error {
+  override name = "Gone";
+}
+
+export async function waitForResult(
+  wait: (fields: Record<string, unknown>) => Promise<QueueItem>,
+  options: ResultOptions,
+): Promise<unknown> {
+  checkOptions("the options of result", options, { timeoutMs: true, onProgress: true });
+  const { timeoutMs, onProgress } = options;
+  const deadline = timeoutMs === undefined ? Infinity : performance.now() + checkedMs("timeoutMs", timeoutMs);
+  let seen: string | undefined;
+  let progress = "";
+  for (;;) {
+    const waitMs = Math.min(deadline - performance.now(), WAIT_MS_MAX);
+    // The first call for progress returns at once, with the token for the next.
+    const waits = waitMs > WAIT_MS_MIN && (seen !== undefined || !onProgress);
+    const answer = await wait({ request_timeout: waits ? durationText("timeoutMs", waitMs) : undefined, seen });
+    const { state, item } = answer;
+    if (state === "completed") return readValue(item.result);
+    if (state === "dead") throw new Dead(item.dead_reason ?? "", item.error ?? "");
+    if (state === "gone") throw new Gone("the queue has no such item, or no longer keeps it");
+    if (onProgress) seen = answer.seen ?? "";
+    if (item.progress && item.progress !== progress) onProgress?.((progress = item.progress));
+    if (waitMs <= WAIT_MS_MIN) throw new DOMException(`the item is still ${state}`, "TimeoutError");
+  }
+}
