@@ -9,7 +9,7 @@ type With<Message, K extends keyof Message> = Message & Required<Pick<Message, K
 export type QueueOverview = With<
   api.QueueOverview,
   | 'queue_name' | 'waiting' | 'leased' | 'scheduled' | 'retrying' | 'delayed' | 'oldest_seconds' | 'in_rate' | 'out_rate' | 'failed_rate'
-  | 'consumers' | 'dead_queue' | 'dead' | 'partitions' | 'not_served'
+  | 'consumers' | 'dead_queue' | 'dead' | 'partitions' | 'not_served' | 'kept'
 >;
 
 export interface Overview extends Required<api.QueuesOverviewResponse> {
@@ -25,7 +25,7 @@ export type QueueItem = api.QueueItem & { item: StorageItem };
 export type FoundItem = api.FoundItem & { item: StorageItem };
 export type Explained = With<api.QueueExplainResponse, 'figures'> & { info: QueueInfo; item?: QueueItem };
 export type DeadOverview = With<api.DeadOverviewResponse, 'dead_queues' | 'groups' | 'redrives'>;
-export type Search = With<api.StorageItemsSearchRequest, 'queue_name'> & { state: 'waiting' | 'leased' | 'retrying' | 'delayed' };
+export type Search = With<api.StorageItemsSearchRequest, 'queue_name'> & { state: 'waiting' | 'leased' | 'retrying' | 'delayed' | 'kept' };
 
 export interface Member {
   name: string;

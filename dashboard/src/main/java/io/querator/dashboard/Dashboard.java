@@ -59,6 +59,7 @@ public final class Dashboard {
     "schedules.js",
     "search.js",
     "signin.js",
+    "subscriptions.js",
     "theme.js",
     "timeline.js",
     "ui.css",

@@ -6,7 +6,7 @@ import { call } from './api.js';
 
 const NONE = {
   queue_name: '', waiting: 0, leased: 0, scheduled: 0, retrying: 0, delayed: 0, oldest_seconds: 0, in_rate: 0, out_rate: 0, failed_rate: 0,
-  consumers: 0, dead_queue: '', dead: 0, partitions: 0, not_served: 0,
+  consumers: 0, dead_queue: '', dead: 0, partitions: 0, not_served: 0, kept: 0,
 };
 
 /** @param {Partial<QueueOverview>} line @returns {QueueOverview} */

@@ -30,7 +30,8 @@ const limits = (values, defaults) => html`
   ${field('dead_queue', 'Dead-letter queue', text(values, 'dead_queue', { placeholder: defaults?.dead_queue }), 'receives failed and expired items, which are otherwise deleted')}
   ${field('retry_delay', 'Retry after', text(values, 'retry_delay', { placeholder: defaults?.retry_delay }), 'the longest back-off after the first failure')}
   ${field('retry_factor', 'Factor', text(values, 'retry_factor', { placeholder: defaults?.retry_factor }), 'how much the back-off grows with each failure')}
-  ${field('retry_delay_max', 'At most', text(values, 'retry_delay_max', { placeholder: defaults?.retry_delay_max }))}`;
+  ${field('retry_delay_max', 'At most', text(values, 'retry_delay_max', { placeholder: defaults?.retry_delay_max }))}
+  ${field('keep', 'Keep', text(values, 'keep', { placeholder: 'nothing' }), 'how long completed and dead items are kept, with their results')}`;
 
 export function newQueue() {
   const allowed = places('queues.create');
@@ -45,6 +46,7 @@ export function newQueue() {
     retry_delay: '',
     retry_factor: '',
     retry_delay_max: '',
+    keep: '',
   };
   const without = { dead: false };
   const request = () => ({
@@ -93,6 +95,7 @@ export function settings(info) {
     retry_delay: info.retry_delay ?? '',
     retry_factor: info.retry_factor ? String(info.retry_factor) : '',
     retry_delay_max: info.retry_delay_max ?? '',
+    keep: info.keep ?? '',
     requested_partitions: String(info.requested_partitions),
   };
   const request = () => ({
@@ -102,6 +105,7 @@ export function settings(info) {
     retry_delay: '0s',
     retry_factor: 0,
     retry_delay_max: '0s',
+    ...(info.keep && { keep: '0s' }),
     ...given(values, 'requested_partitions', 'max_attempts', 'retry_factor'),
   });
   ask({

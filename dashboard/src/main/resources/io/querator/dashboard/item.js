@@ -130,6 +130,10 @@ function attribute({ name, type, text, bytes }, hides) {
   return html`<dt><bdi>${name}</bdi></dt><dd class="mono"><bdi>${hides ? 'hidden' : start}</bdi> (<bdi>${type}</bdi>)</dd>`;
 }
 
+/** @param {import('./types.js').QueuePartCounts} parts */
+const partsDone = ({ total = 0, completed = 0, failed = 0 }) =>
+  html`<progress aria-label="Parts that have ended" max=${total} value=${completed + failed}></progress> ${completed} of ${total} parts completed${failed ? `, ${failed} failed` : ''}`;
+
 /** @param {QueueItem} found @param {boolean} hides */
 const facts = ({ item, partition = 0 }, hides) => html`<section class="part" aria-labelledby="facts">
   <header><h2 id="facts">Details</h2></header>
@@ -142,6 +146,9 @@ const facts = ({ item, partition = 0 }, hides) => html`<section class="part" ari
     ${item.group ? html`<dt>Group</dt><dd><bdi>${item.group}</bdi></dd>` : nothing}
     ${item.priority ? html`<dt>Priority</dt><dd>${item.priority}; 1 is leased first, 5 last</dd>` : ''}
     <dt>Attempts</dt><dd>${attempts(item)}</dd>
+    ${item.parent ? html`<dt>${item.part === undefined ? 'Came from' : `Part ${item.part} of`}</dt><dd class="mono"><a href=${link(['find'], { text: item.parent, queue: item.parent_queue ?? '' })}>${item.parent}</a></dd>` : nothing}
+    ${item.parts ? html`<dt>Step ${item.step}</dt><dd>${partsDone(item.parts)}</dd>` : nothing}
+    ${Object.entries({ Progress: item.progress, Memo: item.memo, Result: item.result }).map(([name, value]) => (value ? html`<dt>${name}</dt><dd class="mono"><bdi>${hides ? 'hidden' : visible(value)}</bdi></dd>` : nothing))}
     ${item.encoding ? html`<dt>Encoding</dt><dd>${item.encoding}</dd>` : nothing}
     ${Object.entries(item.headers ?? {}).map(([name, value]) => html`<dt>${name}</dt><dd class="mono">${hides ? 'hidden' : value}</dd>`)}
     ${item.deduplication_id ? html`<dt>Deduplication id</dt><dd class="mono"><bdi>${item.deduplication_id}</bdi></dd>` : nothing}

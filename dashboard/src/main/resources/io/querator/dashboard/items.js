@@ -21,10 +21,11 @@ const STATES = [
   ['leased', 'Leased'],
   ['retrying', 'Retrying'],
   ['delayed', 'Delayed'],
+  ['kept', 'Kept'],
 ];
 
 /** @type {Record<string, [string, string]>} of a state: the time that matters, and its field */
-const TIMES = { waiting: ['Added', 'created_at'], leased: ['Lease ends', 'lease_deadline'], retrying: ['Next attempt', 'retry_at'], delayed: ['Due', 'enqueue_at'] };
+const TIMES = { waiting: ['Added', 'created_at'], leased: ['Lease ends', 'lease_deadline'], retrying: ['Next attempt', 'retry_at'], delayed: ['Due', 'enqueue_at'], kept: ['Ended', 'ended_at'] };
 
 /** @param {Scan} scan */
 const hasNames = ({ found }) => found.some(({ item }) => item.tenant || item.group);
@@ -89,7 +90,7 @@ export function items({ path, query }, shell) {
 
   /** @param {Scan} scan */
   const deletions = scan => html`<button class="button harm" @click=${() => deleteChosen(queue, [...chosen])}>Delete ${number(chosen.size)}…</button>
-    ${chosen.size === scan.found.length && (!scan.ended || (sort && scan.found.length < scan.searched))
+    ${state !== 'kept' && chosen.size === scan.found.length && (!scan.ended || (sort && scan.found.length < scan.searched))
       ? html`<button class="button harm" @click=${() => deleteAll(scan, words)}>Delete all ${words || group ? 'that match' : number(scan.line[state])}…</button>`
       : nothing}`;
 
@@ -104,7 +105,7 @@ export function items({ path, query }, shell) {
 
   /** The attempts that dead items had before they died cannot be sorted. @param {Scan} scan */
   const attemptsHead = ({ found }) =>
-    html`<th class="n w5" aria-sort=${sort ? 'descending' : 'none'}>${found.some(one => one.item.dead_from) ? 'Attempts' : html`<a class="sorts" href=${here({ sort: sort ? '' : 'attempts' })}>Attempts</a>`}</th>`;
+    html`<th class="n w5" aria-sort=${sort ? 'descending' : 'none'}>${state === 'kept' || found.some(one => one.item.dead_from) ? 'Attempts' : html`<a class="sorts" href=${here({ sort: sort ? '' : 'attempts' })}>Attempts</a>`}</th>`;
 
   /** @param {Scan} scan */
   function summary({ found, searched, ended, incomplete, line }) {
@@ -129,14 +130,14 @@ export function items({ path, query }, shell) {
       const about = { queue_name: queue, namespace: scan.namespace };
       mayDelete = may('storage/items.delete', about);
       mayRun = (state === 'retrying' || state === 'delayed') && may('storage/items.run', about);
-      mayRedrive = may('queue.redrive', about) && may('queue.produce');
+      mayRedrive = state !== 'kept' && may('queue.redrive', about) && may('queue.produce');
       return scan;
     },
     view: scan => html`
       <div class="head"><div><p class="crumb"><a href=${link(['queues'])}>Queues</a> / <a href=${link(['queue', queue])}><bdi>${queue}</bdi></a></p><h1>Items</h1></div>
         <div class="buttons">${chosen.size > 0 ? actions(scan) : selectAll(scan)}</div></div>
       <div class="filters">
-        ${STATES.map(([name, text]) => html`<a href=${here({}, name)} aria-current=${name === state}>${text} ${number(scan.line[name])}</a>`)}
+        ${STATES.filter(([name]) => name !== 'kept' || name === state || scan.line.kept > 0).map(([name, text]) => html`<a href=${here({}, name)} aria-current=${name === state}>${text} ${number(scan.line[name])}</a>`)}
         ${scan.line.dead_queue ? html`<a href=${link(['queue', scan.line.dead_queue, 'waiting'], { find: words, group: query.get('group') ?? '' })}>Dead ${number(scan.line.dead)}</a>` : nothing}
         <input type="search" aria-label="Find items" placeholder="kind: reference: tenant: group: error: older: or text" .value=${words}
           @change=${(/** @type {Event} */ event) => shell.go(here({ find: /** @type {HTMLInputElement} */ (event.target).value }))}>

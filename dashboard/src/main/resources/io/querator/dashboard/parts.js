@@ -33,6 +33,7 @@ export const NOTICES = {
   retrying: ['warn', 'items are retrying'],
   late: ['warn', 'items wait long'],
   held_back: ['warn', 'held back'],
+  behind: ['warn', 'subscription behind'],
 };
 
 /** @param {string} [notice] */

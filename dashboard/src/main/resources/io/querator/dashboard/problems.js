@@ -25,6 +25,7 @@ const TOGETHER = {
   late: ['keep their items waiting long', 'Start more workers.'],
   growing: ['fall behind', 'Start more workers.'],
   held_back: ['are held back by limits or groups', 'More workers would not help the items that are held back.'],
+  behind: ['have subscriptions that are behind', 'Check that the subscribed queues accept items.'],
   paused: ['are paused', 'They stay paused until you resume them.'],
 };
 
@@ -94,6 +95,14 @@ const PROBLEMS = {
     text: `${count(line.waiting, 'item')} ${line.waiting === 1 ? 'waits' : 'wait'}${line.oldest_seconds > 0 ? `, the first for ${span(line.oldest_seconds)}` : ''}.`,
     advice: 'More workers would not help the items that are held back.',
     link: 'See who waits',
+  }),
+  behind: line => ({
+    state: 'warn',
+    title: `A subscription of ${line.queue_name} is behind`,
+    text: 'It will miss the items that expire before it has copied them.',
+    advice: 'Check that its queue accepts items, or keep items for longer.',
+    to: link(['queue', line.queue_name]),
+    link: 'See its subscriptions',
   }),
   growing: line => ({
     state: 'dead',

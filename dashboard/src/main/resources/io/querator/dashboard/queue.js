@@ -12,15 +12,16 @@ import { failingEndpoints, pushSettings } from './push.js';
 import { SYSTEM, may } from './rights.js';
 import { link } from './router.js';
 import { schedules } from './schedules.js';
+import { keeps, subscriptions } from './subscriptions.js';
 import './chart.js';
 
 /** @typedef {import('./types.js').QueueOverview} QueueOverview */
 /** @typedef {import('./types.js').QueueInfo} QueueInfo */
 /** @typedef {import('./types.js').QueuePartition} QueuePartition */
-/** @typedef {import('./types.js').Explained & {line: QueueOverview, history: import('./types.js').QueueHistory, last: string}} Seen */
+/** @typedef {import('./types.js').Explained & {line: QueueOverview, history: import('./types.js').QueueHistory, last: string, copies?: import('./types.js').Subscription[]}} Seen */
 
 /** @type {Record<string, string>} what a reason is about, as a colour */
-const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', busy: 'leased', outbox_held: 'warn', outbox_refused: 'dead', endpoint_resting: 'dead', endpoint_failing: 'warn', not_pushed: 'dead', in_flight: 'leased' };
+const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', busy: 'leased', behind: 'warn', outbox_held: 'warn', outbox_refused: 'dead', endpoint_resting: 'dead', endpoint_failing: 'warn', not_pushed: 'dead', in_flight: 'leased' };
 
 /** Reasons that somebody should do something about. */
 const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer', 'dying', 'too_many_holds', 'failing', 'outbox_held', 'outbox_refused', 'not_pushed']);
@@ -101,6 +102,7 @@ const facts = info => html`<section class="part" aria-labelledby="facts">
     <dt>Lease</dt><dd>${duration(info.lease_timeout)}</dd>
     <dt>Items expire</dt><dd>after ${duration(info.expire_timeout)}${info.drop_expired ? ', and are then deleted' : ''}</dd>
     ${info.tags ? html`<dt>Tags</dt><dd>${Object.entries(info.tags.entries ?? {}).map(([key, value]) => html`<div><bdi>${key}</bdi>: <bdi>${value}</bdi></div>`)}</dd>` : nothing}
+    ${keeps(info) ? html`<dt>Ended items</dt><dd><a href=${link(['queue', info.queue_name, 'kept'])}>kept</a> for ${duration(info.keep ?? '')}${info.topic ? '; this is a topic' : ''}</dd>` : nothing}
     <dt>Attempts</dt><dd>${info.max_attempts ? `${number(info.max_attempts)}, then dead-lettered` : 'no limit'}</dd>
     <dt>Dead items go</dt><dd>${info.dead_queue ? html`to <a href=${link(['dead', info.dead_queue])}>${info.dead_queue}</a>` : html`<b class="warn">nowhere: they are deleted</b>`}</dd>
     ${info.retry_delay ? html`<dt>Retried</dt><dd>after up to ${duration(info.retry_delay)}${info.retry_factor ? `, times ${info.retry_factor} for each failure` : ''}</dd>` : nothing}
@@ -169,7 +171,8 @@ export function queue({ path, query }, shell) {
     needs: 'queue.explain',
     load: async signal => {
       const why = await call('queue.explain', { queue_name: name, history: REACHES[last].history }, signal);
-      return { ...why, last, line: whole(why.figures) };
+      const copies = keeps(why.info) ? (await call('subscriptions.list', { queue_name: name }, signal)).items : [];
+      return { ...why, copies, last, line: whole(why.figures) };
     },
     view: seen => {
       const { line, info } = seen;
@@ -184,6 +187,7 @@ export function queue({ path, query }, shell) {
         ${whoIsNext(line, seen.lineup)}
         ${charts(seen, choose)}
         ${schedules(seen.schedules)}
+        ${subscriptions(info, seen.copies)}
         <div class="two wide-left"><div>${partitions(seen.partitions ?? [])}${facts(info)}</div>${consumers(seen)}</div>`;
     },
   };

@@ -19,6 +19,8 @@ const PERMISSIONS = {
   'storage/items.delete': 'queue.clear',
   'storage/items.run': 'queue.update',
   'storage/items.search': 'queue.stats',
+  'subscriptions.delete': 'queue.update',
+  'subscriptions.put': 'queue.lease',
   'cluster.drain': 'cluster.update',
 };
 

@@ -54,7 +54,7 @@ export function search({ query }) {
         instead(matching === 1 ? link(['queue', items[0].queue_name]) : link(['queues'], { filter: text }));
         return 0;
       }
-      const names = items.filter(line => line.waiting + line.leased + line.scheduled > 0).map(line => line.queue_name);
+      const names = items.filter(line => line.waiting + line.leased + line.scheduled + line.kept > 0).map(line => line.queue_name);
       const found = await locate(text, [...new Set([...(within ? [within] : []), ...names])], signal);
       if (found) {
         instead(found);

@@ -12,7 +12,7 @@ const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 const EPOCH = 1_400_000_000n;
 
 /** @type {Record<string, string>} */
-const DEATHS = { attempts: 'it failed too often', expired: 'it expired', rejected: 'a consumer rejected it' };
+const DEATHS = { attempts: 'it failed too often', expired: 'it expired', rejected: 'a consumer rejected it', no_queue: 'its queue was deleted' };
 
 /** When an item took its place, which the first 32 of the 160 bits of an id tell. @param {string} [id] */
 export function placedAt(id = '') {
@@ -26,13 +26,14 @@ export function placedAt(id = '') {
 /** @param {QueueItem} found @param {string[]} now sentences @returns {Event[]} the latest first */
 function events({ item, state }, [now, ...more]) {
   const tries = (item.attempts ?? 0) - (state === 'leased' ? 1 : 0);
-  const again = item.origin !== item.id && !item.dead_from && (tries > 0 || Boolean(item.error));
+  const again = !item.ended_at && !item.failures && item.origin !== item.id && !item.dead_from && (tries > 0 || Boolean(item.error));
   /** @type {Event[]} */
   const all = [
-    { at: moment(item.expire_deadline), state: '', what: 'Expires, unless it is completed first' },
+    { at: item.ended_at ? null : moment(item.expire_deadline), state: '', what: 'Expires, unless it is completed first' },
     { at: moment(item.lease_deadline), state: '', what: 'Its lease expires unless it is extended, and another consumer gets it' },
     item.retry_at ? { at: moment(item.retry_at), state: 'retrying', what: 'Next attempt' } : { at: moment(item.enqueue_at), state: 'scheduled', what: 'Due' },
-    { at: new Date(), state, what: item.dead_from ? html`<b>It stays here until you redrive or delete it.</b> Fix the cause, then redrive it.` : html`<b>${now}</b> ${more.join(' ')}` },
+    ...(item.failures ?? []).map(({ at, attempt, error }) => ({ at: moment(at), state: 'dead', what: html`<b>Attempt ${attempt} failed</b>`, more: html`<pre class="error">${visible(error)}</pre>` })),
+    { at: moment(item.ended_at) ?? new Date(), state, what: item.dead_from ? html`<b>It stays here until you redrive or delete it.</b> Fix the cause, then redrive it.` : html`<b>${now}</b> ${more.join(' ')}` },
     {
       at: item.dead_from ? moment(item.dead_at) : again ? placedAt(item.id) : null,
       state: 'dead',

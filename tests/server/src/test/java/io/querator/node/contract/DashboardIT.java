@@ -1,5 +1,7 @@
 package io.querator.node.contract;
 
+import io.querator.client.message.QueueCompleteRequest;
+import io.querator.client.message.QueueDone;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -221,6 +223,29 @@ class DashboardIT {
     assertThat(tab.text("[aria-labelledby=facts]"))
         .contains(MessageId.of(id), MARKUP + " value (String.html)");
     delete(queue);
+  }
+
+  @Test
+  void showsAKeptItemWithItsResultAndReplaysIt() {
+    TestQueue queue = server.queue(info -> info.setKeep("1h"));
+    TestQueue copies = server.queue();
+    queue.produce("a");
+    String id = queue.leaseOne().getId();
+    server.client().complete(QueueCompleteRequest.newBuilder().setQueueName(queue.name()).addDone(QueueDone.newBuilder().setId(id).setResult(MARKUP)).build());
+
+    tab.open(hash(queue, id));
+    tab.awaitText("Result");
+    assertThat(tab.text("[aria-labelledby=facts]")).contains(MARKUP);
+    tab.open(hash(queue) + "/kept");
+    tab.awaitText("1 found among 1");
+    tab.open(hash(queue));
+    tab.press("Replay");
+    page.locator("#to").fill(copies.name());
+    tab.confirm();
+
+    tab.awaitText("1 subscription");
+    eventually(() -> copies.items().size() == 1);
+    delete(queue, copies);
   }
 
   @Test
