@@ -33,6 +33,8 @@ public final class CommandTraining {
           "schedules ls a",
           "push secret",
           "push rm a",
+"subscriptions ls a",
+"history a",
           "doctor",
           "keys",
           "api queues.list",

@@ -62,6 +62,16 @@ public final class ItemJson {
           "first_leased_at",
           "produced_at",
           "dead_reason",
+          "parent_queue",
+          "parent",
+          "part",
+          "step",
+          "memo",
+          "parts",
+          "failures",
+          "progress",
+          "result",
+          "ended_at",
           "dead_at");
 
   private ItemJson() {}

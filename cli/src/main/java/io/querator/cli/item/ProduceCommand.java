@@ -78,6 +78,12 @@ public final class ProduceCommand extends NodeCommand {
   @Option(names = "--ids", description = "print the id of each item")
   private boolean ids;
 
+  @Option(
+      names = "--wait",
+      description =
+          "wait until the items have ended, and print their results; the queue needs --keep")
+  private boolean await;
+
   @Option(names = "--dry-run", description = "print the items instead of sending them")
   private boolean dryRun;
 
@@ -97,6 +103,9 @@ public final class ProduceCommand extends NodeCommand {
       throw new UsageException(
           "--format, --separator, --header-line and --column cannot be combined with --whole or"
               + " with items as arguments");
+    }
+    if (await && ids) {
+      throw new UsageException("give --wait or --ids, not both");
     }
     Batches.checked(columns.withPlaceholders(item()).build());
     if (reads) {
@@ -144,11 +153,15 @@ public final class ProduceCommand extends NodeCommand {
     Listing<String> listing =
         new Listing<>(
             output(), List.of(Column.fixed("ID", id -> id)), id -> Json.object().put("id", id));
+    List<String> awaited = new ArrayList<>();
     Batches batches =
         new Batches(
             client(),
             intake.request(queue),
-            reply -> listing.add(ids ? reply.getIdsList() : List.of()));
+            reply -> {
+              listing.add(ids ? reply.getIdsList() : List.of());
+              awaited.addAll(await ? reply.getIdsList() : List.of());
+            });
     if (validateFirst) {
       batches.readThenProduce(all);
     } else {
@@ -156,9 +169,10 @@ public final class ProduceCommand extends NodeCommand {
     }
     if (ids) {
       listing.end();
-    } else {
+    } else if (!await) {
       batches.report(output());
     }
+    awaited.forEach(id -> WaitCommand.printResult(client(), queue, id, null, output()));
   }
 
   private QueueProduceItem item(InputRecord record, Input input) {

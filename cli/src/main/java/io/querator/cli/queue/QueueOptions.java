@@ -113,6 +113,18 @@ final class QueueOptions {
       description = "a tag for your own use; repeat it for several, which replace all earlier tags")
   private @Nullable Map<String, String> tags;
 
+  @Option(
+      names = "--keep",
+      paramLabel = "TIME",
+      description =
+          "how long completed and dead items are kept, with their results; new queues: 0s")
+  private @Nullable Duration keep;
+
+  @Option(
+      names = "--topic",
+      description = "create a topic, whose items are copied to its subscriptions instead of leased")
+  private boolean topic;
+
   /// Whether any of the flow settings is given.
   boolean hasFlow() {
     return patience != null || groupBatch != null || !limits.isEmpty();
@@ -132,6 +144,8 @@ final class QueueOptions {
     }
     text(leaseTimeout).ifPresent(queue::setLeaseTimeout);
     text(expireTimeout).ifPresent(queue::setExpireTimeout);
+    text(keep).ifPresent(queue::setKeep);
+    queue.setTopic(topic);
     text(retryDelay).ifPresent(queue::setRetryDelay);
     text(retryDelayMax).ifPresent(queue::setRetryDelayMax);
     text(patience).ifPresent(time -> queue.getFlowBuilder().setPatience(time));

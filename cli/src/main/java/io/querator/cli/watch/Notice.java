@@ -93,6 +93,11 @@ record Notice(Severity severity, String title, String advice, String cause) {
               Severity.WARNING,
               "Limits or groups hold items back in " + name,
               "More workers would not help the items that are held back.");
+      case "behind" ->
+          new Notice(
+              Severity.WARNING,
+              "A subscription of " + name + " is behind",
+              "Check that its queue accepts items, or raise keep before items are missed.");
       case "paused" ->
           new Notice(
               Severity.WARNING,

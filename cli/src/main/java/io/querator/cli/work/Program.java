@@ -1,5 +1,7 @@
 package io.querator.cli.work;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.querator.cli.ExitStatus;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;
@@ -9,6 +11,7 @@ import io.querator.cli.text.UsageException;
 import io.querator.client.Limits;
 import io.querator.client.push.ItemFacts;
 import io.querator.client.work.Item;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.CharsetEncoder;
 import java.nio.file.Files;
@@ -41,18 +44,23 @@ final class Program implements Job {
   private static final int STDERR_BYTES = Limits.ITEM_ERROR_BYTES_MAX - 100;
   private static final int STDOUT_BYTES = 64 * 1024;
 
+  /// Output that becomes items must fit into one request.
+  private static final int ANSWER_BYTES_MAX = 5_000_000;
+
   /// Linux starts no process with a variable of 128 KiB.
   private static final int VARIABLE_CHARS_MAX = 16 * 1024;
 
   private final List<String> command;
+  private final StdoutOptions stdout;
   private final Output output;
   private final Future<Void> stopped;
   private final Spawner spawner = Spawner.open();
 
   /// @throws UsageException if there is no such program
-  Program(List<String> command, Output output, Future<Void> stopped) {
+  Program(List<String> command, StdoutOptions stdout, Output output, Future<Void> stopped) {
     this.command = new ArrayList<>(command);
     this.command.set(0, find(command.getFirst()).toString());
+    this.stdout = stdout;
     this.output = output;
     this.stopped = stopped;
   }
@@ -78,14 +86,23 @@ final class Program implements Job {
   public Verdict run(Item<byte[]> item, Consumer<String> printed) throws InterruptedException {
     StreamEnd errors = new StreamEnd(STDERR_BYTES);
     StreamEnd results = new StreamEnd(STDOUT_BYTES);
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    Consumer<byte[]> collector =
+        chunk -> {
+          if (answer.size() <= ANSWER_BYTES_MAX) {
+            answer.writeBytes(chunk);
+          }
+        };
     Streams streams =
         new Streams(
-            item.payload(), output.isJson() ? results : null, errors.andThen(output::relay));
+            item.payload(),
+            stdout.reads(item) ? collector : output.isJson() ? results : null,
+            errors.andThen(output::relay).andThen(new ProgressLines(item::progress)));
     try {
       int status = spawner.run(command, environment(item), streams);
       printed.accept(results.text());
       return status == 0
-          ? new Verdict.Done()
+          ? success(answer, item)
           : failure(status, errors.text().replace("\0", "").strip());
     } catch (IOException e) {
       return Shell.endsWithin(stopped, SIGNAL_LAG)
@@ -97,10 +114,34 @@ final class Program implements Job {
     }
   }
 
+  private Verdict success(ByteArrayOutputStream answer, Item<?> item) {
+    if (answer.size() > ANSWER_BYTES_MAX) {
+      return new Verdict.Failed("the program's output is larger than 5 MB");
+    }
+    try {
+      if (stdout.reads(item)) {
+        stdout.apply(answer.toString(UTF_8), item);
+      }
+      return new Verdict.Done();
+    } catch (UsageException | IllegalArgumentException e) {
+      return new Verdict.Failed("the program's output is invalid: " + e.getMessage());
+    }
+  }
+
+  private static Map<String, String> workflowFacts(Item<?> item) {
+    return Map.of(
+        "item-step", Integer.toString(item.step()),
+        "item-memo", item.memoText(),
+        "item-parent", item.parent(),
+        "item-part", item.part().isPresent() ? Integer.toString(item.part().getAsInt()) : "",
+        "item-parts-ok", Boolean.toString(item.parts().ok()));
+  }
+
   private Map<String, String> environment(Item<?> item) {
     Map<String, String> environment = new HashMap<>();
     Map<String, String> variables = new HashMap<>(ItemFacts.of(item));
     item.headers().forEach((name, value) -> variables.put("header-" + name, value));
+    variables.putAll(workflowFacts(item));
     CharsetEncoder encoder = Spawner.LOCALE.newEncoder();
     variables.forEach((name, value) -> {
       String variable = "QUERATOR_" + name.toUpperCase(Locale.ROOT).replace('-', '_');

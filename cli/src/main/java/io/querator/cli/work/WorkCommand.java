@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "  65     move it to the dead-letter queue",
       "  75     retry it later, see --retry-after",
       "  other  retry it with back-off",
-      "The end of its stderr becomes the item's error. The program gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ATTEMPTS, _KIND, _REFERENCE, _ENCODING, _TENANT, _GROUP and _QUEUE, and QUERATOR_HEADER_<NAME>."
+      "The end of its stderr becomes the item's error. The program gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ATTEMPTS, _KIND, _REFERENCE, _ENCODING, _TENANT, _GROUP, _QUEUE, _STEP, _MEMO, _PARENT, _PART and _PARTS_OK, and QUERATOR_HEADER_<NAME>."
     },
     footer = {"%nExample:", "  querator work thumbnails -j 8 -- ./resize.sh"})
 public final class WorkCommand extends WorkerCommand {
@@ -34,6 +34,8 @@ public final class WorkCommand extends WorkerCommand {
       paramLabel = "COMMAND",
       description = "the program and its arguments, which are not passed through a shell")
   private List<String> command = new ArrayList<>();
+
+  @CommandLine.Mixin private final StdoutOptions stdout = new StdoutOptions();
 
   @CommandLine.Spec private @Nullable CommandSpec spec;
 
@@ -48,6 +50,7 @@ public final class WorkCommand extends WorkerCommand {
     if (!typed.subList(typed.indexOf("--") + 1, typed.size()).equals(command)) {
       throw new UsageException("write -- before the program: querator work QUEUE -- COMMAND");
     }
-    return new Program(command, output(), stopped);
+    stdout.check();
+    return new Program(command, stdout, output(), stopped);
   }
 }

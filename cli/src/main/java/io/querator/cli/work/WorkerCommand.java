@@ -255,7 +255,8 @@ abstract class WorkerCommand extends NodeCommand {
           .allMatch(partition ->
               partition.getFailures() == 0
                   && partition.getTotal() == 0
-                  && partition.getScheduled() == 0);
+                  && partition.getScheduled() == 0
+                  && partition.getOutgoing() == 0);
     } catch (QueratorException e) {
       output().note("cannot count the items; trying again: " + e.getMessage());
       return false;

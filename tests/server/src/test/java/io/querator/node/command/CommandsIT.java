@@ -72,6 +72,61 @@ final class CommandsIT {
   }
 
   @Test
+  void splitsJoinsAndPrintsTheResult() {
+    user.ok("queues put videos --keep 1h");
+    user.ok("queues put segments");
+    user.ok("queues put uploads");
+    String id =
+        user.ok("produce videos film --reference holiday --ids -o ndjson")
+            .json()
+            .path("id")
+            .asText();
+
+    user.ok("work videos -n 1 --split segments --result -- seq 2");
+    user.ok("work segments -n 2 --result -- tr 12 ab");
+    user.ok("work videos -n 1 --split segments --result -- printenv QUERATOR_ITEM_PARTS_OK");
+
+    assertThat(user.ok("wait videos " + id).out()).isEqualTo("true\n");
+    assertThat(user.ok("history videos --reference holi -o json").each("origin")).containsExactly(id);
+    user.ok("produce videos again");
+    user.ok("work videos -e --then uploads -- cat");
+    assertThat(user.items("uploads", "utf8")).containsExactly("again");
+  }
+
+  @Test
+  void readsAnAnswerAndListsParts() {
+    user.ok("queues put answering --keep 1h");
+    user.ok("queues put asked");
+    String answer = "{\"split\": [{\"queue_name\": \"asked\", \"utf8\": \"x\"}], \"memo\": \"m\"}";
+    String id =
+        user.pipe(answer.getBytes(UTF_8), "produce answering --whole --ids -o ndjson")
+            .with(0)
+            .json()
+            .path("id")
+            .asText();
+
+    user.ok("work answering -n 1 --answer -- cat");
+    user.ok("work asked -n 1 --result -- cat");
+    user.run("work answering -n 1 --answer -- printenv QUERATOR_ITEM_MEMO").with(3);
+
+    assertThat(user.ok("parts answering " + id + " -o json").each("result")).containsExactly("x");
+    user.run("wait answering " + id + " --max-wait 0s").with(5);
+  }
+
+  @Test
+  void subscribesToATopicAndReplaysIt() {
+    user.ok("queues put events --topic --keep 1h");
+    user.ok("queues put mailed");
+    user.ok("subscriptions put events --to mailed --kind order.*");
+    user.ok("produce events a b --kind order.paid --wait");
+
+    assertThat(user.ok("subscriptions ls events -o json").each("name")).containsExactly("mailed");
+    user.ok("subscriptions rm events mailed");
+    assertThat(user.ok("replay events --to mailed --since 1h").err()).contains("copied 2 items");
+    assertThat(user.ok("subscriptions ls events -o json").json()).isEmpty();
+  }
+
+  @Test
   void printsTheTablesOfAnOutbox() {
     assertThat(user.ok("outbox ddl postgres --table shop.Jobs").out())
         .contains("CREATE TABLE \"shop\".\"Jobs\" (", "CREATE TABLE \"shop\".\"Jobs_state\" (");

@@ -1,0 +1,101 @@
+package io.querator.cli.item;
+
+import io.querator.cli.ExitStatus;
+import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.shell.Column;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Listing;
+import io.querator.cli.shell.Shell;
+import io.querator.cli.shell.Words;
+import io.querator.cli.text.NumberArgument;
+import io.querator.client.GoDuration;
+import io.querator.client.message.FoundItem;
+import io.querator.client.message.StorageItem;
+import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.client.message.StorageItemsSearchResponse;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `querator history`.
+@Command(
+    name = "history",
+    description = "list the completed and dead items that a queue keeps",
+    footer = {"%nExample:", "  querator history invoices --reference order-17 --since 7d"})
+public final class HistoryCommand extends NodeCommand {
+  private static final List<Column<StorageItem>> COLUMNS =
+      List.of(
+          Column.fixed("ID", StorageItem::getOrigin),
+          Column.fixed("STATE", HistoryCommand::state),
+          Column.number("ATTEMPTS", StorageItem::getAttempts),
+          Column.number("ENDED", item -> Words.time(item.getEndedAt())),
+          Column.text("KIND", StorageItem::getKind),
+          Column.text("REFERENCE", StorageItem::getReference),
+          Column.text("ERROR", item -> Words.firstLine(item.getError())));
+
+  @Parameters(index = "0", paramLabel = "QUEUE")
+  private String queue = "";
+
+  @Option(
+      names = "--kind",
+      paramLabel = "TEXT",
+      description = "only items whose kind contains this")
+  private String kind = "";
+
+  @Option(
+      names = "--reference",
+      paramLabel = "TEXT",
+      description = "only items whose reference contains this")
+  private String reference = "";
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "only items that ended at most this long ago")
+  private @Nullable Duration since;
+
+  @Option(
+      names = {"-n", "--limit"},
+      paramLabel = "N",
+      description = "the maximum number of items; 0 lists all; default: 100")
+  private int limit = 100;
+
+  public HistoryCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  public Integer call() {
+    long most =
+        NumberArgument.within("--limit", limit, 0, Integer.MAX_VALUE) == 0 ? Long.MAX_VALUE : limit;
+    Listing<StorageItem> listing =
+        new Listing<>(output(), COLUMNS, item -> Json.of(item).put("state", state(item)));
+    StorageItemsSearchRequest.Builder search =
+        StorageItemsSearchRequest.newBuilder()
+            .setQueueName(queue)
+            .setState("kept")
+            .setKind(kind)
+            .setReference(reference)
+            .setNewerThan(since == null ? "" : GoDuration.format(since));
+    boolean more;
+    do {
+      StorageItemsSearchResponse page = client().searchItems(search.build());
+      long room = most - listing.rows();
+      listing.add(page.getItemsList().stream().map(FoundItem::getItem).limit(room).toList());
+      search.setFrom(page.getNext());
+      more = !page.getNext().isEmpty() || page.getItemsCount() > room;
+    } while (more && listing.rows() < most);
+    listing.end("there are no such items");
+    if (more) {
+      output().note("there may be more than these " + limit + "; --limit 0 lists all");
+    }
+    return ExitStatus.OK;
+  }
+
+  private static String state(StorageItem item) {
+    return item.getDeadReason().isEmpty() ? "completed" : "dead";
+  }
+}
