@@ -27,6 +27,27 @@ final class FakeQueueTest {
   }
 
   @Test
+  void runsASplitAndKeepsItsResultAndFollowUps() {
+    Worker.Builder worker =
+        Worker.builder(client, "q")
+            .handle("part", Integer.class, item -> item.setResult(item.payload() * 2))
+            .handle("sum", Integer.class, item -> {
+              if (item.step() == 0) {
+                item.split(List.of(NewItem.json(1).kind("part"), NewItem.json(2).kind("part")));
+              } else {
+                item.setResult(item.parts().stream().mapToInt(part -> part.result(Integer.class)).sum());
+                item.then(NewItem.json("done").queue("mail"));
+              }
+            });
+    String id = queue.produce(NewItem.json(0).kind("sum")).id();
+
+    queue.drain(worker.build());
+
+    assertThat(queue.result(id, Integer.class)).contains(6);
+    assertThat(queue.queue("mail").payloads(String.class)).containsExactly("done");
+  }
+
+  @Test
   void recordsWhatIsProducedOnceForAKey() {
     Mail mail = new Mail("ada", Instant.EPOCH);
 
