@@ -40,9 +40,7 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
 
   /// Checks the permissions and quotas for the follow-ups of a complete. The node that has received
   /// the call does this, because an owner does not know the caller.
-  ///
-  /// @param completed how many items the call completes
-  void authorizeDone(String queue, List<QueueDone> done, int completed, RequestContext context) {
+  void authorizeDone(String queue, List<QueueDone> done, RequestContext context) {
     if (done.isEmpty() || !context.access().isCheckedHere()) {
       return;
     }
@@ -50,7 +48,8 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
     checkCount("then", done.stream().mapToInt(QueueDone::getThenCount).sum());
     Targets targets = new Targets("then", from, context.access());
     forEach(done, (one, _) -> one.getThenList().forEach(targets::authorize));
-    targets.checkQuotas(completed);
+    // Other listed items do not count, because their leases may be lost.
+    targets.checkQuotas((int) done.stream().filter(one -> one.getThenCount() > 0).count());
   }
 
   /// Like [#authorizeDone], for the parts of a split.

@@ -79,11 +79,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
   @Override
   public QueueLeaseResponse handle(QueueNextRequest request, RequestContext context) {
     ServedQueue queue = check(request, context);
-    followUps.authorizeDone(
-        queue.name(),
-        request.getDoneList(),
-        request.getIdsCount() + request.getDoneCount(),
-        context);
+    followUps.authorizeDone(queue.name(), request.getDoneList(), context);
     QueueLeaseResponse got = endItems(queue, request, context);
     return got.getItemsCount() > 0 ? got : wait(queue, request, context, got, context.listed() > 0);
   }

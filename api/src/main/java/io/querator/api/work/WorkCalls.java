@@ -76,8 +76,7 @@ public final class WorkCalls {
         Call.QUEUE_COMPLETE,
         COMPLETE,
         (request, context) ->
-            followUps.authorizeDone(
-                request.getQueueName(), request.getDoneList(), context.listed(), context),
+            followUps.authorizeDone(request.getQueueName(), request.getDoneList(), context),
         new CompleteHandler(queues, deadlines, refusedIds, followUps));
     onOwner.add(
         Call.QUEUE_SPLIT,

@@ -223,10 +223,37 @@ class ContractIT {
       }
       described.removeAll(met);
       described.removeIf(one -> TROUBLE.contains(one.text()) || ELSEWHERE.contains(one.text()));
+      described.removeIf(one -> OF_CHAINS.contains(one.text()));
       assertThat(undescribed).as(rules.call().path()).isEmpty();
       assertThat(described).as(rules.call().path()).isEmpty();
     }
   }
+
+  /// Messages about results, follow-ups and topics, which have no rows. See [ChainsIT].
+  private static final List<String> OF_CHAINS =
+      List.of(
+          "queue_name is invalid; an item can name its queue only in 'then' and 'parts'",
+          "queue is a topic; subscribe a queue to '<q>'",
+          "done cannot be used; a node of the cluster is too old",
+          "done is invalid; '<id>' is listed twice",
+          "result is invalid; cannot be greater than '65536' bytes",
+          "result is invalid; cannot contain a NUL character",
+          "then is invalid; max_items is 10000 but received <n>",
+          "then is invalid; no such queue named '<q>'",
+          "then queue name is invalid; cannot be greater than '512' bytes",
+          "then queue name is invalid; cannot contain a NUL character",
+          "done is invalid; cannot be given with 'follow'",
+          "progress is invalid; cannot be greater than '256' bytes",
+          "progress is invalid; cannot contain a NUL character",
+          "keep and topic cannot be used; a node of the cluster is too old",
+          "keep is invalid; <go text> - expected format: 30s, 5m or 24h",
+          "keep is invalid; cannot be negative",
+          "keep is invalid; maximum is '87600h0m0s' but '<d>' was requested",
+          "keep is invalid; a topic keeps its items for at least '1m'",
+          "flow is invalid; a topic has no flow control, set it on the queues that subscribe",
+          "dead_queue is invalid; '<q>' is a topic",
+          "keep is invalid; delete the subscriptions of the queue first",
+          "namespace quota exceeded; '<n>' allows <limit> items, try again later");
 
   /// What depends on more than one request, or on the transport.
   private static final List<String> ELSEWHERE =
