@@ -13,7 +13,7 @@ def consume(item: Item[int]) -> None:
 
 
 with Client() as client:
-    client.put_queue("events", topic=True, keep=timedelta(days=30))
+    client.create_queue("events", topic=True, keep=timedelta(days=30))
     for name in ("billing", "notices", "search"):
         client.put_queue(name)
     client.subscribe("events", to="billing", kinds=["order.paid"])

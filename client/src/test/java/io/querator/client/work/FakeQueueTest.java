@@ -31,14 +31,18 @@ final class FakeQueueTest {
     Worker.Builder worker =
         Worker.builder(client, "q")
             .handle("part", Integer.class, item -> item.setResult(item.payload() * 2))
-            .handle("sum", Integer.class, item -> {
-              if (item.step() == 0) {
-                item.split(List.of(NewItem.json(1).kind("part"), NewItem.json(2).kind("part")));
-              } else {
-                item.setResult(item.parts().stream().mapToInt(part -> part.result(Integer.class)).sum());
-                item.then(NewItem.json("done").queue("mail"));
-              }
-            });
+            .handle(
+                "sum",
+                Integer.class,
+                item -> {
+                  if (item.step() == 0) {
+                    item.split(List.of(NewItem.json(1).kind("part"), NewItem.json(2).kind("part")));
+                  } else {
+                    item.setResult(
+                        item.parts().stream().mapToInt(part -> part.result(Integer.class)).sum());
+                    item.then(NewItem.json("done").queue("mail"));
+                  }
+                });
     String id = queue.produce(NewItem.json(0).kind("sum")).id();
 
     queue.drain(worker.build());

@@ -13,13 +13,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs the Java programs in `examples/workflows` as they are.
 final class WorkflowExamplesIT {
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"Report.java | \\d/4\\s+/reports/2026.pdf", "Video.java | holiday: 1000 segments, 0.ts to 999.ts"})
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Report.java | \\d/4\\s+/reports/2026.pdf",
+        "Video.java | holiday: 1000 segments, 0.ts to 999.ts"
+      })
   void printsTheResult(String file, String printed, @TempDir Path folder) throws Exception {
     Path output = folder.resolve("output");
     try (LocalNode server = LocalNode.start(Nodes.command(folder))) {
       ProcessBuilder builder =
-          new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Path.of("../../examples/workflows").resolve(file).toString())
-              .redirectErrorStream(true).redirectOutput(output.toFile());
+          new ProcessBuilder(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  Path.of("../../examples/workflows").resolve(file).toString())
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile());
       builder.environment().put("QUERATOR_URL", server.uri().toString());
       Process program = builder.start();
       try {

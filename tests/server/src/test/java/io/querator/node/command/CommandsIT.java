@@ -87,7 +87,8 @@ final class CommandsIT {
     user.ok("work videos -n 1 --split segments --result -- printenv QUERATOR_ITEM_PARTS_OK");
 
     assertThat(user.ok("wait videos " + id).out()).isEqualTo("true\n");
-    assertThat(user.ok("history videos --reference holi -o json").each("origin")).containsExactly(id);
+    assertThat(user.ok("history videos --reference holi -o json").each("origin"))
+        .containsExactly(id);
     user.ok("produce videos again");
     user.ok("work videos -e --then uploads -- cat");
     assertThat(user.items("uploads", "utf8")).containsExactly("again");

@@ -1,7 +1,5 @@
 package io.querator.node.contract;
 
-import io.querator.client.message.QueueCompleteRequest;
-import io.querator.client.message.QueueDone;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +14,8 @@ import io.querator.client.Call;
 import io.querator.client.MessageId;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.NamespaceInfo;
+import io.querator.client.message.QueueCompleteRequest;
+import io.querator.client.message.QueueDone;
 import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueuePauseRequest;
@@ -231,7 +231,13 @@ class DashboardIT {
     TestQueue copies = server.queue();
     queue.produce("a");
     String id = queue.leaseOne().getId();
-    server.client().complete(QueueCompleteRequest.newBuilder().setQueueName(queue.name()).addDone(QueueDone.newBuilder().setId(id).setResult(MARKUP)).build());
+    server
+        .client()
+        .complete(
+            QueueCompleteRequest.newBuilder()
+                .setQueueName(queue.name())
+                .addDone(QueueDone.newBuilder().setId(id).setResult(MARKUP))
+                .build());
 
     tab.open(hash(queue, id));
     tab.awaitText("Result");
