@@ -45,7 +45,10 @@ final class FakeQueueTest {
                 });
     String id = queue.produce(NewItem.json(0).kind("sum")).id();
 
-    queue.drain(worker.build());
+    Worker built = worker.build();
+    assertThat(queue.drain(built)).as("the split").hasSize(1);
+    assertThat(queue.drain(built)).as("the parts").hasSize(2);
+    assertThat(queue.drain(built)).as("the join").hasSize(1);
 
     assertThat(queue.result(id, Integer.class)).contains(6);
     assertThat(queue.queue("mail").payloads(String.class)).containsExactly("done");
