@@ -27,9 +27,9 @@ public record DeleteItemsHandler(QueueLookup queues, Deadlines deadlines, ItemFi
       throw Refusals.invalid("ids is invalid; cannot be empty");
     }
     List<ItemId> ids = request.getIdsList().stream().map(ItemSearches::id).toList();
-    if (context.optedIn()) {
-      // Only clients that opt in get the search for moved items. Other clients expect that unknown
-      // ids are cheap.
+    if (context.optedIn() || queue.settings().keeping().keeps()) {
+      // Other clients of other queues expect that unknown ids are cheap, so they get no search for
+      // moved items.
       long deadline = deadlines.of(context, ItemSearches.TIMEOUT);
       ItemSearches.value(slot.index(), finder.delete(queue, slot, ids, deadline), ADVICE);
     } else {
