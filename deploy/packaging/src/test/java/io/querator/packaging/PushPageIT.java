@@ -58,8 +58,8 @@ final class PushPageIT {
       String explain = reader.take();
       shell.eventually(() ->
           assertThat(shell.run(explain + " || true"))
-              .contains("globex (127.0.0.1:" + customers + ")", "HTTP 503: down for maintenance")
-              .doesNotContain("acme (127"));
+              .contains("'globex' (127.0.0.1:" + customers + ")", "HTTP 503: down for maintenance")
+              .doesNotContain("'acme' (127"));
 
       reader.typeThrough("curl ");
       reader.awaitOutput("resizing dog.jpg");
