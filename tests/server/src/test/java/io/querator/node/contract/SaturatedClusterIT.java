@@ -40,11 +40,12 @@ class SaturatedClusterIT {
   private static final Path LOG = Path.of("target", "saturated-cluster.log");
 
   /// Unlike the nodes of other tests, these use the launcher's collector, both compilers and the
-  /// start-up cache's profiles.
+  /// start-up cache's profiles, as in `bin/run-java`.
   private static final Map<String, String> AS_IN_PRODUCTION =
       Map.of(
           "_JAVA_OPTIONS",
-          "-Xmx1g -XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -XX:+AOTReplayTraining");
+          "-Xmx1g -XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -XX:+AOTReplayTraining"
+              + " -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1");
 
   @Test
   void servesEveryPartitionWithinFourSeconds() throws IOException, InterruptedException {
