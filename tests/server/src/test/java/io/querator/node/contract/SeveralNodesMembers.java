@@ -87,8 +87,17 @@ abstract class SeveralNodesMembers extends SeveralNodes {
     TestQueue queue = queue("a");
     cluster.node("d").signal("CONT");
 
-    on("d", queue).produce("through a node that has not heard of it");
+    // If d was evicted meanwhile, it answers 454 for a partition that it has lost. It must never
+    // answer that the queue does not exist.
+    var request = queue.produceRequest("through a node that has not heard of it");
+    Answer answer =
+        await()
+            .atMost(PATIENCE)
+            .until(
+                () -> cluster.api("d").send(Call.QUEUE_PRODUCE, request),
+                sent -> sent.status() != 454);
 
+    assertThat(answer.status()).isEqualTo(200);
     assertThat(on("a", queue).lease(1).getItemsCount()).isEqualTo(1);
     kill("d");
   }
