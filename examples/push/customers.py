@@ -14,5 +14,5 @@ def handler(event, context):
         message = webhook.verify(event["body"], event["headers"])
     except WebhookVerificationError:
         return {"statusCode": 401, "body": "the signature is invalid"}
-    print("acme received", message["type"], message["data"]["order"], flush=True)
+    print(f"acme received {message['type']} {message['data']['order']}", flush=True)
     return {"statusCode": 200, "body": "thanks"}

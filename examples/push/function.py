@@ -14,5 +14,5 @@ def handler(event, context):
         return {"statusCode": 401, "body": "the signature is invalid"}
     if "image" not in job:
         return {"statusCode": 422, "body": "the job has no image"}
-    print("resizing", job["image"], flush=True)
+    print(f"resizing {job['image']}", flush=True)
     return {"statusCode": 200, "body": f"thumbnails/{job['image']}"}

@@ -576,7 +576,7 @@ final class PushIT {
         queue.produce(
             IntStream.range(0, 20).mapToObj(i -> item(i + "x".repeat(i < 15 ? 1 : 400_000))));
       }
-      receiver.awaitRequests(3);
+      await().until(() -> running.get() == 3);
       answers.release(40);
       both.forEach(PushQueue::awaitEmpty);
       assertThat(most).hasValue(3);
