@@ -13,7 +13,7 @@ public class Report {
   static void report(Item<Integer> item) throws InterruptedException {
     for (int quarter = 1; quarter <= 4; quarter++) {
       item.progress(quarter + "/4");
-      Thread.sleep(300);
+      Thread.sleep(1000);
     }
     item.setResult("/reports/" + item.payload() + ".pdf");
   }

@@ -7,7 +7,7 @@ await client.putQueue("js-reports", { keepMs: 24 * 3_600_000 });
 const worker = new Worker("js-reports", async (item) => {
   for (const quarter of [1, 2, 3, 4]) {
     item.progress(`${quarter}/4`);
-    await sleep(300);
+    await sleep(1000);
   }
   return new Done({ url: `/reports/${item.payload}.pdf` });
 });

@@ -6,7 +6,7 @@ from querator import Client, Done, Item, Worker
 def report(item: Item[int]) -> Done:
     for quarter in range(1, 5):
         item.progress(f"{quarter}/4")
-        item.sleep(0.3)
+        item.sleep(1)
     return Done({"url": f"/reports/{item.payload}.pdf"})
 
 
