@@ -10,13 +10,13 @@ const consumer = Consumer.create({
   sqs,
   queueUrl,
   visibilityTimeout: 60,
-  heartbeatInterval: 1,
+  heartbeatInterval: 4,
   terminateVisibilityTimeout: true, // A message that fails is visible again at once.
   messageSystemAttributeNames: ["ApproximateReceiveCount"],
   async handleMessage(message) {
     const attempt = message.Attributes?.ApproximateReceiveCount;
     if (attempt === "1") throw new Error("the database is busy");
-    await setTimeout(2500); // Stands in for long work, during which heartbeats extend the visibility timeout.
+    await setTimeout(6000); // Stands in for long work, during which heartbeats extend the visibility timeout.
     console.log(`made the report for ${message.Body} at attempt ${attempt}`);
     return message;
   },
