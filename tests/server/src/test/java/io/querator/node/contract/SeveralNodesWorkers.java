@@ -70,6 +70,7 @@ abstract class SeveralNodesWorkers extends SeveralNodes {
   @Test
   void findsAndFollowsAnItemWithExactLeasesThroughAnyNode() {
     TestQueue queue = queue("a");
+    cluster.awaitServing(queue, PARTITIONS);
     queue.produce(AttributesIT.fifo("a", "key"));
     List<QueueLeaseResponse> leases = new ArrayList<>();
 
