@@ -49,6 +49,7 @@ class RepetitionTest {
           "/v1/queue.release",
           "/v1/queue.redrive",
           "/v1/schedules.run",
+          "/v1/push.put",
           "/v1/queues.delete",
           "/v1/storage/items.import",
           "/v1/namespaces.delete",
