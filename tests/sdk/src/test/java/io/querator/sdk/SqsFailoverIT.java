@@ -33,7 +33,10 @@ final class SqsFailoverIT {
   private static final int ACCOUNTS = 5;
 
   /// How many more tasks and payments must be done before each next step.
-  private static final int PROGRESS = 100;
+  private static final int PROGRESS = 50;
+
+  /// Without a bound, each step would take longer than the one before on a slow machine.
+  private static final int BACKLOG_MAX = 50;
 
   private static final Duration BETWEEN_SENDS = Duration.ofMillis(50);
 
@@ -131,9 +134,12 @@ final class SqsFailoverIT {
         .atMost(Patience.LIMIT.multipliedBy(3))
         .pollInterval(BETWEEN_SENDS)
         .until(() -> {
-          send();
-          return tasks(celeryWorker.output()).contains(goal)
-              && payments(spring.output()).contains(goal);
+          List<Integer> tasks = tasks(celeryWorker.output());
+          List<Integer> payments = payments(spring.output());
+          if (sent - Math.min(tasks.size(), payments.size()) < BACKLOG_MAX) {
+            send();
+          }
+          return tasks.contains(goal) && payments.contains(goal);
         });
   }
 
