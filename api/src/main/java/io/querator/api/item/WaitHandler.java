@@ -38,13 +38,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
 /// Handles `queue.wait`.
 ///
 /// The node that receives the call asks the owner of the item's partition for up to [#SLICE] at a
 /// time, so that the call follows a failover. The owner reads the item once, and again only when
 /// the partition loop reports a change.
-import java.util.concurrent.locks.LockSupport;
-
 final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   private static final Duration SLICE = Duration.ofSeconds(20);
 

@@ -1,8 +1,6 @@
 package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
-/// What a handler has set on its [Item]: a result and follow-ups, or a split, and its progress.
-/// Thread-safe.
 
 import io.opentelemetry.context.Context;
 import io.querator.client.GoDuration;
@@ -16,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// What a handler has set on its [Item]: a result and follow-ups, or a split, and its progress.
+/// Thread-safe.
 final class Outputs {
   private final List<QueueProduceItem> items = new ArrayList<>();
   private String result = "";

@@ -1,10 +1,6 @@
 package io.querator.client.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/// The parts of an item's last split. Iterating reads the parts that have ended from the node, page
-/// by page and in the order of the split.
-///
-/// If the split's timeout has passed, [#completed] and [#failed] add up to less than [#total].
 
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueuePartCounts;
@@ -17,6 +13,10 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+/// The parts of an item's last split. Iterating reads the parts that have ended from the node, page
+/// by page and in the order of the split.
+///
+/// If the split's timeout has passed, [#completed] and [#failed] add up to less than [#total].
 public final class Parts implements Iterable<Parts.Part> {
   private final QueuePartCounts counts;
   private final IntFunction<List<QueuePart>> pages;

@@ -1,13 +1,6 @@
 package io.querator.client.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/// Waits for the results of items in a queue that has `keep`. Thread-safe.
-///
-/// ```java
-/// Produced job = reports.produce(NewItem.json(new Year(2026)));
-/// Report report = new Results(client, "reports").await(job.id(), Report.class,
-// Duration.ofMinutes(5));
-/// ```
 
 import io.querator.client.GoDuration;
 import io.querator.client.QueratorClient;
@@ -18,6 +11,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
+/// Waits for the results of items in a queue that has `keep`. Thread-safe.
+///
+/// ```java
+/// Produced job = reports.produce(NewItem.json(new Year(2026)));
+/// Results results = new Results(client, "reports");
+/// Report report = results.await(job.id(), Report.class, Duration.ofMinutes(5));
+/// ```
 public final class Results {
   private static final Duration CALL_MAX = Duration.ofSeconds(30);
   private static final Duration CALL_MIN = Duration.ofSeconds(1);

@@ -1,15 +1,6 @@
 package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
-/// Adds kept items, follow-ups and joins to a turn. Owned by the partition loop; lives for one
-/// turn.
-///
-/// The loop does not cache the first ids of items, or whether they are parts. So [ItemMoves] only
-/// reports which items leave their positions, and [#finish] reads the `extra` of all of them in one
-/// query and writes the consequences. For example, when a part is completed in a queue with `keep`,
-/// its row moves among the kept rows, and a report for its parent is inserted in the same commit.
-///
-/// In a partition that has never used these features, nothing is recorded or read.
 
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
@@ -34,6 +25,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// Adds kept items, follow-ups and joins to a turn. Owned by the partition loop; lives for one
+/// turn.
+///
+/// The loop does not cache the first ids of items, or whether they are parts. So [ItemMoves] only
+/// reports which items leave their positions, and [#finish] reads the `extra` of all of them in one
+/// query and writes the consequences. For example, when a part is completed in a queue with `keep`,
+/// its row moves among the kept rows, and a report for its parent is inserted in the same commit.
+///
+/// In a partition that has never used these features, nothing is recorded or read.
 public final class ChainTurn {
   private static final int EXTRAS_MAX = 1_000;
 

@@ -1,7 +1,6 @@
 package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
-/// An item that leaves its position in the current turn, because it moves, ends or is deleted.
 
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -10,6 +9,7 @@ import io.querator.storage.item.Move;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// An item that leaves its position in the current turn, because it moves, ends or is deleted.
 final class Departure {
   /// The row as it was before the turn, or as the turn has inserted it.
   final ItemHead head;

@@ -1,8 +1,6 @@
 package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
-/// Writes what follows from the [Departure]s of a turn: the history and location of each item, its
-/// kept row, its follow-ups or parts, and the report to its parent. Owned by the partition loop.
 
 import io.querator.queue.ItemId;
 import io.querator.queue.memory.PartitionMemory;
@@ -25,6 +23,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// Writes what follows from the [Departure]s of a turn: the history and location of each item, its
+/// kept row, its follow-ups or parts, and the report to its parent. Owned by the partition loop.
 final class DepartureEffects {
   private static final int FAILURE_CHARACTERS_MAX = 500;
 

@@ -1,9 +1,6 @@
 package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
-/// An item that a complete or a split sends to a queue.
-///
-/// @param anchor the key of that queue's partition 0
 
 import io.querator.queue.Command;
 import io.querator.queue.flow.dedup.Unique;
@@ -16,6 +13,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
+/// An item that a complete or a split sends to a queue.
+///
+/// @param anchor the key of that queue's partition 0
 public record FollowUp(TransferTarget target, PartitionKey anchor, Command.NewItem item) {
   static long bytes(List<FollowUp> items) {
     return items.stream().mapToLong(one -> one.item.content().sizeBytes()).sum();

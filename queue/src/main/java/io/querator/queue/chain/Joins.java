@@ -1,7 +1,6 @@
 package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
-/// The [JoinRecord]s that one turn reads and changes. Each is written once, at the end.
 
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.item.ItemChain;
@@ -20,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// The [JoinRecord]s that one turn reads and changes. Each is written once, at the end.
 final class Joins {
   private final ChainReader reader;
   private final Set<KeyHash> asked = new HashSet<>();

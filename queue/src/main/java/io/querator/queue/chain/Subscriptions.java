@@ -1,11 +1,6 @@
 package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
-/// Copies a partition's kept items for the queue's subscriptions. Owned by the partition loop.
-///
-/// Each subscription has a cursor. One turn writes a page of copies as outgoing rows together with
-/// the cursor's new place, so every item is copied once. The next page follows when the last copy
-/// has been delivered. A target that is unavailable therefore costs one page of rows.
 
 import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.PartitionMemory;
@@ -38,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Copies a partition's kept items for the queue's subscriptions. Owned by the partition loop.
+///
+/// Each subscription has a cursor. One turn writes a page of copies as outgoing rows together with
+/// the cursor's new place, so every item is copied once. The next page follows when the last copy
+/// has been delivered. A target that is unavailable therefore costs one page of rows.
 final class Subscriptions {
   /// MySQL does not count results towards the size of a page, so the number of rows limits it too.
   private static final PageLimit PAGE = new PageLimit(500, 4 << 20);

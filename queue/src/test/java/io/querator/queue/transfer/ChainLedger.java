@@ -3,8 +3,6 @@ package io.querator.queue.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-/// What the workers of a [ChainHistory] have asked for, and what the store has committed. Every
-/// payload, result and memo is a unique name.
 
 import io.querator.queue.ItemId;
 import io.querator.storage.Batch;
@@ -21,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+/// What the workers of a [ChainHistory] have asked for, and what the store has committed. Every
+/// payload, result and memo is a unique name.
 final class ChainLedger {
   /// Whether a call has taken effect, as far as its caller knows.
   enum Effect {

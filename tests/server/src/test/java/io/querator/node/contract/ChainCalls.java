@@ -1,7 +1,6 @@
 package io.querator.node.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// The calls of the tests about results, follow-ups, joins and subscriptions, through one client.
 
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueCompleteRequest;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
+/// The calls of the tests about results, follow-ups, joins and subscriptions, through one client.
 record ChainCalls(QueratorClient client) {
   /// A leased item.
   record Leased(String queue, int partition, QueueLeaseItem item) {
