@@ -65,7 +65,9 @@ public final class QueueList {
           "late",
           "items wait long",
           "held_back",
-          "held back");
+          "held back",
+          "behind",
+          "subscription behind");
 
   private QueueList() {}
 

@@ -97,7 +97,7 @@ record Notice(Severity severity, String title, String advice, String cause) {
           new Notice(
               Severity.WARNING,
               "A subscription of " + name + " is behind",
-              "Check that its queue accepts items, or raise keep before items are missed.");
+              "Check that its queue accepts items, or keep items for longer.");
       case "paused" ->
           new Notice(
               Severity.WARNING,
