@@ -19,7 +19,7 @@ final class ItemView {
 
   /// The years separate the ranges of `due_at`, see [io.querator.storage.item.ItemHead#state]:
   /// subqueues start in 148108 and end before 276000, and redriven rows are due in 294247. The
-  /// number of seconds is [io.querator.storage.item.ChainRows#MIN].
+  /// interval is [io.querator.storage.item.ChainRows#MIN], which a `double` cannot hold exactly.
   private static final String SQL =
       """
       SELECT pg_advisory_xact_lock(hashtextextended('querator view ${s}', 0));
@@ -37,7 +37,8 @@ final class ItemView {
                 WHEN due_at = 'infinity' THEN 'dead'
                 WHEN due_at > '290000-01-01' THEN 'redriven'
                 WHEN fields #> '{chain,ending}' IS NOT NULL THEN 'kept'
-                WHEN due_at > to_timestamp(7493989779944) THEN 'internal'
+                WHEN due_at >= timestamptz 'epoch' + interval '2081663827 hours 2744.505344 seconds'
+                  THEN 'internal'
                 WHEN due_at < '100000-01-01' AND attempts > 0 THEN 'retrying'
                 WHEN due_at < '100000-01-01' THEN 'scheduled'
                 ELSE 'queued' END,
