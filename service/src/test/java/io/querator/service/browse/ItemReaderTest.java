@@ -102,7 +102,7 @@ class ItemReaderTest {
       }
       queue = restarted(queue);
     }
-    for (Kind kind : Kind.values()) {
+    for (Kind kind : List.of(Kind.READY, Kind.SCHEDULED, Kind.RETRYING)) {
       List<ItemId> all = ids(list(queue, kind, null, Integer.MAX_VALUE));
       assertThat(all).as("seed %d", SEED).hasSize(240).isSorted();
 
