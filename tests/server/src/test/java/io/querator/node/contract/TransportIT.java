@@ -337,8 +337,9 @@ class TransportIT {
       assertKnown(call, "{'%s':null}", field.getJsonName());
       assertKnown(call, "{'%s':null}", field.getName());
       assertOnce(call, "{'%s':null,'%s':null}", field);
-      // in JSON a timestamp is a text
+      // In JSON, a timestamp is a string and a map is an object.
       if (field.isRepeated()
+          && !field.isMapField()
           && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
           && !field.getMessageType().equals(Timestamp.getDescriptor())) {
         for (FieldDescriptor inner : field.getMessageType().getFields()) {
