@@ -15,7 +15,6 @@ import io.querator.queue.inspect.ItemLocation;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.inspect.Lineup;
 import io.querator.queue.memory.LowWaterMarks;
-import io.querator.queue.memory.Trail;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.waiting.LeaseAnswer;

@@ -5,7 +5,6 @@ import io.querator.queue.Command.Extended;
 import io.querator.queue.ItemId;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.memory.Trail;
 import io.querator.storage.item.ItemHead;
 import java.util.ArrayList;
 import java.util.HashMap;
