@@ -7,8 +7,9 @@ import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -71,23 +72,66 @@ record HeadPages(PartitionStore store, Opened opened) {
 
   /// Returns the rows of `range` in the order of their positions, starting at `from`.
   ///
-  /// The index provides that order only within one subqueue. If the range covers several subqueues
-  /// and has few rows, they are sorted in memory. If it has many rows, all not-ready rows are
-  /// scanned and filtered.
+  /// The index provides that order only within one subqueue. For a wider range, see [Sorted].
   Source byPosition(DueRange range, long from) {
     long first = range.after().dueAt();
     if (first == range.until()) {
       return byDue(new DueRange(new Due(first, Math.max(from, Long.MIN_VALUE + 1) - 1), first));
     }
-    List<ItemHead> few = byDue(range).next();
-    if (few.size() < ROWS) {
-      return paged(_ ->
-          few.stream()
-              .filter(head -> head.position() >= from)
-              .sorted(Comparator.comparingLong(ItemHead::position))
-              .toList());
+    return new Sorted(this, range, from);
+  }
+
+  /// Finds each page in two ways, which take turns until one of them has it. Reading the whole
+  /// range from the index is faster if the range has few rows. Scanning all not-ready rows is
+  /// faster if few of them are outside the range, which is not the case in a queue with many kept
+  /// items.
+  private static final class Sorted implements Source {
+    /// The scan returns a page as soon as it has found so many rows.
+    private static final int SCANNED_MIN = 100;
+
+    private final HeadPages pages;
+    private final DueRange range;
+    private PositionRange rest;
+
+    private Sorted(HeadPages pages, DueRange range, long from) {
+      this.pages = pages;
+      this.range = range;
+      rest = new PositionRange(from, -1);
     }
-    return byPosition(new PositionRange(from, -1)).where(range::covers);
+
+    @Override
+    public List<ItemHead> next() {
+      if (rest.isEmpty()) {
+        return List.of();
+      }
+      Source index = pages.byDue(range);
+      Source scan = pages.byPosition(rest);
+      TreeMap<Long, ItemHead> lowest = new TreeMap<>();
+      List<ItemHead> scanned = new ArrayList<>();
+      while (true) {
+        List<ItemHead> rows = index.next();
+        rows.stream()
+            .filter(head -> rest.contains(head.position()))
+            .forEach(head -> lowest.put(head.position(), head));
+        while (lowest.size() > ROWS) {
+          lowest.pollLastEntry();
+        }
+        if (rows.size() < ROWS) {
+          continueAfter(lowest.size() < ROWS ? rest.to() : lowest.lastKey());
+          return List.copyOf(lowest.values());
+        }
+        rows = scan.next();
+        rows.stream().filter(range::covers).forEach(scanned::add);
+        if (rows.size() < ROWS || scanned.size() >= SCANNED_MIN) {
+          continueAfter(rows.size() < ROWS ? rest.to() : rows.getLast().position());
+          return scanned;
+        }
+      }
+    }
+
+    private void continueAfter(long position) {
+      rest = new PositionRange(position + 1, rest.to());
+    }
   }
 
   /// @param read returns the page after the given row, or the first page for null. A page that is
