@@ -8,6 +8,7 @@ import io.querator.queue.Partition;
 import io.querator.queue.chain.ChainReader;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public record ItemTracker(ItemReader items) {
       return ItemReader.failed(queue.call(slot, new Command.Describe(new long[0]), deadline));
     }
     ChainReader reader = new ChainReader(partition.store(), partition.opened());
-    Optional<Watched> kept = watches ? kept(reader, slot, id) : Optional.empty();
+    Optional<Watched> kept = watches ? kept(reader, queue, slot, id, deadline) : Optional.empty();
     List<ItemId> candidates = List.of(id);
     // The item can move between two reads, so the search ends only when its locations stay the
     // same.
@@ -63,21 +64,33 @@ public record ItemTracker(ItemReader items) {
               .map(at -> ItemId.of(slot.key(), at.placedAt(), at.position()))
               .toList();
       unchanged = next.isEmpty() || next.equals(candidates) ? unchanged + 1 : 0;
-      kept = unchanged == 0 ? Optional.empty() : kept(reader, slot, id);
+      kept = unchanged == 0 ? Optional.empty() : kept(reader, queue, slot, id, deadline);
       candidates = next;
     }
     return new Done<>(kept);
   }
 
-  private static Optional<Watched> kept(ChainReader reader, PartitionSlot slot, ItemId id) {
+  private static Optional<Watched> kept(
+      ChainReader reader, ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
     Optional<StoredItem> row = reader.kept(id);
-    if (row.isPresent()) {
+    if (row.isPresent() && !isConfirmed(row.get(), reader, queue, slot, deadline)) {
       reader.store().confirmWrites();
     }
     return row.map(item ->
         new Watched(
             new ListedItem(ItemId.of(slot.key(), item.head()), item, null, null, null),
             new CompletableFuture<>()));
+  }
+
+  /// Whether a row that was just read is known to be durable, without the extra commit of
+  /// [io.querator.storage.PartitionStore#confirmWrites]. The partition loop responds only after its
+  /// earlier commits are confirmed. That proves nothing about a row of a newer owner, or after the
+  /// database has failed over.
+  private static boolean isConfirmed(
+      StoredItem row, ChainReader reader, ServedQueue queue, PartitionSlot slot, long deadline) {
+    return Position.epoch(row.position()).compareTo(reader.opened().epoch()) <= 0
+        && queue.call(slot, new Command.Describe(new long[0]), deadline) instanceof Done<?>
+        && reader.store().server().equals(reader.opened().server());
   }
 
   private Outcome<Optional<Watched>> at(

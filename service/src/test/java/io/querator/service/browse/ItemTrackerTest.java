@@ -1,0 +1,125 @@
+package io.querator.service.browse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.Command.Complete;
+import io.querator.queue.ItemId;
+import io.querator.queue.Outcome;
+import io.querator.service.ServedQueue;
+import io.querator.service.Storage;
+import io.querator.service.TestService;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Batch;
+import io.querator.storage.Micros;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.catalog.KeepRule;
+import io.querator.storage.memory.MemoryCatalogue;
+import io.querator.storage.memory.MemoryPartitionStore;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// A kept item must not be reported before its commit is durable.
+@Timeout(120)
+class ItemTrackerTest {
+  private final MemoryPartitionStore store = new MemoryPartitionStore(InstantSource.system());
+
+  /// Completes when the commit that keeps the item can be read.
+  private final CompletableFuture<Boolean> visible = new CompletableFuture<>();
+
+  /// That commit returns when this completes, as if it waited for a standby.
+  private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+
+  /// The calls of `confirmWrites` while an item is read.
+  private final AtomicInteger barriers = new AtomicInteger();
+
+  private final TestService service =
+      new TestService(List.of(new Storage("s", watchedStore(), 1)), new MemoryCatalogue())
+          .started();
+
+  @AfterEach
+  void close() {
+    confirmed.complete(true);
+    service.close();
+  }
+
+  @Test
+  void needsNoExtraCommitAfterTheLoopHasConfirmedItsOwn() {
+    confirmed.complete(true);
+    ServedQueue queue = keepingQueue();
+    ItemId id = completeOne(queue);
+
+    assertThat(isKept(queue, id, service.soon())).isTrue();
+
+    assertThat(barriers.get()).isZero();
+  }
+
+  @Test
+  void waitsForTheDatabaseWhileTheLoopsCommitIsUnconfirmed() {
+    ServedQueue queue = keepingQueue();
+    ItemId id = completeOne(queue);
+
+    assertThat(isKept(queue, id, Micros.of(service.node.clock().instant().plusMillis(50))))
+        .isTrue();
+
+    assertThat(barriers.get()).isEqualTo(1);
+  }
+
+  private ServedQueue keepingQueue() {
+    KeepRule keep = new KeepRule(Duration.ofHours(1), false, List.of());
+    service.create("keeping", TestService.DEFINITION.withKeeping(keep));
+    return service.find("keeping");
+  }
+
+  /// Returns as soon as the item's kept row can be read.
+  private ItemId completeOne(ServedQueue queue) {
+    service.produce(queue, "a");
+    ItemId id = service.lease(queue, 1).items().getFirst().id();
+    Thread.startVirtualThread(
+        () -> queue.complete(slot(queue), new Complete(List.of(id)), service.soon()));
+    visible.join();
+    barriers.set(0);
+    return id;
+  }
+
+  private boolean isKept(ServedQueue queue, ItemId id, long deadline) {
+    return new ItemTracker(service.node.items()).watch(queue, slot(queue), id, deadline)
+            instanceof Outcome.Done<Optional<ItemTracker.Watched>>(var found)
+        && found.orElseThrow().item().item().head().isKept();
+  }
+
+  private static PartitionSlot slot(ServedQueue queue) {
+    return queue.partitions().getFirst();
+  }
+
+  private PartitionStore watchedStore() {
+    return (PartitionStore)
+        Proxy.newProxyInstance(
+            PartitionStore.class.getClassLoader(),
+            new Class<?>[] {PartitionStore.class},
+            (_, method, arguments) -> call(method, arguments));
+  }
+
+  private @Nullable Object call(Method method, Object[] arguments)
+      throws ReflectiveOperationException {
+    Object result = method.invoke(store, arguments);
+    if (method.getName().equals("confirmWrites")) {
+      barriers.incrementAndGet();
+    }
+    if (method.getName().equals("commit")
+        && ((List<?>) arguments[0]).stream().anyMatch(one -> !((Batch) one).moves().isEmpty())) {
+      visible.complete(true);
+      confirmed.join();
+    }
+    return result;
+  }
+}
