@@ -158,7 +158,9 @@ public final class ChainTurn {
   public void arrived(List<Command.NewItem> items, IncomingItems incoming) {
     if (!chains.isInUse()
         && items.stream()
-            .anyMatch(item -> ItemExtra.decode(item.content().extra()).chain().part() != null)) {
+            .map(item -> item.content().extra())
+            .filter(ItemChain::mayHavePart)
+            .anyMatch(extra -> ItemExtra.decode(extra).chain().part() != null)) {
       chains.use();
     }
     incoming.produce(incoming.behindDueItems(new Command.Produce(items, moves.now, null)));

@@ -8,6 +8,7 @@ import io.querator.queue.flow.dedup.UniqueProduce;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -96,11 +97,7 @@ public record TurnPrefetch(
                     keys.add(ItemMoves.sourceKey(one.item().sourceId()));
                     addUniqueKey(one.item().content(), keys);
                   }
-                  case FOLLOW_UP ->
-                      addKeys(
-                          new Command.Produce(
-                              List.of(FollowUp.arrived(one.item().content())), 0, null),
-                          keys);
+                  case FOLLOW_UP -> addFollowUpKeys(one.item().content(), keys);
                   case REPORT -> {}
                 }
               });
@@ -144,6 +141,12 @@ public record TurnPrefetch(
           Command.WakeDead _,
           Command.ChangePart _,
           Command.Reload _ -> {}
+    }
+  }
+
+  private static void addFollowUpKeys(ItemContent outgoing, Set<KeyHash> keys) {
+    if (ItemChain.mayBeUnique(outgoing.extra())) {
+      addKeys(new Command.Produce(List.of(FollowUp.arrived(outgoing)), 0, null), keys);
     }
   }
 

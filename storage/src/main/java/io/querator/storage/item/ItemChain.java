@@ -134,7 +134,21 @@ public record ItemChain(
 
   /// Whether an encoded [ItemExtra] may have a [#split]. This is much cheaper than decoding it.
   public static boolean mayHaveSplit(byte @Nullable [] extra) {
-    return extra != null && new String(extra, StandardCharsets.ISO_8859_1).contains("\"split\"");
+    return contains(extra, "\"split\"");
+  }
+
+  /// Like [#mayHaveSplit], for a [#part].
+  public static boolean mayHavePart(byte @Nullable [] extra) {
+    return contains(extra, "\"part\"");
+  }
+
+  /// Like [#mayHaveSplit], for a [Send#unique] or an [ItemFlow#uniqueKey].
+  public static boolean mayBeUnique(byte @Nullable [] extra) {
+    return contains(extra, "\"unique");
+  }
+
+  private static boolean contains(byte @Nullable [] extra, String text) {
+    return extra != null && new String(extra, StandardCharsets.ISO_8859_1).contains(text);
   }
 
   static ItemChain read(JsonNode extra) {
