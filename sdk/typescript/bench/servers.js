@@ -29,7 +29,6 @@ async function freePort() {
 }
 
 export class Servers {
-  #programs = { initdb: find("initdb"), postgres: find("postgres"), redis: find("redis-server") };
   #folder = mkdtempSync(join(tmpdir(), "querator-bench-"));
   #running = [];
   addresses = {};
@@ -38,13 +37,13 @@ export class Servers {
 
   async start() {
     const postgres = await this.#startPostgres();
-    const [redis, node] = await Promise.all([this.#startRedis(), this.#startNode()]);
+    const [redis, node] = await Promise.all([this.startRedis(), this.#startNode()]);
     this.pids = { querator: [node, postgres], bullmq: [redis], "pg-boss": [postgres] };
   }
 
   versions() {
     const version = (program) => /\d+\.[\d.]+/.exec(execFileSync(program, ["--version"]))[0];
-    return `PostgreSQL ${version(this.#programs.postgres)}, Redis ${version(this.#programs.redis)}`;
+    return `PostgreSQL ${version(find("postgres"))}, Redis ${version(find("redis-server"))}`;
   }
 
   async stop() {
@@ -64,13 +63,13 @@ export class Servers {
       chownSync(data, user.uid, user.gid);
     }
     const creation = ["-D", data, "-U", "bench", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"];
-    execFileSync(this.#programs.initdb, creation, { ...user, cwd: data });
+    execFileSync(find("initdb"), creation, { ...user, cwd: data });
     this.addresses.postgresUrl = `postgres://bench@127.0.0.1:${port}/postgres`;
     const flags = ["-D", data, "-h", "127.0.0.1", "-p", port, "-k", "", "--fsync=on", "--synchronous_commit=on"];
-    return this.#spawn(this.#programs.postgres, flags, user, (log) => log.includes("ready to accept connections"));
+    return this.#spawn(find("postgres"), flags, user, (log) => log.includes("ready to accept connections"));
   }
 
-  async #startRedis() {
+  async startRedis() {
     const port = (this.addresses.redisPort = await freePort());
     const flags = [
       "--bind",
@@ -84,7 +83,7 @@ export class Servers {
       "--appendfsync",
       "always",
     ];
-    return this.#spawn(this.#programs.redis, flags, {}, (log) => log.includes("Ready to accept connections"));
+    return this.#spawn(find("redis-server"), flags, {}, (log) => log.includes("Ready to accept connections"));
   }
 
   async #startNode() {

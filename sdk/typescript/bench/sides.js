@@ -1,7 +1,7 @@
 // Each queue as its users write it. A side has a `producer`, which returns a function that adds one job, and a `worker`,
 // which passes each payload to `handle`. A worker may return a function that makes it look for jobs at once.
 export const QUEUE = "bench";
-const CONCURRENCY = 50;
+export const CONCURRENCY = 50;
 
 const querator = {
   async producer({ queratorUrl }) {

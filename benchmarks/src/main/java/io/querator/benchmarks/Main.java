@@ -1,5 +1,7 @@
 package io.querator.benchmarks;
 
+import io.querator.benchmarks.chains.ChainsBench;
+import io.querator.benchmarks.chains.ChainsFlags;
 import io.querator.benchmarks.guard.Guard;
 import io.querator.benchmarks.guard.GuardFlags;
 import io.querator.benchmarks.outbox.OutboxBench;
@@ -34,8 +36,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `push`, `sqs`, `simulate` and
-/// `micro`. Progress goes to the standard error.
+/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `push`, `chains`, `sqs`,
+/// `simulate` and `micro`. Progress goes to the standard error.
 public final class Main {
   private static final int USAGE = 2;
   private static final int FAILED = 1;
@@ -62,11 +64,12 @@ public final class Main {
       case "outbox" -> System.exit(run(Main::outbox, rest, new OutboxFlags()));
       case "sqs", "--sqs" -> System.exit(run(Main::sqs, rest, new SqsFlags()));
       case "push" -> System.exit(run(Main::push, rest, new PushFlags()));
+      case "chains" -> System.exit(run(Main::chains, rest, new ChainsFlags()));
       case "simulate" -> System.exit(run(Main::simulate, rest, new SimulationFlags()));
       case "micro" -> org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
       default -> {
         System.err.println(
-            "querator: the first argument must be one of compare, guard, scale, idle, outbox, push, sqs, simulate and micro");
+            "querator: the first argument must be one of compare, guard, scale, idle, outbox, push, chains, sqs, simulate and micro");
         System.exit(USAGE);
       }
     }
@@ -149,6 +152,12 @@ public final class Main {
       throws IOException, InterruptedException {
     PushFlags flags = Arguments.parse(new PushFlags(), arguments);
     return report(PushBench.run(flags, Options.builtJar(), output::note), output);
+  }
+
+  private static int chains(List<String> arguments, Output output)
+      throws IOException, SQLException, InterruptedException {
+    ChainsFlags flags = Arguments.parse(new ChainsFlags(), arguments);
+    return report(ChainsBench.run(flags, Options.builtJar(), output::note), output);
   }
 
   private static int report(List<String> facts, Output output) {

@@ -1,0 +1,55 @@
+package io.querator.benchmarks.chains;
+
+import io.querator.benchmarks.sides.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+
+/// Measures the reachable objects of a JVM, in MiB. Each measurement runs a full garbage
+/// collection, and counts the objects before the JVM continues.
+record LiveHeap(long pid) {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /// Measures the heap now, and returns a line for the report.
+  String fact(String when) throws IOException, InterruptedException {
+    return String.format(Locale.ROOT, "heap %s: %,.1f MiB", when, now());
+  }
+
+  private double now() throws IOException, InterruptedException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    // The last line has the word "Total", the number of objects, and their size in bytes.
+    String histogram = Programs.output(jcmd, Long.toString(pid), "GC.class_histogram").strip();
+    return Double.parseDouble(histogram.substring(histogram.lastIndexOf(' ') + 1)) / (1 << 20);
+  }
+
+  /// Takes one value of `work`, and measures the heap when it starts and then every ten seconds.
+  double[] during(Series work) throws IOException, InterruptedException {
+    CountDownLatch ended = new CountDownLatch(1);
+    FutureTask<List<Double>> sampling =
+        new FutureTask<>(() -> {
+          List<Double> heaps = new ArrayList<>();
+          do {
+            heaps.add(now());
+          } while (!ended.await(INTERVAL.toSeconds(), TimeUnit.SECONDS));
+          return heaps;
+        });
+    Thread.startVirtualThread(sampling);
+    try {
+      work.measure();
+    } finally {
+      ended.countDown();
+    }
+    try {
+      return sampling.get().stream().mapToDouble(heap -> heap).toArray();
+    } catch (ExecutionException e) {
+      throw new IOException("cannot measure the heap: " + e.getCause(), e);
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package io.querator.benchmarks.chains;
+
+import static io.querator.benchmarks.chains.Calls.ITEM;
+import static io.querator.benchmarks.chains.Workloads.BATCH;
+import static io.querator.benchmarks.sides.Samples.spread;
+
+import io.querator.benchmarks.sides.LoadException;
+import io.querator.client.message.QueueProduceItem;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+
+/// The sections of the benchmark. Each figure is compared with a baseline from the same section,
+/// and the two alternate.
+///
+/// @param facts gets lines of `name: value`
+record Sections(
+    ChainsFlags.Options options,
+    Calls calls,
+    LiveHeap heap,
+    Consumer<String> facts,
+    Consumer<String> progress) {
+  private static final Duration POLL_PAUSE = Duration.ofMillis(100);
+  private static final Duration STALL = Duration.ofMinutes(1);
+
+  /// A round with batches of one has this many times fewer items.
+  private static final int SINGLE_DIVISOR = 30;
+
+  /// The scheduled items of a queue arrive in two requests of this size.
+  private static final int SCHEDULED_BATCH = 1_000;
+
+  /// Compares a queue that has many kept items with one that has few, and then lets them expire.
+  void kept(KeptItems few, KeptItems many) throws IOException, InterruptedException {
+    calls.awaitResult(many.queue(), many.id(many.count() - 1), Calls.RESULT);
+    addHeap(format("after a restart with %,d kept items", calls.kept(many.queue())));
+    reads(few, many);
+    try (Workers workers = new Workers(calls)) {
+      Workloads workloads = new Workloads(calls, workers);
+      int items = options.items();
+      Series plain = new Series("plain items", workloads.plain(items), null);
+      String name = format("keep and results with %,d kept items", many.count());
+      rates(
+          plain,
+          new Series("keep and results", workloads.keep(few.queue(), items), plain),
+          new Series(name, workloads.keep(many.queue(), items), plain));
+    }
+    addHeap("after these tests");
+    int kept = calls.kept(many.queue());
+    Measurement expiry = () -> kept / secondsToExpire(many.queue());
+    watch("the expiry", new Series(format("expiry of %,d kept items", kept), expiry, null));
+  }
+
+  /// The listed items are newer than the kept ones, so a scan would have to pass all of those.
+  private void reads(KeptItems few, KeptItems many) throws InterruptedException {
+    progress.accept("measuring reads");
+    Latencies latencies = new Latencies(calls);
+    QueueProduceItem scheduled = ITEM.toBuilder().setDelay("12h").build();
+    for (String queue : List.of(few.queue(), many.queue())) {
+      calls.produce(queue, ITEM, Latencies.PAGE_ITEMS);
+      calls.produce(queue, scheduled, SCHEDULED_BATCH);
+      calls.produce(queue, scheduled, SCHEDULED_BATCH);
+    }
+    read("queue.wait", latencies::waitFor, few, many);
+    read("items.list", latencies::listItems, few, many);
+    read("scheduled.list", latencies::listScheduled, few, many);
+    for (String queue : List.of(few.queue(), many.queue())) {
+      calls.complete(queue, calls.lease(queue, Latencies.PAGE_ITEMS));
+    }
+  }
+
+  private void read(String call, ToDoubleFunction<KeptItems> millis, KeptItems few, KeptItems many)
+      throws InterruptedException {
+    Series baseline = new Series(call + " with 1 kept item", () -> millis.applyAsDouble(few), null);
+    String name = format("%s with %,d kept items", call, many.count());
+    latencies(baseline, new Series(name, () -> millis.applyAsDouble(many), baseline));
+  }
+
+  private double secondsToExpire(String queue) throws InterruptedException {
+    long start = System.nanoTime();
+    long progressAt = start;
+    int before = calls.kept(queue);
+    calls.putQueue(queue, "0s");
+    while (before > 0) {
+      Thread.sleep(POLL_PAUSE);
+      int left = calls.kept(queue);
+      progressAt = left < before ? System.nanoTime() : progressAt;
+      if (System.nanoTime() - progressAt > STALL.toNanos()) {
+        throw new LoadException(left + " kept items do not expire");
+      }
+      before = left;
+    }
+    return (System.nanoTime() - start) / 1e9;
+  }
+
+  /// Compares joins, follow-ups and topics with plain calls.
+  void workflows() throws InterruptedException {
+    try (Workers workers = new Workers(calls)) {
+      Workloads load = new Workloads(calls, workers);
+      int items = options.items();
+      int singles = items / SINGLE_DIVISOR;
+      load.startJoins();
+      Series plain = new Series("plain items", load.plain(items), null);
+      Series steps = new Series("two steps by hand", load.stepsByHand(items / 2, BATCH), null);
+      Series single = new Series("two steps by hand, batch 1", load.stepsByHand(singles, 1), null);
+      Series copies = new Series("producing to three queues", load.copiesByHand(items / 3), null);
+      rates(
+          plain,
+          new Series(joinName(options.parts()), load.join(options.parts()), plain),
+          steps,
+          new Series("two steps by then", load.followUps(items / 2, BATCH), steps),
+          single,
+          new Series("two steps by then, batch 1", load.followUps(singles, 1), single),
+          copies,
+          new Series("a topic with three subscriptions", load.topic(items / 3), copies));
+    }
+    progress.accept("measuring latency");
+    Latencies latencies = new Latencies(calls);
+    latencies.createQueues();
+    Series lease = new Series("produce to lease", latencies::produceToLease, null);
+    latencies(
+        lease,
+        new Series("complete to lease of the follow-up", latencies::completeToFollowUp, lease),
+        new Series("complete to response of queue.wait", latencies::completeToWait, lease));
+  }
+
+  /// Compares a join of many splits with a join of one.
+  void nested() throws IOException, InterruptedException {
+    try (Workers workers = new Workers(calls)) {
+      Workloads load = new Workloads(calls, workers);
+      load.startJoins();
+      Series single = new Series(joinName(options.parts()), load.join(options.parts()), null);
+      rates(single);
+      addHeap("before the nested join");
+      Measurement nested = load.nestedJoin(options.splits(), options.parts());
+      String name = joinName(options.splits() * options.parts());
+      watch("the nested join", new Series(name, nested, single));
+    }
+  }
+
+  private static String joinName(int parts) {
+    return format("a join of %,d parts", parts);
+  }
+
+  /// Measures once, and reports the heap.
+  private void watch(String what, Series watched) throws IOException, InterruptedException {
+    progress.accept("measuring " + what);
+    double[] heaps = heap.during(watched);
+    facts.accept(watched.fact("%,.0f", "items/s"));
+    facts.accept("heap during %s: %s MiB".formatted(what, spread(heaps, "%,.1f")));
+    addHeap("after " + what);
+  }
+
+  private void rates(Series... all) throws InterruptedException {
+    progress.accept("warming up");
+    long end = System.nanoTime() + options.warmUp().toNanos();
+    for (int i = 0; System.nanoTime() < end; i++) {
+      all[i % all.length].warmUp();
+    }
+    progress.accept("measuring throughput");
+    alternate(List.of(all), options.rounds(), "%,.0f", "items/s");
+  }
+
+  private void latencies(Series... all) throws InterruptedException {
+    alternate(List.of(all), options.samples(), "%,.2f", "ms");
+  }
+
+  private void alternate(List<Series> all, int times, String number, String unit)
+      throws InterruptedException {
+    for (int i = 0; i < times; i++) {
+      for (Series series : all) {
+        series.measure();
+      }
+    }
+    all.forEach(series -> facts.accept(series.fact(number, unit)));
+  }
+
+  private void addHeap(String when) throws IOException, InterruptedException {
+    facts.accept(heap.fact(when));
+  }
+
+  private static String format(String pattern, Object... values) {
+    return String.format(Locale.ROOT, pattern, values);
+  }
+}

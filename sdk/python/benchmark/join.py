@@ -1,0 +1,64 @@
+"""Compares a join with a Celery chord: one job has many parts, and adds up their results.
+
+A round lasts until the producer has that sum. Each side has one worker process, which runs 50 parts at a
+time. `querator bench chains` starts the node, and runs this program.
+"""
+
+import argparse
+import importlib
+import math
+import os
+import signal
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+import load
+from compare import CELERY, HERE, spread
+from servers import Servers
+
+SIDES = {
+    "Python SDK join": ("querator_join", "querator_join"),
+    "Celery chord": ("celery_chord", CELERY.replace("with_celery", "celery_chord")),
+}
+"""The module of each side, and the arguments of `python -m` that start its worker."""
+
+
+def start(servers: Servers, module: str, worker: str) -> Callable[[int], int]:
+    """Starts a side's worker, and returns its function that runs one join."""
+    environment = {
+        "BENCHMARK_URL": servers.redis.url,
+        "QUERATOR_URL": os.environ["QUERATOR_URL"],
+        "PYTHONPATH": os.pathsep.join((str(HERE), str(HERE / "sides"))),
+    }
+    servers.start(module, sys.executable, "-m", *worker.split(), env=environment)
+    load.URL = servers.redis.url
+    return importlib.import_module(f"sides.{module}").join
+
+
+def seconds(join: Callable[[int], int], parts: int) -> float:
+    began = time.perf_counter()
+    if (total := join(parts)) != parts:
+        sys.exit(f"expected the sum {parts}, but got {total}")
+    return time.perf_counter() - began
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="benchmark/run join", description=__doc__)
+    parser.add_argument("--rounds", type=int, required=True)
+    parser.add_argument("--parts", type=int, required=True)
+    options = parser.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # Stops the servers.
+    with tempfile.TemporaryDirectory(prefix="querator-python-") as folder, Servers(Path(folder)) as servers:
+        joins = {name: start(servers, *side) for name, side in SIDES.items()}
+        for join in joins.values():
+            seconds(join, math.ceil(options.parts / 100))  # Waits until the worker has started.
+        rounds = [[seconds(join, options.parts) for join in joins.values()] for _ in range(options.rounds)]
+        for name, times in zip(joins, zip(*rounds, strict=True), strict=True):
+            print(f"{name}: {spread(list(times), 2)} s")
+
+
+if __name__ == "__main__":
+    main()
