@@ -30,6 +30,11 @@ import picocli.CommandLine.Option;
 public final class ScaleFlags {
   private static final int NODES_MAX = 8;
 
+  /// With the usual thresholds, code that runs a few times a second, such as that of heartbeats, is
+  /// still being compiled minutes after the start.
+  private static final String QUICK_WARM_UP =
+      "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1";
+
   /// A load is paused for up to two runs of the other side, and its leases must not expire.
   private static final int SECONDS_MAX = 20;
 
@@ -90,9 +95,10 @@ public final class ScaleFlags {
       names = "--node-jvm",
       paramLabel = "OPTIONS",
       description =
-          "JVM options for all nodes, separated by spaces; default -XX:TieredStopAtLevel=1, with"
-              + " which all nodes are fully compiled after a short warm-up")
-  private String nodeJvm = "-XX:TieredStopAtLevel=1";
+          "JVM options for all nodes, separated by spaces; default "
+              + QUICK_WARM_UP
+              + ", with which all nodes are fully compiled after a short warm-up")
+  private String nodeJvm = QUICK_WARM_UP;
 
   @Option(
       names = "--directory",

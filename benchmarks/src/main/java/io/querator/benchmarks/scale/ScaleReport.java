@@ -18,13 +18,14 @@ public record ScaleReport(String database, List<Row> rows) {
 
   private static final String HEAD =
       """
-      | Nodes | Calls | Batch | CPU µs | Commits | Thread switches | Calls between nodes | Cost | Efficiency | Marginal cost |
-      |---:|---|---:|---:|---:|---:|---:|---:|---:|---:|
+      | Nodes | Calls | Batch | CPU µs | Commits | Thread switches | Forwarded calls | Heartbeats | Other calls | Cost | Efficiency | Marginal cost |
+      |---:|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|
       """;
 
   private static final String LEGEND =
       """
       All values are per item. Pairs are: separate nodes / cluster.
+      Forwarded calls, heartbeats and other calls are the calls between the cluster's nodes.
       Cost is the cluster's CPU time divided by that of the separate nodes, and efficiency is its inverse.
       Marginal cost is that ratio after subtracting the CPU time that the nodes use when they are idle.
       Calls that were answered with 454 and repeated: %d
@@ -48,14 +49,16 @@ public record ScaleReport(String database, List<Row> rows) {
     String text() {
       return String.format(
           Locale.ROOT,
-          "| %d | %s | %d | %s | %s | %s | %s | %.2f | %.0f %% | %.2f |",
+          "| %d | %s | %d | %s | %s | %s | %s | %s | %s | %.2f | %.0f %% | %.2f |",
           nodes,
           workload.style(),
           workload.batch(),
           pair(Usage::cpuMicrosPerItem),
           pair(Usage::commitsPerItem),
           pair(Usage::switchesPerItem),
-          rounded(cluster.callsPerItem()),
+          rounded(cluster.forwardedPerItem()),
+          rounded(cluster.heartbeatsPerItem()),
+          rounded(cluster.otherCallsPerItem()),
           cost(),
           100 / cost(),
           marginalCost());

@@ -3,6 +3,7 @@ package io.querator.benchmarks.scale;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// What some nodes used during a measurement.
 ///
@@ -76,6 +77,29 @@ record Usage(
   }
 
   double callsPerItem() {
-    return counters.perItem(counters.calls().values().stream().mapToLong(Long::longValue).sum());
+    return callsPerItem(_ -> true);
+  }
+
+  /// Clients' requests that a node passed on to the owner of their partition.
+  double forwardedPerItem() {
+    return callsPerItem(path -> path.startsWith("/v1/"));
+  }
+
+  /// Raft's messages and the nodes' heartbeats. Their number depends on time, not on items.
+  double heartbeatsPerItem() {
+    return callsPerItem(path -> path.matches("/peer/(raft|cluster)/.*"));
+  }
+
+  /// The remaining calls, nearly all of which help lease requests to find items.
+  double otherCallsPerItem() {
+    return callsPerItem(path -> !path.matches("/v1/.*|/peer/(raft|cluster)/.*"));
+  }
+
+  private double callsPerItem(Predicate<String> paths) {
+    return counters.perItem(
+        counters.calls().entrySet().stream()
+            .filter(calls -> paths.test(calls.getKey()))
+            .mapToLong(Map.Entry::getValue)
+            .sum());
   }
 }

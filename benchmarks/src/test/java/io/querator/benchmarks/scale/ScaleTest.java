@@ -77,13 +77,24 @@ final class ScaleTest {
             125_000_000,
             17_000_000,
             400,
-            new Counters(600, 96, Map.of("/a", 24L, "/b", 6L)),
+            new Counters(
+                600,
+                96,
+                Map.of(
+                    "/v1/queue.complete",
+                    24L,
+                    "/peer/raft/a",
+                    4L,
+                    "/peer/cluster/b",
+                    2L,
+                    "/peer/queue/hint",
+                    3L)),
             2);
     Row row = new Row(3, new Workload(CallStyle.PLAIN, 10), separate, cluster);
 
     assertThat(new ScaleReport("PostgreSQL", List.of(row)).text())
         .contains(
-            "| 3 | plain | 10 | 200 / 250 | 0.15 / 0.16 | 0.5 / 0.8 | 0.05 | 1.25 | 80 % | 1.20 |\n")
+            "| 3 | plain | 10 | 200 / 250 | 0.15 / 0.16 | 0.5 / 0.8 | 0.04 | 0.01 | 0.005 | 1.25 | 80 % | 1.20 |\n")
         .contains("answered with 454 and repeated: 2");
   }
 }
