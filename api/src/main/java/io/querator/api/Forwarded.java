@@ -10,7 +10,8 @@ import java.time.Duration;
 ///
 /// @param partition the key of the target partition as a string, or empty if there is none
 /// @param timeout how long the other node waits for the response
-/// @param digest the SHA-256 hash of the body that was signed
+/// @param digest the SHA-256 hash of the body that was signed, or empty if the transport has
+///   already verified the body
 // Instances are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 public record Forwarded(String partition, Duration timeout, byte[] digest) {

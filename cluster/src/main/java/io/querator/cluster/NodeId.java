@@ -15,6 +15,17 @@ public record NodeId(String value) implements Comparable<NodeId> {
     }
   }
 
+  /// Every request compares ids, and a record's generated method is slow until it is optimized.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof NodeId id && value.equals(id.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
+  }
+
   @Override
   public int compareTo(NodeId other) {
     return value.compareTo(other.value);

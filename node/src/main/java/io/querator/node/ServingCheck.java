@@ -4,8 +4,10 @@ import io.querator.api.Caller;
 import io.querator.api.Refusals;
 import io.querator.node.health.NodeState;
 import io.querator.node.http.Authenticator;
+import io.querator.node.http.FrameSigner;
 import io.querator.node.http.RequestHeaders;
 import io.querator.node.peer.PeerClient;
+import java.util.Optional;
 
 /// Lets calls through while the node serves, and refuses them before and after. So the port can be
 /// taken, and health be answered, before the storages are open.
@@ -35,6 +37,11 @@ final class ServingCheck implements Authenticator {
     }
     check();
     return behind.authenticate(headers);
+  }
+
+  @Override
+  public Optional<FrameSigner> frameSigner(RequestHeaders upgrade, String nonce) {
+    return behind.frameSigner(upgrade, nonce);
   }
 
   /// @throws ReplyException if the node does not serve calls now

@@ -3,6 +3,7 @@ package io.querator.node.http;
 import io.querator.api.CallAccess;
 import io.querator.api.Caller;
 import io.querator.client.Permission;
+import java.util.Optional;
 
 /// Finds out who sends a request, before anything else of the request is looked at.
 @FunctionalInterface
@@ -11,6 +12,14 @@ public interface Authenticator {
 
   /// @throws ReplyException with 401 if the credentials are malformed, unknown or expired
   Caller authenticate(RequestHeaders headers);
+
+  /// Returns what verifies the [Frame]s of a connection, or empty if callers cannot send frames.
+  ///
+  /// @param upgrade the request to upgrade the connection, which has been authenticated
+  /// @param nonce the random value in the response
+  default Optional<FrameSigner> frameSigner(RequestHeaders upgrade, String nonce) {
+    return Optional.empty();
+  }
 
   /// Authenticates the request for a page that needs a permission. The audit log treats the page
   /// like a call.

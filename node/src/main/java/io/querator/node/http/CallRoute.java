@@ -90,22 +90,41 @@ final class CallRoute<Q extends Message, A extends Message> {
     }
   }
 
+  /// Makes a call that another node has sent as a frame. A list is not streamed.
+  Answer answer(Frame frame, Accepted wanted, RequestContext context, ByteBudget.Share share) {
+    Accepted accepted = later ? wanted.withAllFields() : wanted;
+    context.withAccepted(true, accepted.optionalFields(), accepted.optedIn());
+    A answer = api.readAndCall(call, () -> read(frame, context, share), context);
+    return Answer.success(accepted.encode(answers, answer), wanted, context.placement());
+  }
+
   private Q read(Exchange exchange, RequestContext context) {
     Body body = exchange.readBody(bodyLimit);
     BodyFormat.checkEncoding(exchange.header(HeaderNames.CONTENT_ENCODING));
-    String contentType = exchange.header(HeaderNames.CONTENT_TYPE);
+    Q request = decode(body, exchange.header(HeaderNames.CONTENT_TYPE), context, exchange.share());
+    context.withDisconnect(exchange.watch());
+    return request;
+  }
+
+  private Q read(Frame frame, RequestContext context, ByteBudget.Share share) {
+    if (frame.body().length() > bodyLimit.bytes()) {
+      throw Body.tooLarge(bodyLimit);
+    }
+    return decode(frame.body(), frame.contentType(), context, share);
+  }
+
+  private Q decode(
+      Body body, @Nullable String contentType, RequestContext context, ByteBudget.Share share) {
     Decoded<Q> request;
     try {
-      request = BodyFormat.ofRequest(contentType).decode(requests, body, gate(exchange.share()));
+      request = BodyFormat.ofRequest(contentType).decode(requests, body, gate(share));
     } catch (CodecException e) {
       throw new ReplyException(ReplyCode.CLIENT_CONTENT_ERROR, e.text(), e.hint().details());
     }
-    context
-        .withBody(
-            request.message(),
-            new RequestBody(body.bytes(), body.length(), contentType),
-            request.listed())
-        .withDisconnect(exchange.watch());
+    context.withBody(
+        request.message(),
+        new RequestBody(body.bytes(), body.length(), contentType),
+        request.listed());
     return request.message();
   }
 

@@ -14,6 +14,7 @@ import io.querator.api.AccessObserver;
 import io.querator.api.Api;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.api.RequestContext;
 import io.querator.client.BodyLimit;
 import io.querator.client.Call;
 import io.querator.client.ReplyCode;
@@ -21,10 +22,12 @@ import io.querator.connectors.sqs.SqsAdapter;
 import io.querator.connectors.webhook.EventIntake;
 import io.querator.node.http.transport.Connection;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,9 +105,12 @@ final class Dispatcher implements HttpRouting {
   }
 
   List<String> urgentPaths() {
-    return messages.keySet().stream()
-        .filter(path -> messages.get(path) instanceof MessageHandler.Urgent)
-        .toList();
+    List<String> paths = new ArrayList<>(messages.keySet());
+    paths.removeIf(path -> !(messages.get(path) instanceof MessageHandler.Urgent));
+    if (!paths.isEmpty()) {
+      paths.add(Frame.URGENT_PATH);
+    }
+    return paths;
   }
 
   int calls() {
@@ -126,7 +132,7 @@ final class Dispatcher implements HttpRouting {
     try (ByteBudget.Share share = budget.open();
         Exchange exchange =
             new Exchange(connection, request, response, clock.instant(), share, () -> draining);
-        MDC.MDCCloseable _ = traceForLog(exchange)) {
+        MDC.MDCCloseable _ = traceForLog(exchange.header(Exchange.TRACE_PARENT))) {
       serve(exchange);
     } catch (CloseConnectionException | RequestException e) {
       throw e;
@@ -137,8 +143,7 @@ final class Dispatcher implements HttpRouting {
   }
 
   /// Has what this thread logs name the trace of the request; null if it belongs to none.
-  private static MDC.@Nullable MDCCloseable traceForLog(Exchange exchange) {
-    String trace = exchange.header(Exchange.TRACE_PARENT);
+  static MDC.@Nullable MDCCloseable traceForLog(@Nullable String trace) {
     return trace == null ? null : MDC.putCloseable(Exchange.TRACE_PARENT.lowerCase(), trace);
   }
 
@@ -193,15 +198,14 @@ final class Dispatcher implements HttpRouting {
       if (message != null) {
         return message(message, exchange);
       }
+      if (FrameLoop.isWantedBy(exchange)) {
+        serveFrames(exchange);
+      }
       Api served = api;
       if (served != null && isEvent(exchange)) {
         return EventRoute.answer(served, exchange, settings.produceBody());
       }
-      CallRoute<?, ?> route = routes.get(exchange.path());
-      if (route == null) {
-        throw Refusals.noSuchMethod(exchange.path());
-      }
-      return route.answer(exchange, accepted);
+      return route(exchange.path()).answer(exchange, accepted);
     } catch (ReplyException e) {
       tell(exchange, e);
       return isEvent(exchange)
@@ -210,7 +214,41 @@ final class Dispatcher implements HttpRouting {
     } catch (CloseConnectionException | RequestException e) {
       throw e;
     } catch (RuntimeException | Error e) {
-      return failure(e, accepted, exchange);
+      return failure(e, accepted, exchange.path());
+    }
+  }
+
+  private CallRoute<?, ?> route(String path) {
+    CallRoute<?, ?> route = routes.get(path);
+    if (route == null) {
+      throw Refusals.noSuchMethod(path);
+    }
+    return route;
+  }
+
+  /// Upgrades the connection, and returns only if this server's callers cannot send frames.
+  ///
+  /// @throws CloseConnectionException after the last frame
+  private void serveFrames(Exchange upgrade) {
+    String nonce = FrameLoop.nonce();
+    FrameSigner signer = authenticator.frameSigner(upgrade, nonce).orElse(null);
+    if (signer != null) {
+      throw new FrameLoop(upgrade, signer, budget, clock, () -> draining).run(nonce, this::answer);
+    }
+  }
+
+  private Answer answer(Frame frame, RequestContext context, ByteBudget.Share share) {
+    Accepted accepted = Objects.requireNonNullElse(Accepted.of(frame.accept()), Accepted.JSON);
+    try {
+      share.take(frame.body().length());
+      MessageHandler message = messages.get(frame.path());
+      return message != null
+          ? Answer.message(message.answer(context.caller(), frame.body().bytes()))
+          : route(frame.path()).answer(frame, accepted, context, share);
+    } catch (ReplyException e) {
+      return Answer.refusal(e, accepted);
+    } catch (RuntimeException | Error e) {
+      return failure(e, accepted, frame.path());
     }
   }
 
@@ -246,8 +284,8 @@ final class Dispatcher implements HttpRouting {
     return Answer.message(answer);
   }
 
-  private static Answer failure(Throwable cause, Accepted accepted, Exchange exchange) {
-    LOG.atError().addKeyValue("path", exchange.path()).setCause(cause).log("request failed");
+  private static Answer failure(Throwable cause, Accepted accepted, String path) {
+    LOG.atError().addKeyValue("path", path).setCause(cause).log("request failed");
     return Answer.refusal(internalError(), accepted);
   }
 

@@ -89,6 +89,15 @@ public final class Exchange implements RequestHeaders, AutoCloseable {
             request.prologue().uriPath().rawPath(), headers, connection.requestReader().http10());
   }
 
+  Connection connection() {
+    return connection;
+  }
+
+  /// Whether the request has no body.
+  boolean isEmpty() {
+    return head.bodyBytes() == 0;
+  }
+
   boolean has(Method method) {
     return request.prologue().method().equals(method);
   }

@@ -8,10 +8,12 @@ import io.querator.api.ReplyException;
 import io.querator.client.ReplyCode;
 import io.querator.cluster.NodeId;
 import io.querator.node.http.Authenticator;
+import io.querator.node.http.FrameSigner;
 import io.querator.node.http.RequestHeaders;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 
 /// Lets other nodes in, and nobody else.
 public final class PeerAuthenticator implements Authenticator {
@@ -54,6 +56,11 @@ public final class PeerAuthenticator implements Authenticator {
             signature.partition(),
             Duration.ofMillis(Math.clamp(signature.timeoutMillis(), 0, Integer.MAX_VALUE)),
             signature.digest()));
+  }
+
+  @Override
+  public Optional<FrameSigner> frameSigner(RequestHeaders upgrade, String nonce) {
+    return upgrade.value(Signature.HEADER).map(signed -> Signature.ofFrames(signed, nonce, secret));
   }
 
   private String caller(String given, RequestHeaders headers) {

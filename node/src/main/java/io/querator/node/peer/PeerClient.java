@@ -13,6 +13,12 @@ import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.cluster.link.PeerLink;
+import io.querator.node.http.Body;
+import io.querator.node.http.Frame;
+import io.querator.node.peer.FramedConnection.Response;
+import io.querator.node.peer.FramedConnection.Upgrade;
+import io.querator.node.peer.FramedConnections.Patience;
+import io.querator.node.peer.FramedConnections.Target;
 import io.querator.node.peer.PeerConnections.Exchange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -53,6 +59,11 @@ public final class PeerClient implements PeerLink, AutoCloseable {
   /// has under way by default.
   public static final int CALLS_MAX = 16_000;
 
+  /// One in so many of the connections for calls may be used for frames.
+  private static final int CALLS_PER_FRAMED = 8;
+
+  private static final byte[] NO_BODY = {};
+
   private final NodeId own;
   private final byte[] secret;
   private final InstantSource clock;
@@ -70,12 +81,20 @@ public final class PeerClient implements PeerLink, AutoCloseable {
   private final PeerNames names = new PeerNames(InetAddress::getByName);
 
   /// Apart, so that messages never wait for calls.
-  private final PeerConnections messages;
+  private final Lane messages;
 
-  private final PeerConnections calls;
+  private final Lane calls;
 
   /// For the [ControlPlane] alone. The other node serves these connections on platform threads.
-  private final PeerConnections control;
+  private final Lane control;
+
+  /// The connections for one kind of request.
+  private record Lane(FramedConnections frames, PeerConnections http) {
+    void close() {
+      frames.close();
+      http.close();
+    }
+  }
 
   /// With connections that are not encrypted.
   public PeerClient(
@@ -104,13 +123,31 @@ public final class PeerClient implements PeerLink, AutoCloseable {
     this.clock = requireNonNull(clock, "clock");
     this.addresses = requireNonNull(addresses, "addresses");
     int toOne = Math.max(1, callsMax / 2);
+    int framed = callsMax / CALLS_PER_FRAMED;
+    calls = new Lane(frames(framed, Frame.PATH, tls), http(toOne, callsMax - framed, tls));
     messages =
-        new PeerConnections(
-            MESSAGES_MAX, Integer.MAX_VALUE, PeerConnections.TRUSTED, names, watchdog, tls);
+        new Lane(frames(MESSAGES_MAX, Frame.PATH, tls), http(MESSAGES_MAX, Integer.MAX_VALUE, tls));
     control =
-        new PeerConnections(
-            MESSAGES_MAX, Integer.MAX_VALUE, PeerConnections.TRUSTED, names, watchdog, tls);
-    calls = new PeerConnections(toOne, callsMax, PeerConnections.TRUSTED, names, watchdog, tls);
+        new Lane(
+            frames(MESSAGES_MAX, Frame.URGENT_PATH, tls),
+            http(MESSAGES_MAX, Integer.MAX_VALUE, tls));
+  }
+
+  private PeerConnections http(int toOne, int toAll, @Nullable Supplier<SSLContext> tls) {
+    return new PeerConnections(toOne, toAll, PeerConnections.TRUSTED, names, watchdog, tls);
+  }
+
+  private FramedConnections frames(int toAll, String path, @Nullable Supplier<SSLContext> tls) {
+    FramedConnections frames =
+        new FramedConnections(toAll, Patience.DEFAULT, names, tls, to -> upgrade(to, path));
+    PeerConnections.every(watchdog, PeerConnections.IDLE_LOOK, frames::expire);
+    return frames;
+  }
+
+  private Upgrade upgrade(NodeId to, String path) {
+    Outgoing empty = new Outgoing(path, NO_BODY, 0, BINARY, "", ClientHeaders.NONE);
+    String signed = signature(to, empty, Map.of(), Duration.ZERO);
+    return new Upgrade(path, signed, nonce -> Signature.ofFrames(signed, nonce, secret));
   }
 
   /// A call to pass on.
@@ -157,20 +194,32 @@ public final class PeerClient implements PeerLink, AutoCloseable {
       int length,
       String contentType,
       String partition,
-      ClientHeaders headers) {}
+      ClientHeaders headers) {
+    Frame frame(Duration timeout) {
+      return new Frame(
+          timeout.toMillis(),
+          path,
+          contentType,
+          headers.accept(),
+          partition,
+          headers.idempotencyKey(),
+          headers.traceParent(),
+          headers.span(),
+          headers.caller(),
+          new Body(bytes, length));
+    }
+  }
 
   @Override
   public byte[] call(NodeId to, String subject, byte[] message, Duration timeout) {
     Outgoing outgoing =
         new Outgoing(MESSAGES + subject, message, message.length, BINARY, "", ClientHeaders.NONE);
-    PeerConnections by = ControlPlane.includes(subject) ? control : messages;
-    try (Exchange exchange = send(by, to, outgoing, timeout)) {
-      byte[] body = exchange.whole();
-      if (exchange.status() == ReplyCode.OK.code()) {
-        return body;
-      }
-      throw refused(to, exchange.status(), body);
+    Response response =
+        send(ControlPlane.includes(subject) ? control : messages, to, outgoing, timeout);
+    if (response.status() == ReplyCode.OK.code()) {
+      return response.body();
     }
+    throw refused(to, response.status(), response.body());
   }
 
   private static PeerException refused(NodeId by, int status, byte[] body) {
@@ -195,18 +244,18 @@ public final class PeerClient implements PeerLink, AutoCloseable {
   ///
   /// @throws PeerException if no answer came
   public ForwardedAnswer forward(NodeId to, ForwardedCall call, Duration timeout) {
-    try (Exchange exchange = send(calls, to, outgoing(call), timeout)) {
-      return new ForwardedAnswer(code(exchange), new ByteArrayInputStream(exchange.whole()));
-    }
+    Response response = send(calls, to, outgoing(call), timeout);
+    return new ForwardedAnswer(code(response.status()), new ByteArrayInputStream(response.body()));
   }
 
-  /// [#pass] of a call whose answer may be long: its body is read as it comes, within the same
-  /// time.
+  /// Like [#forward], for a call whose answer may be long: its body is read as it comes, within the
+  /// same time.
   ///
   /// @throws PeerException if no answer came
   public ForwardedAnswer forwardStreaming(NodeId to, ForwardedCall call, Duration timeout) {
-    Exchange exchange = send(calls, to, outgoing(call), timeout);
-    return new ForwardedAnswer(code(exchange), exchange.stream());
+    count(call.path());
+    Exchange exchange = post(calls.http(), to, outgoing(call), timeout);
+    return new ForwardedAnswer(code(exchange.status()), exchange.stream());
   }
 
   private static Outgoing outgoing(ForwardedCall call) {
@@ -221,21 +270,38 @@ public final class PeerClient implements PeerLink, AutoCloseable {
         call.headers());
   }
 
-  private static ReplyCode code(Exchange exchange) {
-    return ReplyCode.of(exchange.status()).orElse(ReplyCode.INTERNAL_SERVICE_ERROR);
+  private static ReplyCode code(int status) {
+    return ReplyCode.of(status).orElse(ReplyCode.INTERNAL_SERVICE_ERROR);
   }
 
-  private Exchange send(PeerConnections by, NodeId to, Outgoing outgoing, Duration timeout) {
+  private void count(String path) {
+    sent.computeIfAbsent(path, _ -> new LongAdder()).increment();
+  }
+
+  /// Sends a request as a frame if that is possible, and otherwise by HTTP.
+  private Response send(Lane by, NodeId to, Outgoing outgoing, Duration timeout) {
     long end = System.nanoTime() + timeout.toNanos();
-    sent.computeIfAbsent(outgoing.path(), _ -> new LongAdder()).increment();
-    Exchange first = sendOnce(by, to, outgoing, timeout);
+    count(outgoing.path());
+    Response response = by.frames().send(new Target(to, address(to)), outgoing.frame(timeout));
+    if (response != null) {
+      return response;
+    }
+    try (Exchange exchange =
+        post(by.http(), to, outgoing, Duration.ofNanos(end - System.nanoTime()))) {
+      return new Response(exchange.status(), exchange.whole());
+    }
+  }
+
+  private Exchange post(PeerConnections by, NodeId to, Outgoing outgoing, Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
+    Exchange first = postOnce(by, to, outgoing, timeout);
     if (first.status() != ReplyCode.UNAUTHORIZED.code()) {
       return first;
     }
     if (!learnClock(to, first)) {
       throw unknownTo(to);
     }
-    Exchange second = sendOnce(by, to, outgoing, Duration.ofNanos(end - System.nanoTime()));
+    Exchange second = postOnce(by, to, outgoing, Duration.ofNanos(end - System.nanoTime()));
     if (second.status() != ReplyCode.UNAUTHORIZED.code()) {
       return second;
     }
@@ -263,14 +329,15 @@ public final class PeerClient implements PeerLink, AutoCloseable {
     }
   }
 
-  private Exchange sendOnce(PeerConnections by, NodeId to, Outgoing outgoing, Duration timeout) {
-    String address =
-        addresses
-            .apply(to)
-            .orElseThrow(() -> new PeerException(Kind.NOT_EXECUTED, "no address of " + to, null));
-    Map<String, String> headers = headers(outgoing);
-    Signature signature =
-        new Signature(
+  private String address(NodeId node) {
+    return addresses
+        .apply(node)
+        .orElseThrow(() -> new PeerException(Kind.NOT_EXECUTED, "no address of " + node, null));
+  }
+
+  private String signature(
+      NodeId to, Outgoing outgoing, Map<String, String> headers, Duration timeout) {
+    return new Signature(
             outgoing.path(),
             own.value(),
             to.value(),
@@ -278,15 +345,20 @@ public final class PeerClient implements PeerLink, AutoCloseable {
             outgoing.partition(),
             timeout.toMillis(),
             Forwarded.digest(outgoing.bytes(), outgoing.length()),
-            Signature.about(name -> Optional.ofNullable(headers.get(name))));
-    String signed = signature.signed(secret);
+            Signature.about(name -> Optional.ofNullable(headers.get(name))))
+        .signed(secret);
+  }
+
+  private Exchange postOnce(PeerConnections by, NodeId to, Outgoing outgoing, Duration timeout) {
+    Map<String, String> headers = headers(outgoing);
+    String signed = signature(to, outgoing, headers, timeout);
     headers.put(Signature.HEADER, signed);
     if (!outgoing.headers().caller().isEmpty()) {
       headers.put(
           CallerHeader.NAME, CallerHeader.signed(outgoing.headers().caller(), signed, secret));
     }
     return by.post(
-        to, address, outgoing.path(), headers, outgoing.bytes(), outgoing.length(), timeout);
+        to, address(to), outgoing.path(), headers, outgoing.bytes(), outgoing.length(), timeout);
   }
 
   private static Map<String, String> headers(Outgoing outgoing) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -60,9 +61,9 @@ final class PeerConnections implements AutoCloseable {
   /// as one that is too large: then no more is sent.
   private static final int PIECE = 64 << 10;
 
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
-  private static final Duration IDLE_LOOK = Duration.ofSeconds(5);
+  static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+  static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  static final Duration IDLE_LOOK = Duration.ofSeconds(5);
 
   /// What a client said in a header arrives as it was signed.
   private static final CharCodingConfig HEADERS =
@@ -75,7 +76,7 @@ final class PeerConnections implements AutoCloseable {
       };
 
   /// How long another node may be silent in a handshake.
-  private static final Duration HANDSHAKE_SILENCE = Duration.ofSeconds(5);
+  static final Duration HANDSHAKE_SILENCE = Duration.ofSeconds(5);
 
   private static final Logger log = LoggerFactory.getLogger(PeerConnections.class);
 
@@ -119,7 +120,10 @@ final class PeerConnections implements AutoCloseable {
             .setMaxConnTotal(allMax)
             .setDefaultTlsConfig(
                 TlsConfig.custom().setHandshakeTimeout(Timeout.of(HANDSHAKE_SILENCE)).build())
-            .setTlsSocketStrategy(tls == null ? NO_TLS : encrypted(tls))
+            .setTlsSocketStrategy(
+                tls == null
+                    ? NO_TLS
+                    : (plain, host, port, _, _) -> encrypt(tls.get(), plain, host, port))
             .setConnectionFactory(
                 ManagedHttpClientConnectionFactory.builder()
                     .charCodingConfig(HEADERS)
@@ -136,17 +140,14 @@ final class PeerConnections implements AutoCloseable {
 
   /// Names are not compared: whoever has a certificate of the authority is a node, and the
   /// signature of a request names its sender and its receiver.
-  private static TlsSocketStrategy encrypted(Supplier<SSLContext> tls) {
-    return (plain, host, port, _, _) -> {
-      SSLSocket socket =
-          (SSLSocket) tls.get().getSocketFactory().createSocket(plain, host, port, true);
-      socket.setEnabledProtocols(new String[] {"TLSv1.3"});
-      socket.startHandshake();
-      return socket;
-    };
+  static SSLSocket encrypt(SSLContext tls, Socket plain, String host, int port) throws IOException {
+    SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, host, port, true);
+    socket.setEnabledProtocols(new String[] {"TLSv1.3"});
+    socket.startHandshake();
+    return socket;
   }
 
-  private static void every(ScheduledExecutorService watchdog, Duration period, Runnable task) {
+  static void every(ScheduledExecutorService watchdog, Duration period, Runnable task) {
     Runnable logged =
         () -> {
           try {

@@ -2,6 +2,7 @@ package io.querator.node.peer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.node.http.FrameSigner;
 import io.querator.node.http.RequestHeaders;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
@@ -77,6 +78,15 @@ record Signature(
             Base64.getEncoder().encodeToString(digest),
             about);
     return hmac(text, secret);
+  }
+
+  /// Returns the signer of an upgraded connection. Its key depends on the signed upgrade request,
+  /// which names both nodes, and on the receiver's nonce.
+  ///
+  /// @param upgrade the value of [#HEADER] in the upgrade request
+  static FrameSigner ofFrames(String upgrade, String nonce, byte[] secret) {
+    // No other text that is signed with the secret has a space in its first line.
+    return new FrameSigner(newMac(hmac("frame key\n" + upgrade + "\n" + nonce, secret)));
   }
 
   static byte[] hmac(String text, byte[] secret) {

@@ -51,9 +51,9 @@ public final class Alarms {
     return SHARED.add(action, nanos);
   }
 
-  /// Does nothing if the alarm has rung.
-  public static void cancel(Alarm alarm) {
-    SHARED.remove(alarm);
+  /// @return false if the alarm has rung or is about to
+  public static boolean cancel(Alarm alarm) {
+    return SHARED.remove(alarm);
   }
 
   Alarm add(Runnable action, long nanos) {
@@ -64,8 +64,8 @@ public final class Alarms {
     return alarm;
   }
 
-  void remove(Alarm alarm) {
-    pending.remove(alarm);
+  boolean remove(Alarm alarm) {
+    return pending.remove(alarm);
   }
 
   /// Whether a thread is there, asleep or not.

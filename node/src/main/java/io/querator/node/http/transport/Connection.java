@@ -37,6 +37,7 @@ public final class Connection implements ConnectionContext {
   private boolean unread;
 
   private volatile Stay stay;
+  private volatile boolean upgraded;
 
   /// @param tls null: not encrypted
   Connection(
@@ -97,6 +98,15 @@ public final class Connection implements ConnectionContext {
   /// Whether the client has been seen to send nothing any more; it may still read.
   boolean isHalfClosed() {
     return readAhead.hasEnded();
+  }
+
+  /// Notes that the connection has left HTTP. Helidon then takes it for one endless request.
+  public void markUpgraded() {
+    upgraded = true;
+  }
+
+  boolean isUpgraded() {
+    return upgraded;
   }
 
   public void enter(ConnectionPhase phase) {

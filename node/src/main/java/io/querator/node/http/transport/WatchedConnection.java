@@ -66,14 +66,14 @@ final class WatchedConnection implements ServerConnection, InterruptableTask<Voi
 
   @Override
   public Duration idleTime() {
-    return http.idleTime();
+    return connection.isUpgraded() ? Duration.ZERO : http.idleTime();
   }
 
   @Override
   public void close(boolean interrupt) {
     closing = true;
     http.close(interrupt);
-    if (peeking) {
+    if (peeking || (connection.isUpgraded() && connection.phase() == ConnectionPhase.IDLE)) {
       connection.abort();
     }
   }

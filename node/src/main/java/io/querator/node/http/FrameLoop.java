@@ -1,0 +1,140 @@
+package io.querator.node.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.helidon.common.buffers.BufferData;
+import io.helidon.common.socket.SocketWriterException;
+import io.helidon.http.HeaderNames;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.ServerConnectionException;
+import io.querator.api.Caller;
+import io.querator.api.Forwarded;
+import io.querator.api.RequestContext;
+import io.querator.api.codec.Encoded;
+import io.querator.client.ReplyCode;
+import io.querator.node.http.transport.Connection;
+import io.querator.node.http.transport.ConnectionPhase;
+import io.querator.node.http.transport.ReadAhead;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.function.BooleanSupplier;
+import org.slf4j.MDC;
+
+/// Serves the [Frame]s of one upgraded connection. Owned by the thread of the connection.
+///
+/// @param upgrade the authenticated request that asked for frames
+/// @param draining whether connections are to be closed
+record FrameLoop(
+    Exchange upgrade,
+    FrameSigner signer,
+    ByteBudget budget,
+    InstantSource clock,
+    BooleanSupplier draining) {
+  /// The signature of a frame covers its body, so there is no separate hash.
+  private static final byte[] NO_DIGEST = {};
+
+  private static final int NONCE_BYTES = 16;
+
+  /// Answers one frame, whose signature has been verified.
+  @FunctionalInterface
+  interface Handler {
+    Answer answer(Frame frame, RequestContext context, ByteBudget.Share share);
+  }
+
+  static boolean isWantedBy(Exchange request) {
+    return (request.path().equals(Frame.PATH) || request.path().equals(Frame.URGENT_PATH))
+        && Frame.PROTOCOL.equals(request.header(HeaderNames.UPGRADE))
+        && request.isEmpty();
+  }
+
+  static String nonce() {
+    byte[] random = new byte[NONCE_BYTES];
+    new SecureRandom().nextBytes(random);
+    return HexFormat.of().formatHex(random);
+  }
+
+  /// Confirms the upgrade, and serves frames until either side closes the connection.
+  ///
+  /// @return the exception that tells Helidon to close the connection
+  CloseConnectionException run(String nonce, Handler handler) {
+    Connection connection = upgrade.connection();
+    connection.markUpgraded();
+    String head =
+        "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: %s\r\n%s: %s\r\n\r\n";
+    write(head.formatted(Frame.PROTOCOL, Frame.NONCE_HEADER, nonce).getBytes(US_ASCII));
+    // A server that stops sets `draining`, and then closes the connections that are idle.
+    connection.enter(ConnectionPhase.IDLE);
+    while (!draining.getAsBoolean()) {
+      serve(read(), handler);
+      connection.enter(ConnectionPhase.IDLE);
+    }
+    return new CloseConnectionException("the server is stopping");
+  }
+
+  private Frame read() {
+    Connection connection = upgrade.connection();
+    int length = ByteBuffer.wrap(connection.requestReader().readBytes(Integer.BYTES)).getInt();
+    if (length < 0 || length > Frame.BYTES_MAX) {
+      throw new CloseConnectionException("the length of a frame is out of range: " + length);
+    }
+    connection.enter(ConnectionPhase.RECEIVING);
+    byte[] bytes = connection.requestReader().readBytes(length);
+    connection.enter(ConnectionPhase.HANDLING);
+    if (!signer.verifies(bytes)) {
+      throw new CloseConnectionException("a frame is not signed for this connection");
+    }
+    return Frame.decode(bytes);
+  }
+
+  private void serve(Frame frame, Handler handler) {
+    ReadAhead.Watch watch = upgrade.connection().watch();
+    boolean succeeded = false;
+    try (ByteBudget.Share share = budget.open();
+        MDC.MDCCloseable _ =
+            Dispatcher.traceForLog(frame.spanParent().isEmpty() ? null : frame.spanParent())) {
+      Answer answer = handler.answer(frame, context(frame).withDisconnect(watch), share);
+      watch.end();
+      share.force(answer.body().length());
+      write(response(answer));
+      succeeded = answer.status().code() == ReplyCode.OK.code();
+    } finally {
+      if (!succeeded) {
+        watch.unanswered();
+      }
+    }
+  }
+
+  private RequestContext context(Frame frame) {
+    Duration timeout = Duration.ofMillis(Math.clamp(frame.timeoutMillis(), 0, Integer.MAX_VALUE));
+    Caller caller =
+        new Caller(
+            frame.caller().isEmpty() ? upgrade.caller().name() : frame.caller(),
+            new Forwarded(frame.partition(), timeout, NO_DIGEST));
+    return RequestContext.of(caller, clock.instant())
+        .withIdempotencyKey(frame.idempotencyKey().isEmpty() ? null : frame.idempotencyKey())
+        .withTrace(frame.spanParent(), frame.itemTrace())
+        .withOrigin(upgrade.address(), "");
+  }
+
+  private byte[] response(Answer answer) {
+    Encoded body = answer.body();
+    return ByteBuffer.allocate(Frame.RESPONSE_HEAD_BYTES + body.length())
+        .putInt(body.length())
+        .putShort((short) answer.status().code())
+        .put((byte) (draining.getAsBoolean() ? 1 : 0))
+        .put(body.buffer(), 0, body.length())
+        .array();
+  }
+
+  private void write(byte[] bytes) {
+    try {
+      upgrade.connection().dataWriter().write(BufferData.create(bytes));
+    } catch (UncheckedIOException | SocketWriterException e) {
+      throw new ServerConnectionException("failed to send a response", e);
+    }
+  }
+}

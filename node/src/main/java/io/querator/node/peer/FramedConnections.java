@@ -1,0 +1,219 @@
+package io.querator.node.peer;
+
+import io.querator.cluster.NodeId;
+import io.querator.cluster.link.PeerException;
+import io.querator.cluster.link.PeerException.Kind;
+import io.querator.node.config.HostPort;
+import io.querator.node.http.Frame;
+import io.querator.node.peer.FramedConnection.Response;
+import io.querator.node.peer.FramedConnection.Upgrade;
+import io.querator.storage.alarm.Alarm;
+import io.querator.storage.alarm.Alarms;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// Sends small requests to other nodes as [Frame]s, which cost both nodes much less CPU time than
+/// HTTP requests. It never waits for a connection: whatever it cannot send is left to
+/// [PeerConnections]. A request is sent once, by the thread of its caller. Thread-safe.
+final class FramedConnections implements AutoCloseable {
+  private final int connectionsMax;
+  private final Patience patience;
+  private final PeerNames names;
+  private final @Nullable Supplier<SSLContext> tls;
+  private final Function<NodeId, Upgrade> upgrades;
+
+  // These are guarded by this object, which is never locked while a connection blocks.
+  private final Set<FramedConnection> open = new HashSet<>();
+  private final Map<Target, Deque<FramedConnection>> idle = new HashMap<>();
+  private final Map<Target, Long> declinedAtNanos = new HashMap<>();
+  private boolean closed;
+
+  /// @param address `host:port`
+  record Target(NodeId node, String address) {
+    /// See [NodeId#equals].
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Target to && node.equals(to.node) && address.equals(to.address);
+    }
+
+    @Override
+    public int hashCode() {
+      return node.hashCode();
+    }
+  }
+
+  /// @param trusted a connection that was idle for longer is checked before it is used
+  /// @param idleMax a connection that was idle for longer is closed
+  /// @param declined a node that declined an upgrade is not asked again for this long
+  record Patience(Duration trusted, Duration idleMax, Duration declined) {
+    static final Patience DEFAULT =
+        new Patience(PeerConnections.TRUSTED, PeerConnections.IDLE_MAX, Duration.ofSeconds(30));
+  }
+
+  /// @param connectionsMax to all nodes together, including idle connections
+  /// @param tls for the next connection; null: connections are not encrypted
+  /// @param upgrades signs a new upgrade request for a node
+  FramedConnections(
+      int connectionsMax,
+      Patience patience,
+      PeerNames names,
+      @Nullable Supplier<SSLContext> tls,
+      Function<NodeId, Upgrade> upgrades) {
+    this.connectionsMax = connectionsMax;
+    this.patience = patience;
+    this.names = names;
+    this.tls = tls;
+    this.upgrades = upgrades;
+  }
+
+  /// Sends a request, and waits for its response until the frame's timeout.
+  ///
+  /// @return null if nothing was sent because the request is too large, all connections are in use,
+  ///   or the other node does not accept frames
+  /// @throws PeerException if no response came
+  @Nullable Response send(Target to, Frame frame) {
+    if (frame.timeoutMillis() <= 0 || Thread.currentThread().isInterrupted()) {
+      throw new PeerException(Kind.NOT_EXECUTED, "no time is left to call " + to.node(), null);
+    }
+    byte[] bytes = frame.encode();
+    if (bytes == null) {
+      return null;
+    }
+    FramedConnection reused = reuse(to);
+    FramedConnection connection = reused == null ? create(to) : reused;
+    if (connection == null) {
+      return null;
+    }
+    Duration timeout = Duration.ofMillis(frame.timeoutMillis());
+    // A socket timeout would wake the timer thread for every read, and would not bound a write.
+    Alarm limit = Alarms.set(connection::close, timeout.toNanos());
+    Response response = null;
+    try {
+      if (reused != null || open(connection, to, timeout)) {
+        response = exchange(connection, to, bytes, limit);
+      }
+      return response;
+    } finally {
+      boolean cancelled = Alarms.cancel(limit);
+      if (cancelled && response != null) {
+        release(to, connection);
+      } else {
+        discard(connection);
+      }
+    }
+  }
+
+  private boolean open(FramedConnection connection, Target to, Duration timeout) {
+    try {
+      HostPort host = HostPort.parse(to.address());
+      connection.connect(
+          new InetSocketAddress(names.address(host.host(), timeout), host.port()), tls);
+      boolean upgraded = connection.upgrade(to.address(), upgrades.apply(to.node()));
+      if (!upgraded) {
+        decline(to);
+      }
+      return upgraded;
+    } catch (ConnectException e) {
+      throw new PeerException(Kind.REFUSED, to.node() + " is not there", e);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new PeerException(Kind.NOT_EXECUTED, to.node() + " cannot be reached", e);
+    }
+  }
+
+  private Response exchange(FramedConnection connection, Target to, byte[] frame, Alarm limit) {
+    try {
+      return connection.exchange(frame);
+    } catch (IOException e) {
+      if (limit.hasRung()) {
+        throw new PeerException(Kind.UNKNOWN, to.node() + " does not answer in time", e);
+      }
+      // The node may have restarted, and each other connection would fail one more request.
+      discardIdle(to);
+      throw new PeerException(Kind.UNKNOWN, to.node() + " broke the connection", e);
+    }
+  }
+
+  /// Returns the connection that was used last, so that the others can expire.
+  private @Nullable FramedConnection reuse(Target to) {
+    for (FramedConnection last = takeIdle(to); last != null; last = takeIdle(to)) {
+      if (last.idleNanos() < patience.trusted().toNanos() || !last.isStale()) {
+        return last;
+      }
+      discard(last);
+    }
+    return null;
+  }
+
+  private synchronized @Nullable FramedConnection takeIdle(Target to) {
+    Deque<FramedConnection> connections = idle.get(to);
+    return connections == null ? null : connections.pollLast();
+  }
+
+  private synchronized @Nullable FramedConnection create(Target to) {
+    if (closed || open.size() >= connectionsMax || declinedAtNanos.containsKey(to)) {
+      return null;
+    }
+    FramedConnection connection = new FramedConnection();
+    open.add(connection);
+    return connection;
+  }
+
+  private synchronized void decline(Target to) {
+    declinedAtNanos.put(to, System.nanoTime());
+  }
+
+  private synchronized void release(Target to, FramedConnection connection) {
+    if (connection.isClosed()) {
+      open.remove(connection);
+    } else {
+      idle.computeIfAbsent(to, _ -> new ArrayDeque<>()).addLast(connection);
+    }
+  }
+
+  private synchronized void discard(FramedConnection connection) {
+    open.remove(connection);
+    connection.close();
+  }
+
+  private synchronized void discardIdle(Target to) {
+    Deque<FramedConnection> connections = idle.remove(to);
+    if (connections != null) {
+      connections.forEach(this::discard);
+    }
+  }
+
+  /// Closes the connections that have been idle for too long, and forgets old refusals to upgrade.
+  /// The owner calls this every few seconds.
+  synchronized void expire() {
+    for (Deque<FramedConnection> connections : idle.values()) {
+      while (!connections.isEmpty()
+          && connections.getFirst().idleNanos() >= patience.idleMax().toNanos()) {
+        discard(connections.removeFirst());
+      }
+    }
+    idle.values().removeIf(Deque::isEmpty);
+    long now = System.nanoTime();
+    declinedAtNanos.values().removeIf(at -> now - at >= patience.declined().toNanos());
+  }
+
+  /// Ends all requests in flight.
+  @Override
+  public synchronized void close() {
+    closed = true;
+    idle.clear();
+    List.copyOf(open).forEach(this::discard);
+  }
+}

@@ -1,0 +1,348 @@
+package io.querator.node.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.api.AccessObserver;
+import io.querator.api.Caller;
+import io.querator.api.Forwarded;
+import io.querator.client.BodyLimit;
+import io.querator.cluster.NodeId;
+import io.querator.cluster.link.PeerException;
+import io.querator.cluster.link.PeerException.Kind;
+import io.querator.node.http.Authenticator;
+import io.querator.node.http.Body;
+import io.querator.node.http.Frame;
+import io.querator.node.http.FrameSigner;
+import io.querator.node.http.HttpApi;
+import io.querator.node.http.HttpServer;
+import io.querator.node.http.HttpSettings;
+import io.querator.node.http.MessageHandler;
+import io.querator.node.http.RequestHeaders;
+import io.querator.node.http.SiteRules;
+import io.querator.node.peer.FramedConnection.Response;
+import io.querator.node.peer.FramedConnection.Upgrade;
+import io.querator.node.peer.FramedConnections.Patience;
+import io.querator.node.peer.FramedConnections.Target;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Requests between nodes on connections that were upgraded to frames.
+@Timeout(120)
+final class FramesIT {
+  private static final byte[] SECRET = "the secret of these two nodes".getBytes(UTF_8);
+  private static final NodeId SERVER = new NodeId("server");
+  private static final String ECHO = PeerClient.MESSAGES + "echo";
+  private static final String HANG = PeerClient.MESSAGES + "hang";
+  private static final byte[] HELLO = "hello".getBytes(UTF_8);
+  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final Duration NEVER = Duration.ofHours(1);
+  private static final Patience WARY = new Patience(Duration.ZERO, Duration.ZERO, Duration.ZERO);
+
+  /// The paths of all HTTP requests, including those for an upgrade.
+  private final List<String> httpRequests = new CopyOnWriteArrayList<>();
+
+  private final List<Caller> callers = new CopyOnWriteArrayList<>();
+  private final AtomicInteger hanging = new AtomicInteger();
+  private final CompletableFuture<byte[]> endOfHang = new CompletableFuture<>();
+  private volatile boolean acceptsFrames = true;
+  private final HttpServer server = server();
+
+  @AutoClose private final PeerClient client = client(SECRET);
+
+  @AfterEach
+  void stop() {
+    endOfHang.complete(HELLO);
+    server.close();
+  }
+
+  private HttpServer server() {
+    PeerAuthenticator peers = new PeerAuthenticator(SERVER, SECRET, InstantSource.system());
+    Authenticator observed =
+        new Authenticator() {
+          @Override
+          public Caller authenticate(RequestHeaders headers) {
+            httpRequests.add(headers.path());
+            return peers.authenticate(headers);
+          }
+
+          @Override
+          public Optional<FrameSigner> frameSigner(RequestHeaders upgrade, String nonce) {
+            return peers.frameSigner(upgrade, nonce).filter(_ -> acceptsFrames);
+          }
+        };
+    MessageHandler echo =
+        (caller, message) -> {
+          callers.add(caller);
+          return message;
+        };
+    MessageHandler hang =
+        (_, _) -> {
+          hanging.incrementAndGet();
+          return endOfHang.join();
+        };
+    return HttpServer.start(
+        new HttpSettings(
+            "127.0.0.1", 0, 50, 10, 1 << 24, BodyLimit.decimal(1_000), NEVER, NEVER, NEVER, NEVER),
+        new HttpApi(
+            Map.of(),
+            Map.of(ECHO, echo, HANG, hang),
+            SiteRules.ANY_NAME,
+            observed,
+            AccessObserver.NONE));
+  }
+
+  private Target target() {
+    return new Target(SERVER, "127.0.0.1:" + server.port());
+  }
+
+  private PeerClient client(byte[] secret) {
+    Optional<String> address = Optional.of(target().address());
+    return new PeerClient(new NodeId("client"), secret, InstantSource.system(), _ -> address, 10);
+  }
+
+  private static Upgrade upgrade() {
+    String signed =
+        new Signature(
+                Frame.PATH,
+                "client",
+                SERVER.value(),
+                System.currentTimeMillis(),
+                "",
+                0,
+                Forwarded.digest(new byte[0], 0),
+                Signature.about(RequestHeaders.NONE))
+            .signed(SECRET);
+    return new Upgrade(Frame.PATH, signed, nonce -> Signature.ofFrames(signed, nonce, SECRET));
+  }
+
+  private static FramedConnections connections(int max, Patience patience) {
+    return new FramedConnections(
+        max, patience, new PeerNames(InetAddress::getByName), null, _ -> upgrade());
+  }
+
+  private FramedConnection connect(Upgrade upgrade) throws IOException {
+    FramedConnection connection = new FramedConnection();
+    connection.connect(new InetSocketAddress("127.0.0.1", server.port()), null);
+    assertThat(connection.upgrade("server", upgrade)).isTrue();
+    return connection;
+  }
+
+  private static Frame frame(String path, Duration timeout) {
+    return new Frame(
+        timeout.toMillis(), path, "", "", "p", "", "", "", "", new Body(HELLO, HELLO.length));
+  }
+
+  private static byte[] encoded() {
+    return requireNonNull(frame(ECHO, LONG).encode());
+  }
+
+  private byte[] echo(FramedConnections connections) {
+    return requireNonNull(connections.send(target(), frame(ECHO, LONG))).body();
+  }
+
+  private static Kind failure(Supplier<?> call) {
+    return catchThrowableOfType(PeerException.class, call::get).kind();
+  }
+
+  private static <T> CompletableFuture<T> inBackground(Supplier<T> call) {
+    return CompletableFuture.supplyAsync(call, Thread::startVirtualThread);
+  }
+
+  @Test
+  void sendsAllSmallMessagesAfterOneUpgrade() {
+    Random random = new Random(1);
+    for (int length : new int[] {0, 1, 8_191, 8_192, 60_000, 5}) {
+      byte[] message = new byte[length];
+      random.nextBytes(message);
+
+      assertThat(client.call(SERVER, "echo", message, LONG)).isEqualTo(message);
+    }
+
+    assertThat(httpRequests).containsExactly(Frame.PATH);
+    assertThat(callers).extracting(Caller::name).containsOnly("client");
+    assertThat(callers)
+        .extracting(caller -> requireNonNull(caller.forwarded()).timeout())
+        .containsOnly(LONG);
+  }
+
+  @Test
+  void sendsALargeMessageByHttp() {
+    byte[] large = new byte[Frame.BYTES_MAX];
+
+    assertThat(client.call(SERVER, "echo", large, LONG)).isEqualTo(large);
+    assertThat(httpRequests).containsExactly(ECHO);
+  }
+
+  @Test
+  void usesHttpWhileANodeDeclinesTheUpgrade() {
+    acceptsFrames = false;
+
+    assertThat(client.call(SERVER, "echo", HELLO, LONG)).isEqualTo(HELLO);
+    assertThat(httpRequests).containsExactly(Frame.PATH, ECHO);
+  }
+
+  @Test
+  void asksForTheUpgradeAgainOnlyAfterAWhile() {
+    try (FramedConnections connections = connections(5, WARY)) {
+      acceptsFrames = false;
+      assertThat(connections.send(target(), frame(ECHO, LONG))).isNull();
+      acceptsFrames = true;
+      assertThat(connections.send(target(), frame(ECHO, LONG))).isNull();
+
+      connections.expire();
+
+      assertThat(echo(connections)).isEqualTo(HELLO);
+      assertThat(httpRequests).containsExactly(Frame.PATH, Frame.PATH);
+    }
+  }
+
+  @Test
+  void reportsAMessageThatTheOtherNodeDoesNotKnow() {
+    assertThat(failure(() -> client.call(SERVER, "unknown", HELLO, LONG)))
+        .isEqualTo(Kind.NOT_UNDERSTOOD);
+    assertThat(client.call(SERVER, "echo", HELLO, LONG)).isEqualTo(HELLO);
+    assertThat(httpRequests).containsExactly(Frame.PATH);
+  }
+
+  @Test
+  void refusesANodeWithAnotherSecret() {
+    try (PeerClient stranger = client("another secret".getBytes(UTF_8))) {
+      assertThat(failure(() -> stranger.call(SERVER, "echo", HELLO, LONG)))
+          .isEqualTo(Kind.NOT_EXECUTED);
+    }
+    assertThat(callers).isEmpty();
+  }
+
+  @Test
+  void executesNoFrameThatWasSignedForAnotherConnection() throws IOException {
+    Upgrade upgrade = upgrade();
+    AtomicReference<String> firstNonce = new AtomicReference<>();
+    Function<String, FrameSigner> ofFirst =
+        nonce -> upgrade.signer().apply(firstNonce.updateAndGet(n -> n == null ? nonce : n));
+    Upgrade replayed = new Upgrade(Frame.PATH, upgrade.signature(), ofFirst);
+
+    try (FramedConnection first = connect(replayed);
+        FramedConnection second = connect(replayed)) {
+      assertThat(first.exchange(encoded()).status()).isEqualTo(200);
+      assertThatThrownBy(() -> second.exchange(encoded())).isInstanceOf(IOException.class);
+    }
+    assertThat(callers).hasSize(1);
+  }
+
+  @Test
+  void executesNoFrameOutOfOrder() throws IOException {
+    Upgrade upgrade = upgrade();
+    Function<String, FrameSigner> skipping =
+        nonce -> {
+          FrameSigner signer = upgrade.signer().apply(nonce);
+          signer.sign(encoded());
+          return signer;
+        };
+
+    try (FramedConnection connection =
+        connect(new Upgrade(Frame.PATH, upgrade.signature(), skipping))) {
+      assertThatThrownBy(() -> connection.exchange(encoded())).isInstanceOf(IOException.class);
+    }
+    assertThat(callers).isEmpty();
+  }
+
+  @Test
+  void closesAConnectionThatAnnouncesTooLargeAFrame() throws IOException {
+    byte[] frame = encoded();
+    ByteBuffer.wrap(frame).putInt(Frame.BYTES_MAX + 1);
+
+    try (FramedConnection connection = connect(upgrade())) {
+      assertThatThrownBy(() -> connection.exchange(frame)).isInstanceOf(IOException.class);
+    }
+    assertThat(callers).isEmpty();
+  }
+
+  @Test
+  void doesNotTakeALateResponseForThatOfTheNextRequest() {
+    // On a slow machine, the time can be over before the request has been sent.
+    await()
+        .until(() ->
+            failure(() -> client.call(SERVER, "hang", HELLO, Duration.ofMillis(300)))
+                == Kind.UNKNOWN);
+    endOfHang.complete("late".getBytes(UTF_8));
+
+    assertThat(client.call(SERVER, "echo", HELLO, LONG)).isEqualTo(HELLO);
+  }
+
+  @Test
+  void sendsNothingWhenNoTimeIsLeft() {
+    assertThat(failure(() -> client.call(SERVER, "echo", HELLO, Duration.ZERO)))
+        .isEqualTo(Kind.NOT_EXECUTED);
+    assertThat(httpRequests).isEmpty();
+  }
+
+  @Test
+  void leavesARequestToHttpWhenAllConnectionsAreInUseAndEndsThemOnClose() {
+    FramedConnections one = connections(1, Patience.DEFAULT);
+    var first = inBackground(() -> failure(() -> one.send(target(), frame(HANG, LONG))));
+    await().until(() -> hanging.get() == 1);
+
+    assertThat(one.send(target(), frame(ECHO, LONG))).isNull();
+    one.close();
+
+    assertThat(first.join()).isEqualTo(Kind.UNKNOWN);
+  }
+
+  @Test
+  void closesIdleConnections() {
+    try (FramedConnections connections = connections(1, WARY)) {
+      connections.send(target(), frame(ECHO, LONG));
+      // The check of an idle connection must leave it usable.
+      assertThat(echo(connections)).isEqualTo(HELLO);
+      assertThat(httpRequests).hasSize(1);
+
+      connections.expire();
+
+      await().until(() -> server.load().connections() == 0);
+      assertThat(echo(connections)).isEqualTo(HELLO);
+    }
+  }
+
+  @Test
+  void finishesARequestWhileItStopsAndThenTellsTheSenderToClose() throws IOException {
+    try (FramedConnection idle = connect(upgrade());
+        FramedConnections connections = connections(1, Patience.DEFAULT)) {
+      Target target = target();
+      CompletableFuture<Response> inFlight =
+          inBackground(() -> connections.send(target, frame(HANG, LONG)));
+      await().until(() -> hanging.get() == 1);
+
+      var stopped = CompletableFuture.runAsync(server::close, Thread::startVirtualThread);
+      await().until(idle::isStale);
+      endOfHang.complete(HELLO);
+
+      assertThat(inFlight.join().body()).isEqualTo(HELLO);
+      stopped.join();
+      assertThat(failure(() -> connections.send(target, frame(ECHO, LONG))))
+          .isEqualTo(Kind.REFUSED);
+    }
+  }
+}
