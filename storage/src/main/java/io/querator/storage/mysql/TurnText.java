@@ -3,6 +3,7 @@ package io.querator.storage.mysql;
 import io.querator.storage.Batch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.encoding.HeldItems;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.Position;
@@ -181,9 +182,12 @@ final class TurnText {
           q.encoding, q.payload,
           IF(j.latest IS NULL, q.extra, JSON_MERGE_PATCH(j.once, COALESCE(CONVERT(q.extra USING utf8mb4), '{}'), j.latest,
             IF(j.releases = 0, JSON_OBJECT(), JSON_OBJECT('releases', j.releases
-              + COALESCE(CAST(JSON_EXTRACT(CONVERT(q.extra USING utf8mb4), '$.releases') AS SIGNED), 0))))), q.bytes
-        FROM JSON_TABLE(\
+              + COALESCE(CAST(JSON_EXTRACT(CONVERT(q.extra USING utf8mb4), '$.releases') AS SIGNED), 0))))),\
         """);
+    // A result can be far larger than the payload. This counts at least half of the row's size.
+    boolean keeps = moves.stream().anyMatch(move -> ChainRows.isKept(move.dueAt()));
+    text.add(keeps ? " GREATEST(q.bytes, COALESCE(LENGTH(j.latest), 0))" : " q.bytes");
+    text.add("\nFROM JSON_TABLE(");
     text.text(rows.end().toString());
     text.add(
         """

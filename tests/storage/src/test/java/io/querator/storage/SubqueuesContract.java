@@ -193,6 +193,25 @@ abstract class SubqueuesContract extends ContractPart {
 
   /// MySQL merges nested JSON objects where the other databases replace them.
   @Test
+  void countsTheResultsOfKeptItemsTowardsTheSizeOfAPage() {
+    Opened opened = opened();
+    long kept = ChainRows.kept(1);
+    ItemExtra ended =
+        ItemExtra.NONE.with(ItemChain.NONE.with(ItemChain.Ending.completed("r".repeat(60_000))));
+    for (int i = 1; i <= 4; i++) {
+      committed(batch(opened).items(scheduled(opened, 2 * i, Subqueue.MIN)));
+      committed(
+          batch(opened)
+              .moves(
+                  new Move(
+                      at(opened, 2 * i), at(opened, 2 * i + 1), NOW, kept, 0, null, null, ended)));
+    }
+
+    assertThat(store().items(opened, PositionRange.NOT_READY, new PageLimit(4, 100_000)))
+        .hasSizeBetween(1, 2);
+  }
+
+  @Test
   void replacesTheChainOfAnItemWithEachMove() {
     Opened opened = opened();
     ItemChain.Failure failure = new ItemChain.Failure(1, NOW, "a \"quoted\" error");
