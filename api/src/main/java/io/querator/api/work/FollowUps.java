@@ -6,17 +6,20 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Texts;
+import io.querator.api.push.PushRoutes;
 import io.querator.api.quota.Quotas;
 import io.querator.client.Limits;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueDone;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSplitRequest;
+import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.transfer.TransferTarget;
 import io.querator.service.ServedQueue;
+import io.querator.storage.catalog.PushTarget;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Checks and converts the items that a complete or a split sends to queues.
 
@@ -47,9 +51,9 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
     ServedQueue from = queues.find(queue, context.access());
     checkCount("then", done.stream().mapToInt(QueueDone::getThenCount).sum());
     Targets targets = new Targets("then", from, context.access());
-    forEach(done, (one, _) -> one.getThenList().forEach(targets::authorize));
-    // Other listed items do not count, because their leases may be lost.
-    targets.checkQuotas((int) done.stream().filter(one -> one.getThenCount() > 0).count());
+    forEach(done, (one, _) -> one.getThenList().forEach(targets::of));
+    // Each item offsets only its own follow-ups, because any of the others may have lost its lease.
+    done.forEach(one -> targets.checkQuotas(one.getThenList(), 1));
   }
 
   /// Like [#authorizeDone], for the parts of a split.
@@ -58,8 +62,7 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
       ServedQueue from = queues.find(request.getQueueName(), context.access());
       checkCount("parts", request.getPartsCount());
       Targets targets = new Targets("parts", from, context.access());
-      request.getPartsList().forEach(targets::authorize);
-      targets.checkQuotas(0);
+      targets.checkQuotas(request.getPartsList(), 0);
     }
   }
 
@@ -125,11 +128,17 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
   /// A queue that gets items, and how many it gets.
   private static final class Target {
     private final ServedQueue queue;
+
+    /// Null unless the queue has push delivery.
+    private final @Nullable PushRoutes routes;
+
     private int items;
     private int partition;
 
     private Target(ServedQueue queue) {
       this.queue = queue;
+      PushTarget push = queue.record().definition().push();
+      routes = push == null ? null : new PushRoutes(push);
     }
   }
 
@@ -150,6 +159,7 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
       this.access = access;
     }
 
+    /// Returns an item's queue, after checking that the caller may produce to it.
     private Target of(QueueProduceItem item) {
       String name = item.getQueueName().isEmpty() ? from.name() : item.getQueueName();
       return byName.computeIfAbsent(name, this::find);
@@ -163,15 +173,10 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
       return new Target(queue);
     }
 
-    private void authorize(QueueProduceItem item) {
-      of(item).items++;
-    }
-
-    private void checkQuotas(int completed) {
+    /// @param completed how many items end when `items` are added
+    private void checkQuotas(List<QueueProduceItem> items, int completed) {
       Map<String, Integer> added = new HashMap<>(Map.of(from.record().namespace(), -completed));
-      byName
-          .values()
-          .forEach(one -> added.merge(one.queue.record().namespace(), one.items, Integer::sum));
+      items.forEach(item -> added.merge(of(item).queue.record().namespace(), 1, Integer::sum));
       added.forEach(quotas::checkFollowUps);
     }
 
@@ -180,10 +185,15 @@ record FollowUps(QueueLookup queues, Quotas quotas, InstantSource clock) {
       if (target.items++ % RUN_ITEMS == 0) {
         target.partition = target.queue.partitionForFollowUps();
       }
+      Command.NewItem converted =
+          ProduceHandler.newItem(item.toBuilder().clearQueueName().build(), headers, clock);
+      if (target.routes != null) {
+        var _ = target.routes.destination(item.getTenant(), item.getHeadersMap());
+      }
       return new FollowUp(
           new TransferTarget(target.queue.name(), target.partition),
           target.queue.anchor(),
-          ProduceHandler.newItem(item.toBuilder().clearQueueName().build(), headers, clock));
+          converted);
     }
   }
 }

@@ -110,6 +110,28 @@ class ChainAccessTest {
   }
 
   @Test
+  void doesNotCreditTheQuotaWithItemsThatAreNotLeased() {
+    admin("queue.produce", "{'queue_name':'payments','items':[{}]}");
+    String payment = "{'queue_name':'payments'}";
+    assertThat(complete(AdminKey.TEXT, leased(), payment).status()).isEqualTo(200);
+    await().until(() -> split(AdminKey.TEXT, "0".repeat(27), "payments").status() == 454);
+    String worker = "'queue_name':'payments','client_id':'w','batch_size':1,'request_timeout':'1m'";
+    String id = admin("queue.lease", "{" + worker + "}").at("/items/0/id").asText();
+    String stale = "{'id':'%s','then':[{'queue_name':'mail'}]}".formatted("0".repeat(27));
+    String twoForOne = "'done':[{'id':'%s','then':[{},{}]},%s]".formatted(id, stale);
+    String partial = "{'queue_name':'payments','request_timeout':'1m','partial':true,%s}";
+
+    Answer complete = with(AdminKey.TEXT, "queue.complete", partial.formatted(twoForOne));
+
+    assertThat(complete.detail("quota")).isEqualTo("items");
+    assertThat(
+            with(AdminKey.TEXT, "queue.next", "{" + worker + "," + twoForOne + "}").detail("quota"))
+        .isEqualTo("items");
+    String oneForOne = "'done':[{'id':'%s','then':[{}]}]".formatted(id);
+    assertThat(admin("queue.complete", partial.formatted(oneForOne)).toString()).doesNotContain(id);
+  }
+
+  @Test
   void letsASubscriberChangeOnlyItsOwnSubscriptions() {
     String subscriber = key("'queue.lease','queue.produce'");
     admin("subscriptions.put", "{'queue_name':'orders','to':'payments'}");

@@ -336,6 +336,25 @@ final class PushIT {
   }
 
   @Test
+  void refusesFollowUpsAndPartsThatCannotBePushed() {
+    PushQueue queue = pushing(toPrefix());
+    ChainCalls calls = new ChainCalls(client);
+    String source = calls.queue();
+    calls.produce(source, "a");
+    ChainCalls.Leased leased = calls.lease(source);
+    QueueProduceItem.Builder elsewhere =
+        item("b", "acme", receiver.url("/hooks")).setQueueName(queue.name());
+    String notBelow = "headers is invalid; 'push-url' must be below " + receiver.url("/hook");
+
+    assertThatThrownBy(() -> calls.complete(leased, "", elsewhere)).hasMessage(notBelow);
+    assertThatThrownBy(() -> calls.split(leased, "", elsewhere)).hasMessage(notBelow);
+
+    calls.complete(leased, "", itemOf("acme", "c").setQueueName(queue.name()));
+    await().until(() -> !receiver.received().isEmpty());
+    assertThat(receiver.received()).extracting(request -> request.body()).containsExactly("c");
+  }
+
+  @Test
   void retriesOrDeadLettersByTheStatus() {
     receiver.respond(request ->
         Response.of(Integer.parseInt(request.body()), request.body().equals("500") ? "" : "why"));
