@@ -3,6 +3,7 @@ package io.querator.api.queue;
 import io.querator.api.CallAccess;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.Wiring;
 import io.querator.api.field.Deadlines;
@@ -10,7 +11,9 @@ import io.querator.api.field.KeepFields;
 import io.querator.api.route.PartitionCall;
 import io.querator.client.Call;
 import io.querator.client.Limits;
+import io.querator.client.Outcome;
 import io.querator.client.Permission;
+import io.querator.client.ReplyCode;
 import io.querator.client.message.Reply;
 import io.querator.client.message.SubscriptionsDeleteRequest;
 import io.querator.client.message.SubscriptionsListRequest;
@@ -26,6 +29,7 @@ import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.catalog.Subscription;
 import io.querator.storage.state.SubscriptionCursor;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -33,10 +37,13 @@ import java.util.Map;
 /// cursors in its partitions.
 
 final class SubscriptionHandlers {
+  private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(10);
+
   private final NodeService service;
   private final QueueLookup queues;
   private final Deadlines deadlines;
   private final PartitionCall<SubscriptionsListRequest, SubscriptionsListResponse> partitions;
+  private final PartitionCall<io.querator.client.message.Subscription, Reply> owners;
   private final SecureRandom random = new SecureRandom();
 
   private SubscriptionHandlers(Wiring wiring) {
@@ -48,13 +55,20 @@ final class SubscriptionHandlers {
             .routes()
             .onPartitions(
                 Call.SUBSCRIPTIONS_LIST, SubscriptionsListRequest::getQueueName, this::listIn);
+    owners =
+        wiring
+            .routes()
+            .onPartitions(
+                Call.SUBSCRIPTIONS_PUT,
+                io.querator.client.message.Subscription::getQueueName,
+                this::applyIn);
   }
 
   static void register(Wiring wiring) {
     SubscriptionHandlers handlers = new SubscriptionHandlers(wiring);
     wiring
         .calls()
-        .onChange(Call.SUBSCRIPTIONS_PUT, handlers::put)
+        .onChange(Call.SUBSCRIPTIONS_PUT, handlers::put, handlers.owners)
         .onChange(Call.SUBSCRIPTIONS_DELETE, handlers::delete)
         .on(Call.SUBSCRIPTIONS_LIST, handlers::list, handlers.partitions);
   }
@@ -80,7 +94,29 @@ final class SubscriptionHandlers {
       // This keeps the audit log from getting a line each time that a process starts.
       context.access().markDryRun();
     }
-    return Refusals.changed(queue.name(), result, "");
+    Reply reply = Refusals.changed(queue.name(), result, "");
+    try {
+      var _ = owners.readEach(queue, request, context);
+    } catch (ReplyException e) {
+      // The subscription is stored, but a partition may not have applied it.
+      throw e.code() == ReplyCode.RETRY_REQUEST ? Refusals.storageAway(Outcome.UNKNOWN) : e;
+    }
+    return reply;
+  }
+
+  /// Makes a partition apply the stored definition of its queue. The announcement of a change can
+  /// be lost, and an owner that learned of a subscription later would skip the items in between.
+  private Reply applyIn(
+      ServedQueue queue,
+      PartitionSlot slot,
+      io.querator.client.message.Subscription request,
+      RequestContext context) {
+    if (!service.catchUp(CATALOGUE_TIMEOUT)) {
+      throw Refusals.notReady();
+    }
+    Command.Configure configure = new Command.Configure(queue.settings());
+    var _ = Refusals.value(slot.index(), queue.call(slot, configure, deadlines.byDefault(context)));
+    return Refusals.DONE;
   }
 
   private void put(

@@ -3,7 +3,7 @@ package io.querator.queue.chain;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.transfer.TransferQueue;
+import io.querator.queue.transfer.TransferLanes;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
@@ -12,7 +12,6 @@ import io.querator.storage.state.ChainSummary;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
-import io.querator.storage.state.TransferSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 public final class ChainMemory {
   public final ItemWatches watches = new ItemWatches();
-  public final TransferQueue items;
-  public final TransferQueue reports;
+  public final TransferLanes lanes;
+  public final ClearProgress cleared = new ClearProgress();
 
   final Subscriptions subscriptions = new Subscriptions();
   final KeptSweep keptSweep = new KeptSweep();
@@ -40,12 +39,10 @@ public final class ChainMemory {
   private final PartitionMemory memory;
   private boolean inUse;
   private @Nullable ChainSummary stored;
-  private String waitsFor = "";
 
   public ChainMemory(PartitionMemory memory, int itemsMax) {
     this.memory = memory;
-    items = new TransferQueue(TransferSource.OUTGOING, itemsMax);
-    reports = new TransferQueue(TransferSource.REPORTS, itemsMax);
+    lanes = new TransferLanes(itemsMax);
   }
 
   /// Reads the stored state. Blocks.
@@ -65,8 +62,11 @@ public final class ChainMemory {
       lastJoin = summary.lastJoin();
       finishedJoins = summary.finishedJoins();
       definedAt = summary.definedAt();
-      items.load(List.of(), outgoing == 0);
-      reports.load(List.of(), outgoing == 0);
+      cleared.subqueues = summary.clearedSubqueues();
+      cleared.notQueued = summary.clearedNotQueued();
+      if (outgoing > 0) {
+        lanes.load(store, opened);
+      }
       subscriptions.load(store, opened);
     }
   }
@@ -85,7 +85,16 @@ public final class ChainMemory {
 
   void writeSummary(TurnChanges changes) {
     ChainSummary summary =
-        new ChainSummary(kept, keptFrom, lastKept, outgoing, lastJoin, finishedJoins, definedAt);
+        new ChainSummary(
+            kept,
+            keptFrom,
+            lastKept,
+            outgoing,
+            lastJoin,
+            finishedJoins,
+            definedAt,
+            cleared.subqueues,
+            cleared.notQueued);
     if (!summary.equals(stored)) {
       stored = summary;
       changes.putState(summary.encode());
@@ -98,16 +107,8 @@ public final class ChainMemory {
     return settings.scope().version() < definedAt;
   }
 
-  /// Records that `queue` does not accept outgoing items now.
-  public void waitsFor(String queue) {
-    waitsFor = queue;
-  }
-
-  /// Records that `queue` has accepted outgoing items.
-  public void delivered(String queue) {
-    if (queue.equals(waitsFor)) {
-      waitsFor = "";
-    }
+  public boolean hasKeptItems() {
+    return kept > 0;
   }
 
   /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].
@@ -135,7 +136,6 @@ public final class ChainMemory {
       return ChainStats.NONE;
     }
     long behind = subscriptions.behindMicros(memory.turnBegan() + memory.clockOffset);
-    return new ChainStats(
-        kept, outgoing, outgoing == 0 ? "" : waitsFor, totals.copied, totals.missed, behind);
+    return new ChainStats(kept, outgoing, lanes.waitsFor(), totals.copied, totals.missed, behind);
   }
 }

@@ -29,7 +29,7 @@ import java.util.Set;
 /// any thread may call them.
 
 public record ChainReader(PartitionStore store, Opened opened) {
-  /// MySQL does not count results towards the size of a page, so the number of rows limits it.
+  /// Few items share a due time, and usually only one does.
   private static final PageLimit KEPT_PAGE = new PageLimit(4, 1 << 20);
 
   private static final int LOCATIONS_PAGE = 8;

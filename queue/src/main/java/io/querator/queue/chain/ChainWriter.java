@@ -1,9 +1,9 @@
 package io.querator.queue.chain;
 
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.transfer.TransferQueue;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.Micros;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
@@ -21,8 +21,10 @@ record ChainWriter(ItemMoves moves) {
   static final long NO_EXPIRY = Micros.of(Instant.parse("9999-01-01T00:00:00Z"));
 
   /// Adds a follow-up, part or copy that is to be sent to another queue.
-  ItemHead send(ItemContent content, long expireAt) {
-    return send(moves.memory.chains.items, content, expireAt);
+  ///
+  /// @param anchor see [ItemChain.Send#anchor]
+  ItemHead send(long anchor, ItemContent content, long expireAt) {
+    return addToLane(ChainRows.lane(ChainRows.OUTGOING, anchor), content, expireAt);
   }
 
   /// Reports the end of a part to its parent.
@@ -38,12 +40,13 @@ record ChainWriter(ItemMoves moves) {
         new PartReport(parent.origin(), part.join(), part.number(), origin, ending, error);
     ItemChain.Send send = new ItemChain.Send(parent.queue(), part.partition(), 0, 0, null, false);
     ItemExtra extra = ItemExtra.NONE.with(ItemChain.sent(null, null, send));
-    send(moves.memory.chains.reports, report.encode().with(extra), NO_EXPIRY);
+    addToLane(
+        ChainRows.lane(ChainRows.REPORTS, send.anchor()), report.encode().with(extra), NO_EXPIRY);
   }
 
-  private ItemHead send(TransferQueue queue, ItemContent content, long expireAt) {
-    ItemHead head = insert(queue.source().dueAt(), content, moves.now, expireAt, 0);
-    queue.add(head);
+  private ItemHead addToLane(long lane, ItemContent content, long expireAt) {
+    ItemHead head = insert(lane, content, moves.now, expireAt, 0);
+    moves.memory.chains.lanes.add(head);
     moves.memory.chains.outgoing++;
     return head;
   }

@@ -134,6 +134,7 @@ final class DepartureEffects {
     ItemChain.Parent parent = new ItemChain.Parent(moves.settings.queue(), origin);
     long from = Math.max(moves.now, item.item().enqueueAt());
     writer.send(
+        item.anchor().bits(),
         item.outgoing(parent, part),
         Math.min(from + moves.settings.expireMicros(), ChainWriter.NO_EXPIRY));
   }

@@ -16,6 +16,11 @@ final class KeptSweep {
   /// The pause after a page that was not full, so that rows are deleted in batches.
   private static final long PAUSE_MICROS = 1_000_000;
 
+  private static final int PAGE_ROWS_MIN = 100;
+
+  /// Twice as many rows as the last page had to delete, so that a slow queue reads only a few.
+  private int pageRows = PAGE_ROWS_MIN;
+
   /// A lower bound for the time at which the oldest kept item has ended, by the loop's clock.
   private long oldestEndedAt;
 
@@ -41,10 +46,12 @@ final class KeptSweep {
     long endedBy = moves.now + memory.clockOffset - Micros.of(moves.settings.keeping().keep());
     PositionRange range =
         new PositionRange(Position.notReady(chains.keptFrom), Position.notReady(chains.lastKept));
-    List<ItemHead> page = moves.rows().heads(range, memory.limits.chunkItems());
+    int max = Math.min(pageRows, memory.limits.chunkItems());
+    List<ItemHead> page = moves.rows().heads(range, max);
     List<ItemHead> old =
         page.stream().takeWhile(row -> !row.isKept() || row.placedAt() <= endedBy).toList();
-    boolean more = old.size() == memory.limits.chunkItems();
+    boolean more = old.size() == max;
+    pageRows = Math.max(PAGE_ROWS_MIN, 2 * old.size());
     if (!old.isEmpty()) {
       long last = Position.number(old.getLast().position());
       long passed = chains.subscriptions.skipUpTo(last, moves, reader);

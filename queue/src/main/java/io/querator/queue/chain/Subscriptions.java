@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /// the cursor's new place, so every item is copied once. The next page follows when the last copy
 /// has been delivered. A target that is unavailable therefore costs one page of rows.
 final class Subscriptions {
-  /// MySQL does not count results towards the size of a page, so the number of rows limits it too.
+
   private static final PageLimit PAGE = new PageLimit(500, 4 << 20);
 
   /// Once a turn has copied this much, the other subscriptions wait for the next turn.
@@ -176,15 +176,22 @@ final class Subscriptions {
     cursors.keySet().retainAll(wanted);
   }
 
-  /// Creates a cursor before the first row that has ended at or after the subscription's start.
+  /// Creates a cursor before the first row that has ended at or after `since`, or after all rows.
   private Cursor start(Subscription subscription, ItemMoves moves) {
     ChainMemory chains = moves.memory.chains;
-    long since =
-        subscription.since() == null
-            ? Micros.of(subscription.createdAt()) + moves.memory.clockOffset
-            : Micros.of(subscription.since());
-    long high = chains.lastKept + 1;
-    long low = chains.kept == 0 ? high : chains.keptFrom;
+    long after =
+        subscription.since() == null || chains.kept == 0
+            ? chains.lastKept
+            : firstEndedFrom(Micros.of(subscription.since()), moves) - 1;
+    Cursor cursor = new Cursor(new SubscriptionCursor(subscription.id(), after, 0, 0, 0, 0, false));
+    cursors.put(cursor.id, cursor);
+    return cursor;
+  }
+
+  /// Returns the position number that separates the rows that ended before `since` from the others.
+  private static long firstEndedFrom(long since, ItemMoves moves) {
+    long high = moves.memory.chains.lastKept + 1;
+    long low = moves.memory.chains.keptFrom;
     while (low < high) {
       long middle = (low + high) >>> 1;
       List<ItemHead> first =
@@ -197,10 +204,7 @@ final class Subscriptions {
         low = Position.number(first.getFirst().position()) + 1;
       }
     }
-    Cursor cursor =
-        new Cursor(new SubscriptionCursor(subscription.id(), low - 1, 0, 0, 0, 0, false));
-    cursors.put(cursor.id, cursor);
-    return cursor;
+    return low;
   }
 
   private static void copy(
@@ -221,7 +225,8 @@ final class Subscriptions {
           new ItemChain.Send(subscription.to(), subscription.anchor(), partition, 0, null, true);
       for (StoredItem row : advance(subscription, cursor, pages, lastKept)) {
         ItemContent copy = copyOf(row, moves.settings.queue(), send);
-        cursor.pending = new ChainWriter(moves).send(copy, ChainWriter.NO_EXPIRY).position();
+        cursor.pending =
+            new ChainWriter(moves).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
         cursor.copied++;
         moves.totals.copied++;
         pages.bytes += copy.sizeBytes();

@@ -3,9 +3,13 @@ package io.querator.queue.flow;
 import io.querator.queue.DropReason;
 import io.querator.queue.loop.ExpirySweep;
 import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.item.Due;
+import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PositionRange;
+import io.querator.storage.item.Subqueue;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Scans the store for expired items that have a tenant or group, and dead-letters them. This also
 /// finds items that are not cached or that a limit blocks. Owned by the partition loop.
@@ -14,6 +18,10 @@ public final class SubqueueExpiry {
 
   private final ExpirySweep sweep = new ExpirySweep();
   private PositionRange rest = new PositionRange(0, -1);
+
+  /// Where the round continues in the index of due times, or null if it reads by position. Only the
+  /// index can pass over kept items, of which there may be millions.
+  private @Nullable Due after;
 
   public void watch(long expireAt) {
     sweep.watch(expireAt);
@@ -30,9 +38,11 @@ public final class SubqueueExpiry {
     }
     if (sweep.begin()) {
       rest = new PositionRange(moves.memory.marks().subqueues(), moves.memory.nextNotReady());
+      after = moves.memory.chains.hasKeptItems() ? Due.FIRST_SUBQUEUE : null;
     }
     int max = Math.min(PAGE_ROWS, moves.memory.limits.chunkItems());
-    List<ItemHead> page = moves.rows().heads(rest, max);
+    List<ItemHead> page =
+        after == null ? moves.rows().heads(rest, max) : pageAfter(after, max, moves);
     if (!moves.settings.pauses().tenants().isEmpty()) {
       moves.rows().tenants().readNames(page.stream().filter(moves.rows()::waits).toList());
     }
@@ -48,6 +58,20 @@ public final class SubqueueExpiry {
       rest = new PositionRange(head.position() + 1, rest.to());
     }
     sweep.end(page.size() < max, found, moves.now);
+  }
+
+  private List<ItemHead> pageAfter(Due from, int max, ItemMoves moves) {
+    if (from.dueAt() > Subqueue.LAST) {
+      return List.of();
+    }
+    List<ItemHead> page =
+        moves.rows().firsts(List.of(new DueRange(from, Subqueue.LAST)), max).getFirst();
+    if (!page.isEmpty()) {
+      // Rows that were added during the round are skipped, so that a growing subqueue ends too.
+      ItemHead last = page.getLast();
+      after = last.position() > rest.to() ? new Due(last.dueAt() + 1, Long.MIN_VALUE) : last.due();
+    }
+    return page;
   }
 
   /// Dead-letters a waiting row if it has expired. A row that the current turn writes is left to

@@ -163,6 +163,32 @@ public final class TurnRows {
     return flows;
   }
 
+  /// Returns the [ItemExtra#origin] of the rows at `positions`, by position. It is missing or empty
+  /// for a row that has never moved.
+  public Map<Long, String> origins(Collection<Long> positions) {
+    Map<Long, String> origins = new HashMap<>();
+    Map<Long, Long> stored =
+        storedAt(positions, (position, item) -> origins.put(position, item.extra().origin()));
+    for (long position : stored.values()) {
+      Move move = changes.movedTo(position);
+      if (move != null) {
+        origins.put(position, requireNonNull(move.noted()).origin());
+      }
+    }
+    inPages(
+        stored.keySet(),
+        page ->
+            store
+                .extras(memory.opened(), page)
+                .forEach((at, extra) -> {
+                  String origin = ItemExtra.decode(extra).origin();
+                  if (!origin.isEmpty()) {
+                    origins.put(stored.get(at), origin);
+                  }
+                }));
+    return origins;
+  }
+
   /// Finds where rows are stored before this turn's commit.
   ///
   /// @param inserted receives the rows that this turn inserts, which are not stored yet

@@ -18,6 +18,7 @@ import io.querator.storage.StorageException;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.TransferSource;
@@ -70,13 +71,13 @@ final class BackgroundTasks {
   void collectGarbage(PartitionMemory memory, long at) {
     LowWaterMarks marks = memory.marks();
     long ready = marks.ready();
-    long notReady = Math.max(marks.subqueues(), marks.notQueued());
+    PositionRange notReady = memory.chains.cleared.rest(marks);
     garbage.clear();
     if (ready > 0) {
       garbage.add(new PositionRange(0, ready - 1));
     }
-    if (notReady > Long.MIN_VALUE) {
-      garbage.add(new PositionRange(Long.MIN_VALUE, notReady - 1));
+    if (!notReady.isEmpty()) {
+      garbage.add(notReady);
     }
     notBefore.put(Work.SCAN_GARBAGE, at);
   }
@@ -94,17 +95,14 @@ final class BackgroundTasks {
       notBefore.put(work, now + RETRY_MICROS);
       return false;
     }
+    if (sent.message() instanceof LoopMessage.LaneStep(var dueAt, var events) && events == null) {
+      memory.chains.lanes.fail(dueAt, now + RETRY_MICROS);
+      return false;
+    }
     return switch (work) {
-      case REFILL,
-          SCAN_EXPIRED,
-          SCAN_GARBAGE,
-          LOAD_DUE,
-          LOAD_DEAD,
-          LOAD_REDRIVEN,
-          LOAD_OUTGOING,
-          LOAD_REPORTS ->
+      case REFILL, SCAN_EXPIRED, SCAN_GARBAGE, LOAD_DUE, LOAD_DEAD, LOAD_REDRIVEN ->
           sent.rangeGeneration() == memory.rangeGeneration();
-      case COUNT, DELIVER_DEAD, DELIVER_REDRIVEN, DELIVER_OUTGOING, DELIVER_REPORTS -> true;
+      case COUNT, DELIVER_DEAD, DELIVER_REDRIVEN, LANES -> true;
     };
   }
 
@@ -112,8 +110,10 @@ final class BackgroundTasks {
     expiry.scanned(found, now);
   }
 
-  void scannedGarbage(PositionRange rest) {
-    garbage.removeFirst();
+  void scannedGarbage(PositionRange rest, PartitionMemory memory) {
+    if (!Position.isReady(garbage.removeFirst().from()) && memory.chains.isInUse()) {
+      memory.chains.cleared.deletedBelow(rest.from(), memory.marks());
+    }
     if (!rest.isEmpty()) {
       garbage.addFirst(rest);
     }
@@ -123,8 +123,9 @@ final class BackgroundTasks {
   void begin(PartitionMemory memory, QueueSettings settings, long now) {
     beginPassIfDue(memory.dead, now);
     beginPassIfDue(memory.redriven, now);
-    beginPassIfDue(memory.chains.items, now);
-    beginPassIfDue(memory.chains.reports, now);
+    for (TransferQueue lane : memory.chains.lanes.begin(now)) {
+      runLane(lane, memory, settings);
+    }
     for (Work work : Work.values()) {
       if (wanted(work, memory, settings)
           && !underWay.contains(work)
@@ -137,7 +138,7 @@ final class BackgroundTasks {
   /// Returns when the next needed task is due, or [Long#MAX_VALUE].
   long nextBegin(PartitionMemory memory, QueueSettings settings) {
     long next = Math.min(nextPass(memory.dead), nextPass(memory.redriven));
-    next = Math.min(next, Math.min(nextPass(memory.chains.items), nextPass(memory.chains.reports)));
+    next = Math.min(next, memory.chains.lanes.nextBegin());
     for (Work work : Work.values()) {
       if (wanted(work, memory, settings) && !underWay.contains(work)) {
         next = Math.min(next, notBefore(work, memory));
@@ -178,10 +179,7 @@ final class BackgroundTasks {
       case DELIVER_DEAD -> TransferTasks.hasWork(memory.dead, settings);
       case LOAD_REDRIVEN -> memory.redriven.needsLoad();
       case DELIVER_REDRIVEN -> TransferTasks.hasWork(memory.redriven, settings);
-      case LOAD_OUTGOING -> memory.chains.items.needsLoad();
-      case DELIVER_OUTGOING -> TransferTasks.hasWork(memory.chains.items, settings);
-      case LOAD_REPORTS -> memory.chains.reports.needsLoad();
-      case DELIVER_REPORTS -> TransferTasks.hasWork(memory.chains.reports, settings);
+      case LANES -> false;
     };
   }
 
@@ -205,10 +203,7 @@ final class BackgroundTasks {
       case DELIVER_DEAD -> transfer(memory.dead, memory, settings);
       case LOAD_REDRIVEN -> loadOutgoing(memory.redriven, memory);
       case DELIVER_REDRIVEN -> transfer(memory.redriven, memory, settings);
-      case LOAD_OUTGOING -> loadOutgoing(memory.chains.items, memory);
-      case DELIVER_OUTGOING -> transfer(memory.chains.items, memory, settings);
-      case LOAD_REPORTS -> loadOutgoing(memory.chains.reports, memory);
-      case DELIVER_REPORTS -> transfer(memory.chains.reports, memory, settings);
+      case LANES -> throw new IllegalArgumentException("each lane begins by itself");
       case COUNT -> count(memory, now);
     }
   }
@@ -266,6 +261,16 @@ final class BackgroundTasks {
     run(Work.deliver(source), memory, () -> new LoopMessage.TransferStep(source, task.get()));
   }
 
+  private void runLane(TransferQueue lane, PartitionMemory memory, QueueSettings settings) {
+    long dueAt = lane.dueAt();
+    Supplier<List<TransferEvent>> task =
+        new TransferTasks(store, context).next(lane, memory, settings);
+    run(
+        memory,
+        () -> new LoopMessage.LaneStep(dueAt, task.get()),
+        new LoopMessage.LaneStep(dueAt, null));
+  }
+
   private LoopMessage scanGarbage(Opened opened, PositionRange range, int chunk) {
     List<ItemHead> rows = store.heads(opened, range, chunk);
     long next = rows.size() < chunk ? range.to() : rows.getLast().position();
@@ -283,12 +288,18 @@ final class BackgroundTasks {
 
   private void run(Work work, PartitionMemory memory, Supplier<LoopMessage> task) {
     underWay.add(work);
+    run(memory, task, new LoopMessage.Failed(work));
+  }
+
+  /// @param failure the message that is posted if `task` throws
+  private void run(PartitionMemory memory, Supplier<LoopMessage> task, LoopMessage failure) {
+    Work work = failure.work();
     long generation = memory.generation;
     long rangeGeneration = memory.rangeGeneration();
     context
         .background()
         .execute(() -> {
-          LoopMessage result = new LoopMessage.Failed(work);
+          LoopMessage result = failure;
           try {
             result = task.get();
           } catch (StorageException e) {

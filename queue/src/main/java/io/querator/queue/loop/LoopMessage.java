@@ -86,6 +86,16 @@ public sealed interface LoopMessage {
     }
   }
 
+  /// The result of the task of one of the [io.querator.queue.transfer.TransferLanes].
+  ///
+  /// @param events null if the task threw an exception
+  record LaneStep(long dueAt, @Nullable List<TransferEvent> events) implements LoopMessage {
+    @Override
+    public Work work() {
+      return Work.LANES;
+    }
+  }
+
   /// The work threw an exception, and is retried after a pause.
   record Failed(Work work) implements LoopMessage {}
 
@@ -106,17 +116,15 @@ public sealed interface LoopMessage {
     DELIVER_DEAD,
     LOAD_REDRIVEN,
     DELIVER_REDRIVEN,
-    LOAD_OUTGOING,
-    DELIVER_OUTGOING,
-    LOAD_REPORTS,
-    DELIVER_REPORTS;
+
+    /// The exception: each lane runs its own tasks.
+    LANES;
 
     static Work load(TransferSource source) {
       return switch (source) {
         case DEAD -> LOAD_DEAD;
         case REDRIVEN -> LOAD_REDRIVEN;
-        case OUTGOING -> LOAD_OUTGOING;
-        case REPORTS -> LOAD_REPORTS;
+        case OUTGOING, REPORTS -> LANES;
       };
     }
 
@@ -124,8 +132,7 @@ public sealed interface LoopMessage {
       return switch (source) {
         case DEAD -> DELIVER_DEAD;
         case REDRIVEN -> DELIVER_REDRIVEN;
-        case OUTGOING -> DELIVER_OUTGOING;
-        case REPORTS -> DELIVER_REPORTS;
+        case OUTGOING, REPORTS -> LANES;
       };
     }
   }

@@ -1,5 +1,7 @@
 package io.querator.queue.loop;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.queue.Command;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
@@ -106,7 +108,7 @@ public final class PartitionMaintenance {
       }
       case LoopMessage.GarbageFound(var rows, var rest) -> {
         turn.time().removeGarbage(rows);
-        background.scannedGarbage(rest);
+        background.scannedGarbage(rest, memory);
       }
       case LoopMessage.Counted(var queued, var notQueued) -> {
         if (queued != null) {
@@ -120,12 +122,14 @@ public final class PartitionMaintenance {
           memory.outgoing(source).load(notCleared(rows, memory), complete);
       case LoopMessage.TransferStep(var source, var events) ->
           turn.transfers().apply(memory.outgoing(source), events);
+      case LoopMessage.LaneStep(var dueAt, var events) ->
+          turn.transfers().applyToLane(dueAt, requireNonNull(events));
       case LoopMessage.Failed _ -> throw new IllegalStateException("a failed work is not accepted");
     }
   }
 
   private static List<ItemHead> notCleared(List<ItemHead> rows, PartitionMemory memory) {
-    return rows.stream().filter(head -> head.isChained() || !memory.isCleared(head)).toList();
+    return rows.stream().filter(head -> !memory.isCleared(head)).toList();
   }
 
   // Low-water marks

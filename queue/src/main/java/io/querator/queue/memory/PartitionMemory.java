@@ -137,8 +137,7 @@ public final class PartitionMemory {
     return switch (source) {
       case DEAD -> dead;
       case REDRIVEN -> redriven;
-      case OUTGOING -> chains.items;
-      case REPORTS -> chains.reports;
+      case OUTGOING, REPORTS -> throw new IllegalArgumentException(source + " rows are in lanes");
     };
   }
 

@@ -31,6 +31,10 @@ final class OpenBatch {
     heads.forEach(head -> rows.put(head.position(), head));
   }
 
+  boolean isUnsent() {
+    return unsent != null;
+  }
+
   /// The batch with its items the first time, and its cancellation after that.
   TransferTargets.Offer nextOffer(TransferSender sender) {
     Command.Accept command = unsent == null ? Command.Accept.cancel(sender, stored.id()) : unsent;

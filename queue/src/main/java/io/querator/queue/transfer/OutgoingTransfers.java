@@ -71,8 +71,28 @@ public final class OutgoingTransfers {
   public boolean isSettled(PartitionKey target) {
     // Only a commit shows that no newer owner has opened one.
     moves.changes.lowWater(memory.lowWater());
-    return Arrays.stream(TransferSource.values())
-        .allMatch(source -> memory.outgoing(source).batchFor(target) == null);
+    return Arrays.stream(TransferSource.values()).noneMatch(source -> hasBatch(source, target));
+  }
+
+  private boolean hasBatch(TransferSource source, PartitionKey target) {
+    return source.isChained()
+        ? memory.chains.lanes.hasBatch(source, target)
+        : memory.outgoing(source).batchFor(target) != null;
+  }
+
+  /// Applies the result of the background task of a lane.
+  ///
+  /// All rows of a lane have the same target, so its pass ends when that target is unavailable.
+  /// Follow-ups and parts expire while they wait.
+  public void applyToLane(long dueAt, List<TransferEvent> events) {
+    TransferQueue lane = memory.chains.lanes.finish(dueAt);
+    apply(lane, events);
+    if (lane.skipsQueue()) {
+      List<ItemHead> expired = lane.expired(moves.now, TransferTasks.CHAINED_ITEMS_MAX);
+      giveUp(lane, expired, DropReason.EXPIRED);
+      lane.stop(expired.isEmpty() ? moves.now + RETRY_MICROS : moves.now);
+    }
+    memory.chains.lanes.removeIfDrained(lane);
   }
 
   /// Applies the result of one background task.
@@ -82,14 +102,18 @@ public final class OutgoingTransfers {
     List<TransferEvent.Held> held = new ArrayList<>();
     for (TransferEvent event : events) {
       switch (event) {
+        case TransferEvent.Loaded(var rows, var last) -> queue.load(rows, last);
         case TransferEvent.Routed routed -> {
-          if (!outdated) {
+          if (hasBatch(queue.source(), routed.partition())) {
+            // The queue was replaced while this lane was routed, and the new one has its own lane.
+            pause(queue, routed.queue(), RETRY_MICROS);
+          } else if (!outdated) {
             open(queue, routed);
           }
         }
         case TransferEvent.Answered answered -> answered(queue, answered);
         case TransferEvent.Held row -> held.add(row);
-        case TransferEvent.Blocked(var position) -> blocked(queue, position);
+        case TransferEvent.Blocked(var position) -> queue.skip(position, moves.now + RETRY_MICROS);
         case TransferEvent.Undeliverable(var position) ->
             queue.skip(position, moves.now + REJECTED_RETRY_MICROS);
         case TransferEvent.Unavailable(var target) -> pause(queue, target, RETRY_MICROS);
@@ -99,15 +123,6 @@ public final class OutgoingTransfers {
     }
     held.sort(Comparator.comparingLong(TransferEvent.Held::position));
     held.forEach(row -> queue.hold(row, context.limits().deadItems()));
-  }
-
-  /// Skips the rows that wait for an unavailable queue. Follow-ups and parts expire while they
-  /// wait.
-  private void blocked(TransferQueue queue, long position) {
-    if (queue.source().isChained()) {
-      giveUp(queue, queue.expiredUpTo(position, moves.now), DropReason.EXPIRED);
-    }
-    queue.skip(position, moves.now + RETRY_MICROS);
   }
 
   private void giveUp(TransferQueue queue, List<ItemHead> rows, DropReason reason) {
@@ -168,7 +183,7 @@ public final class OutgoingTransfers {
       return;
     }
     if (decision.accepted()) {
-      memory.chains.delivered(batch.stored.queue());
+      queue.waitsFor = "";
       Map<Long, CronRun.Ended> runs = new HashMap<>();
       for (BatchDecision.Run run : decision.runs()) {
         runs.put(
@@ -186,7 +201,7 @@ public final class OutgoingTransfers {
 
   private void failed(TransferQueue queue, OpenBatch batch) {
     queue.markFailed(batch, moves.now + RETRY_MICROS);
-    noteWaiting(queue, batch.stored.queue());
+    queue.waitsFor = batch.stored.queue();
     if (isDeadQueue(queue, batch.stored.queue())) {
       queue.stop();
     }
@@ -235,15 +250,9 @@ public final class OutgoingTransfers {
 
   private void pause(TransferQueue queue, String target, long micros) {
     queue.markUnavailable(target, moves.now + micros);
-    noteWaiting(queue, target);
+    queue.waitsFor = target;
     if (isDeadQueue(queue, target)) {
       queue.stop();
-    }
-  }
-
-  private void noteWaiting(TransferQueue queue, String target) {
-    if (queue.source().isChained()) {
-      memory.chains.waitsFor(target);
     }
   }
 
@@ -253,7 +262,7 @@ public final class OutgoingTransfers {
     if (queue.source() == TransferSource.DEAD) {
       pause(queue, missing.queue(), queue.wasWoken() ? RETRY_MICROS : MISSING_RETRY_MICROS);
     } else if (queue.source().isChained()) {
-      memory.chains.delivered(missing.queue());
+      queue.waitsFor = "";
       giveUp(queue, missing.rows(), DropReason.NO_QUEUE);
     } else {
       turn.time().refused(missing.rows());

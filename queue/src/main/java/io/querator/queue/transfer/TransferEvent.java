@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// What a background task has found out about the rows of a [TransferQueue]. The partition loop
 /// applies it in its next turn, in [OutgoingTransfers].
 public sealed interface TransferEvent {
+  /// The next rows of a lane have been read.
+  ///
+  /// @param last whether there were no further rows
+  record Loaded(List<ItemHead> rows, boolean last) implements TransferEvent {}
+
   /// These rows can be sent to one partition as a batch.
   record Routed(
       String queue,

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of one [TransferSource] that wait to be sent to other partitions, and the open batches
-/// that contain some of them. Owned by the partition loop. Memory holds a bounded number of the
-/// rows, and the others are read later.
+/// The rows of one [TransferSource], or of one of the [TransferLanes], that wait to be sent to
+/// other partitions, and the open batches that contain some of them. Owned by the partition loop.
+/// Memory holds a bounded number of the rows, and the others are read later.
 ///
 /// Rows are sent in *passes*, in the order of their positions. A pass skips rows that cannot be
 /// delivered, so that they do not block the others. It then also skips the rows that must not
@@ -32,6 +32,7 @@ public final class TransferQueue {
   private static final long NO_POSITION = Long.MIN_VALUE;
 
   private final TransferSource source;
+  private final long dueAt;
   private final int itemsMax;
   private final TreeMap<Long, ItemHead> heads = new TreeMap<>();
   private final Map<PartitionKey, OpenBatch> batches = new LinkedHashMap<>();
@@ -65,8 +66,20 @@ public final class TransferQueue {
 
   private long retryAt = Long.MAX_VALUE;
 
+  /// Whether the queue of a lane was unavailable in this pass, so that the next pass begins with a
+  /// single row.
+  private boolean refused;
+
+  /// The queue that has last failed to accept rows, or empty if rows were accepted since.
+  String waitsFor = "";
+
   public TransferQueue(TransferSource source, int itemsMax) {
+    this(source, source.dueAt(), itemsMax);
+  }
+
+  TransferQueue(TransferSource source, long dueAt, int itemsMax) {
     this.source = source;
+    this.dueAt = dueAt;
     this.itemsMax = itemsMax;
   }
 
@@ -74,10 +87,20 @@ public final class TransferQueue {
     return source;
   }
 
+  /// The [ItemHead#dueAt] of the rows.
+  public long dueAt() {
+    return dueAt;
+  }
+
   // Rows
 
   public void add(ItemHead head) {
-    if (!complete || heads.size() >= itemsMax) {
+    add(head, itemsMax);
+  }
+
+  /// @param max the row is left to a later load if this many are in memory
+  void add(ItemHead head, int max) {
+    if (!complete || heads.size() >= max) {
       complete = false;
       missed = true;
       return;
@@ -97,7 +120,7 @@ public final class TransferQueue {
     missed = false;
     evicted |= !heads.isEmpty();
     heads.clear();
-    return new Due(source.dueAt(), skippedUpTo);
+    return new Due(dueAt, skippedUpTo);
   }
 
   /// Adds rows that were read from the store.
@@ -158,16 +181,23 @@ public final class TransferQueue {
     return batches.get(target);
   }
 
-  /// Returns the next rows of the pass, up to `position`, that have expired and are in no batch.
-  List<ItemHead> expiredUpTo(long position, long now) {
-    return position <= skippedUpTo
-        ? List.of()
-        : heads.subMap(skippedUpTo, false, position, true).values().stream()
-            .filter(row -> row.expireAt() <= now)
-            .filter(row ->
-                batches.values().stream()
-                    .noneMatch(batch -> batch.rows.containsKey(row.position())))
-            .toList();
+  boolean hasBatches() {
+    return !batches.isEmpty();
+  }
+
+  /// Whether a batch still holds the payloads of its rows.
+  boolean hasUnsentBatch() {
+    return hasBatches() && batches.values().stream().anyMatch(OpenBatch::isUnsent);
+  }
+
+  /// Returns up to `max` rows in memory that have expired and are in no batch.
+  List<ItemHead> expired(long now, int max) {
+    return heads.values().stream()
+        .filter(row -> row.expireAt() <= now)
+        .filter(row ->
+            batches.values().stream().noneMatch(batch -> batch.rows.containsKey(row.position())))
+        .limit(max)
+        .toList();
   }
 
   void close(OpenBatch batch) {
@@ -250,12 +280,24 @@ public final class TransferQueue {
   /// Leaves all further rows for `queue` to a later pass.
   void markUnavailable(String queue, long notBefore) {
     unavailable.add(queue);
+    refused = source.isChained();
     retryAt = Math.min(retryAt, notBefore);
+  }
+
+  /// Whether this pass skips all rows for some queue.
+  boolean skipsQueue() {
+    return !unavailable.isEmpty();
   }
 
   /// Ends the pass without looking at the remaining rows.
   void stop() {
     stopped = true;
+  }
+
+  /// Like [#stop()], and begins the next pass at `notAfter` or earlier.
+  void stop(long notAfter) {
+    stop();
+    retryAt = Math.min(retryAt, notAfter);
   }
 
   /// Starts the next pass at once if this one was stopped, because the target may be usable now.
@@ -300,7 +342,11 @@ public final class TransferQueue {
       heads.clear();
       complete = false;
     }
+    boolean probes = refused && !heads.isEmpty();
     forgetPass();
+    if (probes) {
+      sendSinglyUpTo(heads.firstKey());
+    }
   }
 
   private void forgetPass() {
@@ -310,6 +356,7 @@ public final class TransferQueue {
     held.clear();
     batches.values().forEach(batch -> batch.failed = false);
     stopped = false;
+    refused = false;
     retryAt = Long.MAX_VALUE;
     evicted = false;
   }

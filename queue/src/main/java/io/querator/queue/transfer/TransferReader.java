@@ -3,7 +3,6 @@ package io.querator.queue.transfer;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;
-import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
@@ -24,6 +23,7 @@ record TransferReader(
     PartitionStore store,
     Opened opened,
     TransferSource source,
+    long dueAt,
     String deadQueue,
     TransferQueue.Obstacles obstacles) {
   /// Fits into a message between nodes and into a write to every database. A larger item is sent
@@ -86,17 +86,13 @@ record TransferReader(
         .toList();
   }
 
-  private String targetQueue(byte @Nullable [] encoded) {
-    ItemExtra extra = ItemExtra.decode(encoded);
-    ItemChain.Send send = extra.chain().send();
-    return source.isChained() && send != null
-        ? send.queue()
-        : TransferTarget.of(extra.redrivenTo()).queue();
+  private static String targetQueue(byte @Nullable [] extra) {
+    return TransferTarget.of(ItemExtra.decode(extra).redrivenTo()).queue();
   }
 
   /// The first of `heads` that fit into a batch; empty if the very first is no longer stored.
   private List<StoredItem> readItems(List<ItemHead> heads) {
-    Due before = new Due(source.dueAt(), heads.getFirst().position() - 1);
+    Due before = new Due(dueAt, heads.getFirst().position() - 1);
     List<StoredItem> items = new ArrayList<>();
     long bytes = 0;
     for (StoredItem item :

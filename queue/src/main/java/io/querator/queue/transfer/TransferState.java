@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What a partition remembers about transfers besides its two [TransferQueue]s: where its numbered
+/// What a partition remembers about transfers besides its [TransferQueue]s: where its numbered
 /// batches start, and the receipts for the batches of other partitions and of outboxes. Owned by
 /// the partition loop.
 public final class TransferState {
@@ -66,7 +66,13 @@ public final class TransferState {
         store.heads(memory.opened(), positions).stream()
             .filter(head -> head.isChained() || !memory.isCleared(head))
             .toList();
-    memory.outgoing(batch.source()).open(new OpenBatch(batch, rows, null));
+    // The rows of a lane can be gone only if a newer owner has settled the batch.
+    long dueAt = rows.isEmpty() ? batch.source().dueAt() : rows.getFirst().dueAt();
+    TransferQueue queue =
+        batch.source().isChained()
+            ? memory.chains.lanes.stored(dueAt)
+            : memory.outgoing(batch.source());
+    queue.open(new OpenBatch(batch, rows, null));
   }
 
   static List<TransferReceipt> readReceipts(PartitionStore store, Opened opened) {

@@ -9,6 +9,7 @@ import io.querator.queue.transfer.legacy.LegacyDeliveries;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.item.Due;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.TransferSender;
@@ -28,14 +29,15 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
   /// Cancellations are small, but each takes a thread while it waits for its target.
   private static final int OFFERS_MAX = 1_000;
 
-  private static final int CHAINED_ITEMS_MAX = 1_000;
+  static final int CHAINED_ITEMS_MAX = 1_000;
 
   public static boolean hasWork(TransferQueue queue, QueueSettings settings) {
     boolean hasTarget = queue.source() != TransferSource.DEAD || !settings.deadQueue().isEmpty();
     return !queue.dueBatches().isEmpty() || (queue.hasNext() && hasTarget);
   }
 
-  /// Offers the open batches if any are due, and otherwise routes the next rows.
+  /// Offers the open batches if any are due, and otherwise routes the next rows. A lane that has no
+  /// rows in memory loads them first.
   ///
   /// @return a task that blocks, and does not touch the loop's state
   public Supplier<List<TransferEvent>> next(
@@ -49,6 +51,14 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
       return () -> send(offers);
     }
     Opened opened = memory.opened();
+    if (queue.source().isChained() && queue.needsLoad()) {
+      Due after = queue.beginLoad();
+      int max = Math.min(context.limits().chunkItems(), memory.chains.lanes.share());
+      return () -> {
+        List<ItemHead> page = store.due(opened, after, after.dueAt(), max);
+        return List.of(new TransferEvent.Loaded(page, page.size() < max));
+      };
+    }
     List<ItemHead> next = queue.next(batchItems(queue, context.limits()));
     boolean legacy = memory.transfers.isLegacy(next.getFirst(), opened.epoch());
     List<ItemHead> rows =
@@ -57,7 +67,8 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
             .toList();
     TransferQueue.Obstacles obstacles = queue.obstacles();
     TransferReader reader =
-        new TransferReader(store, opened, queue.source(), settings.deadQueue(), obstacles);
+        new TransferReader(
+            store, opened, queue.source(), queue.dueAt(), settings.deadQueue(), obstacles);
     if (queue.source().isChained()) {
       return () -> reader.read(rows, some -> routeChained(some, obstacles.partitions()));
     }

@@ -34,6 +34,7 @@ public final class RemovalCommands {
         if (memory.hasFlow()) {
           memory.leases.forEach(head -> memory.flow().ended(head, Lease.BEFORE_MEMORY));
         }
+        memory.leases.forEach(head -> memory.chains.cleared.leaseCleared(head.position()));
         memory.leases.clear();
         memory.chains.watches.leasesCleared();
       }

@@ -171,15 +171,7 @@ final class ChainHistory {
     create(DOOMED, LONG, KeepRule.NONE);
     create(PLAIN, expire, KeepRule.NONE);
     Subscription subscription =
-        new Subscription(
-            1,
-            COPIES,
-            COPIES,
-            anchor(COPIES).bits(),
-            List.of("order.*"),
-            clock.instant(),
-            null,
-            null);
+        new Subscription(1, COPIES, COPIES, anchor(COPIES).bits(), List.of("order.*"), null, null);
     create(KEEPING, expire, new KeepRule(keep, false, List.of(subscription)));
     create(TOPIC, LONG, new KeepRule(keep, true, List.of(subscription)));
   }
@@ -514,15 +506,11 @@ final class ChainHistory {
         partition.state(StateKind.CHAIN_SUMMARY).stream()
             .map(ChainSummary::decode)
             .findAny()
-            .orElse(new ChainSummary(0, 0, 0, 0, 0, 0, 0));
+            .orElse(new ChainSummary(0, 0, 0, 0, 0, 0, 0, 0, 0));
     assertThat(rows.stream().filter(ItemHead::isKept).count())
         .as("the count of kept rows")
         .isEqualTo(summary.kept());
-    assertThat(
-            rows.stream()
-                .filter(
-                    row -> row.dueAt() == ChainRows.OUTGOING || row.dueAt() == ChainRows.REPORTS)
-                .count())
+    assertThat(rows.stream().filter(row -> ChainRows.isLane(row.dueAt())).count())
         .as("the count of outgoing rows")
         .isEqualTo(summary.outgoing());
   }

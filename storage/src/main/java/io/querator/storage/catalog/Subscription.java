@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///   again gets a new id
 /// @param anchor the key of partition 0 of the queue `to`
 /// @param kinds patterns in which `*` matches any text. An empty list matches all items
-/// @param since null to start at `createdAt`
+/// @param since null to start in each partition when its owner first applies the subscription
 
 public record Subscription(
     long id,
@@ -19,7 +19,6 @@ public record Subscription(
     String to,
     long anchor,
     List<String> kinds,
-    Instant createdAt,
     @Nullable Instant since,
     @Nullable Instant until) {
   public Subscription {
@@ -34,7 +33,7 @@ public record Subscription(
   }
 
   public Subscription withKinds(List<String> changed) {
-    return new Subscription(id, name, to, anchor, changed, createdAt, since, until);
+    return new Subscription(id, name, to, anchor, changed, since, until);
   }
 
   public boolean matches(String kind) {

@@ -11,11 +11,14 @@ public final class ChainRows {
   public static final long MIN = Subqueue.MIN | 5L << 59;
   public static final long MAX = Subqueue.SCHEDULES - 1;
 
-  /// Follow-ups, parts and copies that have not reached their queue yet.
+  /// The first lane of follow-ups, parts and copies. These lanes have even numbers.
   public static final long OUTGOING = MIN;
 
-  /// Reports about ended parts that have not reached their join yet.
+  /// The first lane of reports about ended parts. These lanes have odd numbers.
   public static final long REPORTS = MIN + 1;
+
+  /// The last lane of either kind.
+  public static final long LANES_MAX = MIN | NUMBER_MASK;
 
   private static final long PART_RESULTS = MIN | 1L << KIND_SHIFT;
   private static final long KEPT = MIN | 2L << KIND_SHIFT;
@@ -24,6 +27,18 @@ public final class ChainRows {
 
   public static boolean is(long dueAt) {
     return MIN <= dueAt && dueAt <= MAX;
+  }
+
+  /// Returns the due time of the rows that wait to be sent to one target.
+  ///
+  /// @param first [#OUTGOING] or [#REPORTS]
+  /// @param anchor see [ItemChain.Send#anchor]
+  public static long lane(long first, long anchor) {
+    return first | (anchor << 1 & NUMBER_MASK);
+  }
+
+  public static boolean isLane(long dueAt) {
+    return MIN <= dueAt && dueAt <= LANES_MAX;
   }
 
   public static boolean isKept(long dueAt) {

@@ -11,6 +11,9 @@ import io.querator.storage.encoding.StoredJson;
 /// @param lastJoin the highest [JoinRecord#number] so far
 /// @param finishedJoins the number of [FinishedJoinRecord]s
 /// @param definedAt the update time of the newest queue definition that an owner has applied
+/// @param clearedSubqueues the position number below which all cleared rows of subqueues are
+///   deleted
+/// @param clearedNotQueued likewise for the other cleared rows that are not ready
 
 public record ChainSummary(
     long kept,
@@ -19,7 +22,9 @@ public record ChainSummary(
     long outgoing,
     long lastJoin,
     long finishedJoins,
-    long definedAt) {
+    long definedAt,
+    long clearedSubqueues,
+    long clearedNotQueued) {
   private static final StateKey KEY = new StateKey(StateKind.CHAIN_SUMMARY, "summary");
 
   public StateEntry encode() {

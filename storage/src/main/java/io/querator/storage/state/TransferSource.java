@@ -27,7 +27,12 @@ public enum TransferSource {
     this.storedName = storedName;
   }
 
-  /// The [ItemHead#dueAt] of these rows.
+  /// Returns the source of the rows in a [ChainRows#lane].
+  public static TransferSource ofLane(long dueAt) {
+    return (dueAt & 1) == 0 ? OUTGOING : REPORTS;
+  }
+
+  /// The [ItemHead#dueAt] of these rows, or that of their first [ChainRows#lane].
   public long dueAt() {
     return dueAt;
   }

@@ -21,6 +21,12 @@ public record UniqueRecord(long position, long placedAt, long until) {
         : hashes(KeyKind.UNIQUE_KEY, group + '\0' + flow.uniqueKey());
   }
 
+  /// The hash of the record that shows where the item at `position` was before its delay ended. No
+  /// tenant, group and unique key have the same text, because they contain no NUL.
+  public static KeyHash hashOfFirstPlace(long position) {
+    return hashes(KeyKind.UNIQUE_KEY, "\0\0\0" + position).getFirst();
+  }
+
   private static List<KeyHash> hashes(KeyKind kind, String text) {
     KeyHash hash = kind.hash(text);
     KeyHash first = new KeyHash(kind.prefix | hash.high() >>> Integer.SIZE, hash.low() & ~1);

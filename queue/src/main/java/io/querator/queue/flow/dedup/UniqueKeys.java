@@ -92,6 +92,7 @@ public final class UniqueKeys {
   public static void follow(KeyEntry key, ItemHead moved, ItemMoves moves) {
     moves.changes.removeKey(key.hash());
     write(key.hash(), moved, UniqueRecord.decode(key).until(), moves);
+    new FirstIds(moves).remember(UniqueRecord.decode(key), moved);
   }
 
   /// @param hash either of the key's two hashes

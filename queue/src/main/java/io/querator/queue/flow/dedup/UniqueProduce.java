@@ -1,5 +1,7 @@
 package io.querator.queue.flow.dedup;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.queue.Command;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.ItemId;
@@ -125,12 +127,28 @@ public final class UniqueProduce {
       }
     }
     moves.totals.produced += items.size() - duplicates.size();
+    if (moves.settings.keeping().keeps() && !duplicates.isEmpty()) {
+      useFirstIds();
+    }
     if (moves.changes.isEmpty()) {
       // Force a commit, because only the fence proves that this node is still the owner and its
       // memory is current.
       moves.changes.lowWater(memory.lowWater());
     }
     return new Produced(Produced.Result.ADDED, ids, duplicates);
+  }
+
+  private void useFirstIds() {
+    List<ItemId> inQueue = new ArrayList<>();
+    List<ItemId> inPeriod = new ArrayList<>();
+    for (int i : duplicates) {
+      boolean within = requireNonNull(items.get(i).unique()).during() == Unique.While.WITHIN;
+      (within ? inPeriod : inQueue).add(ids.get(i));
+    }
+    FirstIds finder = new FirstIds(moves);
+    Map<ItemId, ItemId> first = new HashMap<>(finder.ofRows(inQueue));
+    first.putAll(finder.ofKeys(inPeriod));
+    ids.replaceAll(id -> first.getOrDefault(id, id));
   }
 
   /// Returns the id of the existing item that a new item would duplicate, or null.

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.client.Call;
 import io.querator.client.QueratorException;
+import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueuePartCounts;
 import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueuesDeleteRequest;
+import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.Subscription;
@@ -22,6 +27,10 @@ import io.querator.client.work.Results;
 import io.querator.client.work.Worker;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -34,9 +43,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// [ChainsContract] on one node, and the cases that do not depend on the number of nodes.
 @ExtendWith(SharedServer.class)
 class ChainsIT extends ChainsContract {
+  private final TestServer server;
   private final ChainCalls calls;
 
   ChainsIT(TestServer server) {
+    this.server = server;
     calls = new ChainCalls(server.client());
   }
 
@@ -131,9 +142,7 @@ class ChainsIT extends ChainsContract {
   void deadLettersAPartWhoseQueueIsDeleted() {
     String source = calls.queue();
     String target = calls.queue();
-    calls
-        .client()
-        .pause(QueuePauseRequest.newBuilder().setQueueName(target).setProduce(true).build());
+    pauseProducers(target);
     String id = calls.produce(source, "a");
     calls.split(calls.lease(source), "", to(target, "b"));
 
@@ -162,6 +171,104 @@ class ChainsIT extends ChainsContract {
     assertThat(continued.item().getParts())
         .isEqualTo(QueuePartCounts.newBuilder().setTotal(1).build());
     assertThat(calls.parts(queue, id)).isEmpty();
+  }
+
+  @Test
+  void findsAnItemByTheIdThatADuplicateGot() {
+    String queue = calls.keeping();
+    QueueProduceItem.Builder unique = QueueProduceItem.newBuilder().setUniqueKey("k");
+    calls.produce(queue, unique);
+    calls.fail(calls.lease(queue), "first error", false);
+    String id = calls.produce(queue, unique);
+
+    calls.complete(calls.lease(queue), "done");
+
+    assertThat(calls.state(queue, id).getItem().getResult()).isEqualTo("done");
+  }
+
+  @Test
+  void keepsJoinsResultsAndSubscriptionsWhenThePartitionCountChanges() {
+    String videos = calls.queue(request -> request.setKeep("1h").setRequestedPartitions(3));
+    String segments = calls.queue(request -> request.setRequestedPartitions(3));
+    String copies = calls.queue();
+    calls.client().subscribe(Subscription.newBuilder().setQueueName(videos).setTo(copies).build());
+    List<String> ids = new ArrayList<>();
+    Set<Integer> partitions = new HashSet<>();
+    pauseProducers(segments);
+    while (partitions.size() < 3) {
+      String name = "film" + ids.size();
+      produceWithoutKey(videos, QueueProduceItem.newBuilder().setTenant(name));
+      Leased film = calls.lease(videos);
+      ids.add(film.item().getId());
+      partitions.add(film.partition());
+      calls.split(film, "", to(segments, name), to(segments, name).setGroup(name));
+    }
+
+    setPartitions(videos, 1);
+    setPartitions(segments, 1);
+    calls.client().resume(QueueResumeRequest.newBuilder().setQueueName(segments).build());
+    calls.lease(segments, 2 * ids.size()).forEach(part -> calls.complete(part, ""));
+    for (Leased film : calls.lease(videos, ids.size())) {
+      calls.complete(film, film.item().getParts().getCompleted() + " parts");
+    }
+
+    assertThat(ids).allMatch(id -> calls.state(videos, id).getItem().getResult().equals("2 parts"));
+    assertThat(calls.lease(copies, ids.size()))
+        .extracting(copy -> copy.item().getParent())
+        .containsExactlyInAnyOrderElementsOf(ids);
+    assertThat(partitionCount(videos)).isEqualTo(3);
+
+    calls
+        .client()
+        .putQueue(QueuesPutRequest.newBuilder().setQueueName(videos).setKeep("1ms").build());
+    await().until(() -> partitionCount(videos) == 1);
+    calls
+        .client()
+        .putQueue(QueuesPutRequest.newBuilder().setQueueName(videos).setKeep("1h").build());
+    setPartitions(videos, 2);
+    Leased last;
+    do {
+      String name = "film" + ids.size();
+      ids.add(calls.produce(videos, QueueProduceItem.newBuilder().setGroup(name)));
+      last = calls.lease(videos);
+      calls.complete(last, "");
+      assertThat(calls.lease(copies).item().getParent()).isEqualTo(ids.getLast());
+    } while (last.partition() == 0);
+  }
+
+  /// A partition that has got an idempotency key is dropped only when that key has expired.
+  private void produceWithoutKey(String queue, QueueProduceItem.Builder item) {
+    server
+        .api()
+        .ok(
+            Call.QUEUE_PRODUCE,
+            QueueProduceRequest.newBuilder()
+                .setQueueName(queue)
+                .setRequestTimeout("1m")
+                .addItems(item));
+  }
+
+  private void pauseProducers(String queue) {
+    calls
+        .client()
+        .pause(QueuePauseRequest.newBuilder().setQueueName(queue).setProduce(true).build());
+  }
+
+  private void setPartitions(String queue, int count) {
+    calls
+        .client()
+        .putQueue(
+            QueuesPutRequest.newBuilder()
+                .setQueueName(queue)
+                .setRequestedPartitions(count)
+                .build());
+  }
+
+  private int partitionCount(String queue) {
+    return calls
+        .client()
+        .partitions(PartitionsListRequest.newBuilder().setQueueName(queue).build())
+        .getPartitionsCount();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.querator.node.contract;
 
+import static io.querator.node.contract.ChainCalls.to;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,12 +9,18 @@ import io.querator.client.message.PartitionPlace;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueueClearRequest;
+import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StoragesDrainRequest;
+import io.querator.client.message.Subscription;
+import io.querator.node.contract.ChainCalls.Leased;
 import io.querator.storage.TestMysql;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.mongo.TestMongo;
@@ -21,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,12 +68,16 @@ final class PartitionMovesIT {
   }
 
   private void move(TestQueue queue, int partition, String storage) {
+    move(queue.name(), partition, storage);
+  }
+
+  private void move(String queue, int partition, String storage) {
     server
         .api()
         .ok(
             Call.PARTITIONS_MOVE,
             PartitionsMoveRequest.newBuilder()
-                .setQueueName(queue.name())
+                .setQueueName(queue)
                 .setPartition(partition)
                 .setStorage(storage));
     await().atMost(PATIENCE).until(() -> isAt(place(queue, partition), storage));
@@ -76,9 +88,13 @@ final class PartitionMovesIT {
   }
 
   private PartitionPlace place(TestQueue queue, int partition) {
+    return place(queue.name(), partition);
+  }
+
+  private PartitionPlace place(String queue, int partition) {
     return server
         .api()
-        .ok(Call.PARTITIONS_LIST, PartitionsListRequest.newBuilder().setQueueName(queue.name()))
+        .ok(Call.PARTITIONS_LIST, PartitionsListRequest.newBuilder().setQueueName(queue))
         .getPartitions(partition);
   }
 
@@ -157,6 +173,61 @@ final class PartitionMovesIT {
       assertThat(queue.items()).isEmpty();
       assertThat(queue.total()).isZero();
     }
+  }
+
+  /// Each move finds a kept item, a join of which one part has ended, a part and a copy that wait
+  /// for paused queues, and a subscription's cursor.
+  @Test
+  void keepsResultsJoinsAndSubscriptionsFromKindToKind() {
+    ChainCalls calls = new ChainCalls(server.client());
+    String videos = calls.keeping();
+    String segments = calls.queue();
+    String late = calls.queue();
+    String copies = calls.queue();
+    calls.client().subscribe(Subscription.newBuilder().setQueueName(videos).setTo(copies).build());
+    int first = STORAGES.indexOf(place(videos, 0).getStorage());
+    List<String> ended = new ArrayList<>();
+
+    for (int i = 1; i <= STORAGES.size(); i++) {
+      String goal = STORAGES.get((first + i) % STORAGES.size());
+      List<String> paused = List.of(late, copies);
+      paused.forEach(queue ->
+          calls
+              .client()
+              .pause(QueuePauseRequest.newBuilder().setQueueName(queue).setProduce(true).build()));
+      String kept = calls.produce(videos, "kept");
+      calls.complete(calls.lease(videos), "é");
+      String film = calls.produce(videos, "film");
+      calls.split(calls.lease(videos), "", to(segments, "0"), to(segments, "1"), to(late, "2"));
+      List<Leased> parts = new ArrayList<>(calls.lease(segments, 2));
+      calls.complete(parts.removeFirst(), "0");
+      await().until(() -> calls.parts(videos, film).size() == 1);
+      CompletableFuture<QueueItem> waiting = calls.change(videos, film, "");
+
+      move(videos, 0, goal);
+      move(segments, 0, goal);
+
+      paused.forEach(queue ->
+          calls.client().resume(QueueResumeRequest.newBuilder().setQueueName(queue).build()));
+      calls.complete(parts.getFirst(), "1");
+      calls.complete(calls.lease(late), "2");
+      Leased joined = calls.lease(videos);
+      assertThat(calls.parts(videos, film))
+          .extracting(QueuePart::getResult)
+          .containsExactly("0", "1", "2");
+      calls.complete(joined, "é");
+      assertThat(waiting.join().getState()).as("on " + goal).isEqualTo("completed");
+      assertThat(calls.lease(copies, 2))
+          .extracting(copy -> copy.item().getParent())
+          .containsExactly(kept, film);
+      ended.addAll(List.of(kept, film));
+      assertThat(ended).allMatch(id -> calls.state(videos, id).getItem().getResult().equals("é"));
+    }
+
+    await().until(() -> calls.figures(videos).getOutgoing() == 0);
+    assertThat(calls.figures(videos).getKept()).isEqualTo(ended.size());
+    assertThat(calls.subscriptions(videos).getFirst().getCopied()).isEqualTo(ended.size());
+    assertThat(calls.figures(copies).getWaiting()).isZero();
   }
 
   @Test
