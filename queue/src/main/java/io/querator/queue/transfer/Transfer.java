@@ -3,7 +3,6 @@ package io.querator.queue.transfer;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.cron.RunLabel;
-import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.TransferSource;
@@ -32,7 +31,7 @@ public record Transfer(Reason reason, TransferTarget target, TransferItem item) 
     requireNonNull(item, "item");
   }
 
-  /// The transfer that a stored row is waiting for.
+  /// The transfer that a dead or redriven row is waiting for.
   ///
   /// @param deadQueue the current dead-letter queue of the row's queue
   static Transfer of(TransferSource source, StoredItem row, String deadQueue) {
@@ -44,13 +43,6 @@ public record Transfer(Reason reason, TransferTarget target, TransferItem item) 
           new TransferItem(sourceId, row.content()));
     }
     ItemExtra extra = row.extra();
-    if (source.isChained()) {
-      ItemChain.Send send = requireNonNull(extra.chain().send(), "send");
-      return new Transfer(
-          source == TransferSource.REPORTS ? Reason.REPORT : Reason.FOLLOW_UP,
-          new TransferTarget(send.queue(), send.partition()),
-          new TransferItem(sourceId, row.content()));
-    }
     return new Transfer(
         RunLabel.is(sourceId) ? Reason.CRON_RUN : Reason.REDRIVE,
         TransferTarget.of(extra.redrivenTo()),

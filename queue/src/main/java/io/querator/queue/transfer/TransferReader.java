@@ -52,7 +52,7 @@ record TransferReader(
     Set<OutgoingRow.Sequence> held = new HashSet<>(obstacles.sequences());
     Map<String, List<OutgoingRow>> byQueue = new LinkedHashMap<>();
     for (StoredItem item : items) {
-      OutgoingRow row = new OutgoingRow(item.head(), Transfer.of(source, item, deadQueue));
+      OutgoingRow row = OutgoingRow.of(source, item, deadQueue);
       OutgoingRow.Sequence sequence = row.sequence();
       if (obstacles.positions().contains(item.position())
           || (!sequence.key().isNone() && held.contains(sequence))) {
