@@ -51,6 +51,9 @@ public final class PushBench {
   /// Long enough for the last item to be completed, and for the next lease call to arrive.
   private static final Duration PAUSE = Duration.ofMillis(20);
 
+  /// A node deletes the rows of ended leases within ten seconds.
+  private static final Duration SETTLE = Duration.ofSeconds(11);
+
   private static final Duration IDLE = Duration.ofSeconds(5);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -249,7 +252,7 @@ public final class PushBench {
   }
 
   private void idle(URI node) throws IOException, InterruptedException {
-    Thread.sleep(Duration.ofSeconds(1));
+    Thread.sleep(SETTLE);
     long before = commits(node);
     Thread.sleep(IDLE);
     facts.add(
