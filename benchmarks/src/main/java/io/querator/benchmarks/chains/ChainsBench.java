@@ -92,7 +92,7 @@ public final class ChainsBench {
   private void onNode(Site site, NodeTask task) throws IOException, InterruptedException {
     ChildNode node = QueratorSide.startNode(site.server(), jar, site.directory(), site.cleanUp());
     try (Calls calls = Calls.to(node.uri())) {
-      LiveHeap heap = new LiveHeap(node.pid());
+      LiveHeap heap = LiveHeap.of(node.pid());
       task.run(new Sections(options, calls, heap, facts::add, progress), node.uri());
     } finally {
       node.stop(STOP);

@@ -25,7 +25,7 @@ public final class ChainsFlags {
       names = "--only",
       paramLabel = "SECTION",
       description =
-          "run only one section: kept (results and many kept items), workflows (joins, follow-ups"
+          "run only one section: kept (many kept items), workflows (results, joins, follow-ups"
               + " and topics) or nested (a join of many splits)")
   private @Nullable String only;
 

@@ -17,15 +17,26 @@ import java.util.concurrent.TimeUnit;
 record LiveHeap(long pid) {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
+  /// Keeps the collections from shrinking the heap, which would slow down the work that follows.
+  static LiveHeap of(long pid) throws IOException, InterruptedException {
+    LiveHeap heap = new LiveHeap(pid);
+    heap.jcmd("VM.set_flag MaxHeapFreeRatio 100");
+    return heap;
+  }
+
+  private String jcmd(String command) throws IOException, InterruptedException {
+    Path program = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    return Programs.output(program.toString(), Long.toString(pid), command);
+  }
+
   /// Measures the heap now, and returns a line for the report.
   String fact(String when) throws IOException, InterruptedException {
     return String.format(Locale.ROOT, "heap %s: %,.1f MiB", when, now());
   }
 
   private double now() throws IOException, InterruptedException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     // The last line has the word "Total", the number of objects, and their size in bytes.
-    String histogram = Programs.output(jcmd, Long.toString(pid), "GC.class_histogram").strip();
+    String histogram = jcmd("GC.class_histogram").strip();
     return Double.parseDouble(histogram.substring(histogram.lastIndexOf(' ') + 1)) / (1 << 20);
   }
 

@@ -95,19 +95,21 @@ record Sections(
     return (System.nanoTime() - start) / 1e9;
   }
 
-  /// Compares joins, follow-ups and topics with plain calls.
+  /// Compares results, joins, follow-ups and topics with plain calls.
   void workflows() throws InterruptedException {
     try (Workers workers = new Workers(calls)) {
       Workloads load = new Workloads(calls, workers);
       int items = options.items();
       int singles = items / SINGLE_DIVISOR;
       load.startJoins();
+      calls.putQueue("results", "1h");
       Series plain = new Series("plain items", load.plain(items), null);
       Series steps = new Series("two steps by hand", load.stepsByHand(items / 2, BATCH), null);
       Series single = new Series("two steps by hand, batch 1", load.stepsByHand(singles, 1), null);
       Series copies = new Series("producing to three queues", load.copiesByHand(items / 3), null);
       rates(
           plain,
+          new Series("keep and results", load.keep("results", items), plain),
           new Series(joinName(options.parts()), load.join(options.parts()), plain),
           steps,
           new Series("two steps by then", load.followUps(items / 2, BATCH), steps),
