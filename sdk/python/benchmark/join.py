@@ -57,8 +57,9 @@ def main() -> None:
             seconds(join, math.ceil(options.parts / 100))  # Waits until the worker has started.
         rounds = [[seconds(join, options.parts) for join in joins.values()] for _ in range(options.rounds)]
         for name, times in zip(joins, zip(*rounds, strict=True), strict=True):
-            print(f"{name}: {spread(list(times), 2)} s")
+            print(f"{name}: {spread(list(times), 2)} s", flush=True)
 
 
 if __name__ == "__main__":
     main()
+    os._exit(0)  # Skips the finalizers of Celery's results, which use the Redis server that has stopped.

@@ -27,7 +27,7 @@ final class ChainsBenchIT {
             "--parts=50",
             "--splits=4",
             "--warm-up=0",
-            "--without-peers",
+            "--peer-rounds=0",
             "--directory=" + directory);
 
     List<String> facts =

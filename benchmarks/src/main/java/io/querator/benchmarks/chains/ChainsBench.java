@@ -57,7 +57,7 @@ public final class ChainsBench {
     try (CleanUp cleanUp = new CleanUp(directory);
         PostgresServer server = PostgresServer.start(directory.resolve("postgres"), progress)) {
       if (facts.isEmpty()) {
-        facts.add("database: " + server.settings());
+        add("database: " + server.settings());
       }
       Site site = new Site(server, directory, cleanUp);
       switch (section) {
@@ -75,7 +75,7 @@ public final class ChainsBench {
         (sections, _) -> {
           queues.add(KeptItems.create(sections.calls(), "few-kept", 1));
           queues.add(KeptItems.create(sections.calls(), "many-kept", options.kept()));
-          facts.add(sections.heap().fact("of a new node"));
+          add(sections.heap().fact("of a new node"));
         });
     progress.accept("storing the kept items");
     queues.getLast().copy(site.server());
@@ -84,16 +84,22 @@ public final class ChainsBench {
 
   private void workflows(Sections sections, URI node) throws IOException, InterruptedException {
     sections.workflows();
-    if (options.peers()) {
+    if (options.peerRounds() > 0) {
       comparePeers(node);
     }
+  }
+
+  /// A full run takes a quarter of an hour, so each result is also shown at once.
+  private void add(String fact) {
+    facts.add(fact);
+    progress.accept(fact);
   }
 
   private void onNode(Site site, NodeTask task) throws IOException, InterruptedException {
     ChildNode node = QueratorSide.startNode(site.server(), jar, site.directory(), site.cleanUp());
     try (Calls calls = Calls.to(node.uri())) {
       LiveHeap heap = LiveHeap.of(node.pid());
-      task.run(new Sections(options, calls, heap, facts::add, progress), node.uri());
+      task.run(new Sections(options, calls, heap, this::add, progress), node.uri());
     } finally {
       node.stop(STOP);
       site.cleanUp().forget(node.pid());
@@ -109,13 +115,13 @@ public final class ChainsBench {
           new ProcessBuilder(
               sdks.resolve(script).toString(),
               "join",
-              "--rounds=" + options.rounds(),
+              "--rounds=" + options.peerRounds(),
               "--parts=" + options.parts());
       builder.environment().put("QUERATOR_URL", node.toString());
       Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
-      new String(process.getInputStream().readAllBytes(), UTF_8).lines().forEach(facts::add);
+      process.inputReader(UTF_8).lines().forEach(this::add);
       if (process.waitFor() != 0) {
-        throw new IOException("sdk/" + script + " failed; --without-peers skips it");
+        throw new IOException("sdk/" + script + " failed; --peer-rounds 0 skips it");
       }
     }
   }

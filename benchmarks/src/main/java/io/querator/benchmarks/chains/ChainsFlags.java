@@ -71,8 +71,11 @@ public final class ChainsFlags {
       description = "how long to load the node before measuring, 0 to 3600; default 30")
   private String warmUp = "30";
 
-  @Option(names = "--without-peers", description = "skip the comparison with BullMQ and Celery")
-  private boolean withoutPeers;
+  @Option(
+      names = "--peer-rounds",
+      paramLabel = "N",
+      description = "rounds of the comparison with BullMQ and Celery, 0 to 100; default 1")
+  private String peerRounds = "1";
 
   @Option(
       names = "--directory",
@@ -96,7 +99,7 @@ public final class ChainsFlags {
       int parts,
       int splits,
       Duration warmUp,
-      boolean peers,
+      int peerRounds,
       Path directory) {}
 
   Options options() {
@@ -109,7 +112,7 @@ public final class ChainsFlags {
         NumberArgument.parse("--parts", parts, 1, 10_000),
         NumberArgument.parse("--splits", splits, 1, 10_000),
         Duration.ofSeconds(NumberArgument.parse("--warm-up", warmUp, 0, 3_600)),
-        !withoutPeers,
+        NumberArgument.parse("--peer-rounds", peerRounds, 0, 100),
         directory);
   }
 
