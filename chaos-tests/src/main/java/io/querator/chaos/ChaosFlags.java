@@ -103,7 +103,9 @@ final class ChaosFlags {
   @Option(
       names = "--load",
       paramLabel = "PERCENT",
-      description = "the share of the full rate at which clients add items, 5 to 100; default 100")
+      description =
+          "the share of the full rate at which clients add items, 5 to 100; default 100. "
+              + "With 0, the run has only the --orders, --webhooks and --workflows that you ask for")
   private int load = 100;
 
   @Option(
@@ -129,6 +131,15 @@ final class ChaosFlags {
       description =
           "how many items the cluster pushes to a web server of the run, 0 to 1000000; default 20 a second. The default is 0 with --quick, --replicated, --upgrade-from or --namespaces")
   private @Nullable Integer webhooks;
+
+  @Option(
+      names = "--workflows",
+      paramLabel = "N",
+      description =
+          "how many reports, pipelines, joins, sagas and events clients start, while worker "
+              + "processes are killed, 0 to 200000; default 1 a second. The default is 0 with "
+              + "--quick, --replicated or --upgrade-from")
+  private @Nullable Integer workflows;
 
   @Option(
       names = "--report",
@@ -188,8 +199,10 @@ final class ChaosFlags {
     long seed = requireNonNullElse(givenSeed, anySeed);
     Path current = requireNonNullElse(jar, root.resolve("node/target/querator.jar"));
     Jars jars = new Jars(older == null ? current : olderJar(root, older), current);
-    boolean placesOrders = !quick && Options.fitsOrders(storage, jars);
-    boolean pushes = !quick && Options.fitsWebhooks(storage, jars, namespaces);
+    boolean everything = !quick && load != 0;
+    boolean placesOrders = everything && Options.fitsOrders(storage, jars);
+    boolean pushes = everything && Options.fitsWebhooks(storage, jars, namespaces);
+    boolean newFeatures = everything && Options.fitsNewFeatures(storage, jars);
     return new Options(
         storage,
         second,
@@ -202,8 +215,9 @@ final class ChaosFlags {
         namespaces,
         load,
         requireNonNullElse(orders, placesOrders ? (int) time.toSeconds() * ORDERS_PER_SECOND : 0),
-        requireNonNullElse(sqs, !quick && Options.fitsSqs(storage, jars)),
-        requireNonNullElse(webhooks, pushes ? (int) time.toSeconds() * WEBHOOKS_PER_SECOND : 0));
+        requireNonNullElse(sqs, newFeatures),
+        requireNonNullElse(webhooks, pushes ? (int) time.toSeconds() * WEBHOOKS_PER_SECOND : 0),
+        requireNonNullElse(workflows, newFeatures ? (int) time.toSeconds() : 0));
   }
 
   private static Path olderJar(Path root, String name) {

@@ -13,6 +13,7 @@ import io.querator.chaos.outbox.OrderWorkload;
 import io.querator.chaos.push.WebhookWorkload;
 import io.querator.chaos.report.Report;
 import io.querator.chaos.sqs.SqsWorkload;
+import io.querator.chaos.workflow.WorkflowWorkload;
 import io.querator.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,7 +122,15 @@ public final class ChaosRun {
             options.webhooks() == 0
                 ? null
                 : new WebhookWorkload(
-                    cluster.balancer().uri(), history, () -> System.nanoTime() - startNanos)) {
+                    cluster.balancer().uri(), history, () -> System.nanoTime() - startNanos);
+        WorkflowWorkload workflows =
+            options.workflows() == 0
+                ? null
+                : new WorkflowWorkload(
+                    cluster.balancer().uri(),
+                    options.report().resolve("workers"),
+                    history,
+                    startNanos)) {
       workload.prepare();
       if (sqs != null) {
         sqs.start(options.seed(), options.loadPercent());
@@ -131,6 +140,9 @@ public final class ChaosRun {
       }
       if (orders != null) {
         orders.start(options.orders(), options.time(), options.seed());
+      }
+      if (workflows != null) {
+        workflows.start(options.workflows(), options.time(), options.seed());
       }
       workload.start();
       CountDownLatch end = new CountDownLatch(1);
@@ -165,6 +177,10 @@ public final class ChaosRun {
       if (webhooks != null) {
         progress.accept("waiting for the last webhooks");
         webhooks.finish();
+      }
+      if (workflows != null) {
+        progress.accept("waiting for the last workflows");
+        workflows.finish();
       }
       watcher.recordLosses();
     }

@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// @param faults kinds of which the plan is made; none: nothing is broken
 /// @param report where the history and the page go; created
 /// @param namespaces whether each node has a network of its own
-/// @param loadPercent of the full rate at which clients add items: 5 to 100
+/// @param loadPercent of the full rate at which clients add items: 5 to 100, or 0 for a run without
+///   the standard clients
 /// @param orders how many orders an application places, with a job in the outbox for each; may be 0
 /// @param sqs whether the run has SQS clients
 /// @param webhooks how many items the cluster pushes to a web server of the run; may be 0
+/// @param workflows how many workflows clients start; may be 0
 public record Options(
     Storage storage,
     @Nullable Storage second,
@@ -39,13 +41,15 @@ public record Options(
     int loadPercent,
     int orders,
     boolean sqs,
-    int webhooks) {
+    int webhooks,
+    int workflows) {
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 7;
   private static final int LOAD_MIN = 5;
   private static final int LOAD_MAX = 100;
   private static final int ORDERS_MAX = 1_000_000;
   private static final int WEBHOOKS_MAX = 1_000_000;
+  private static final int WORKFLOWS_MAX = 200_000;
   private static final Duration TIME_MIN = Duration.ofSeconds(10);
   private static final Duration TIME_MAX = Duration.ofHours(10);
 
@@ -57,8 +61,12 @@ public record Options(
     if (time.compareTo(TIME_MIN) < 0 || time.compareTo(TIME_MAX) > 0) {
       throw new UsageException("--minutes must be 1 to " + TIME_MAX.toMinutes());
     }
-    if (loadPercent < LOAD_MIN || loadPercent > LOAD_MAX) {
-      throw new UsageException("--load must be " + LOAD_MIN + " to " + LOAD_MAX);
+    if (loadPercent != 0 && (loadPercent < LOAD_MIN || loadPercent > LOAD_MAX)) {
+      throw new UsageException("--load must be " + LOAD_MIN + " to " + LOAD_MAX + ", or 0");
+    }
+    if (loadPercent == 0 && (sqs || (orders == 0 && webhooks == 0 && workflows == 0))) {
+      throw new UsageException(
+          "--load 0 needs --orders, --webhooks or --workflows, and cannot be combined with --sqs");
     }
     if (storage instanceof Storage.Replicated && (second != null || namespaces)) {
       throw new UsageException("--replicated cannot be combined with --second or --namespaces");
@@ -70,7 +78,7 @@ public record Options(
       throw new UsageException(
           "--orders needs --storage postgres, mysql, mariadb or mongodb, without --replicated and --upgrade-from");
     }
-    if (sqs && !fitsSqs(storage, jars)) {
+    if (sqs && !fitsNewFeatures(storage, jars)) {
       throw new UsageException("--sqs cannot be combined with --replicated or --upgrade-from");
     }
     if (webhooks < 0 || webhooks > WEBHOOKS_MAX) {
@@ -79,6 +87,13 @@ public record Options(
     if (webhooks > 0 && !fitsWebhooks(storage, jars, namespaces)) {
       throw new UsageException(
           "--webhooks cannot be combined with --replicated, --upgrade-from or --namespaces");
+    }
+    if (workflows < 0 || workflows > WORKFLOWS_MAX) {
+      throw new UsageException("--workflows must be 0 to " + WORKFLOWS_MAX);
+    }
+    if (workflows > 0 && !fitsNewFeatures(storage, jars)) {
+      throw new UsageException(
+          "--workflows cannot be combined with --replicated or --upgrade-from");
     }
     for (FaultKind kind : faults) {
       if (kind.needsReplicas() && !(storage instanceof Storage.Replicated)) {
@@ -110,8 +125,9 @@ public record Options(
     return storage instanceof Storage.Own && storage.isStoppable() && !jars.isMixed();
   }
 
-  /// The SQS rules do not allow for lost commits, and older versions do not speak SQS.
-  static boolean fitsSqs(Storage storage, Jars jars) {
+  /// Whether a run can have SQS clients and workflows. Their rules do not allow for lost commits,
+  /// and older versions support neither.
+  static boolean fitsNewFeatures(Storage storage, Jars jars) {
     return !(storage instanceof Storage.Replicated) && !jars.isMixed();
   }
 

@@ -75,6 +75,7 @@ final class FailoverIT {
             LOAD_PERCENT,
             0,
             false,
+            0,
             0);
 
     Report report = ChaosRun.of(options, System.out::println);

@@ -41,7 +41,8 @@ class OptionsTest {
                 100,
                 6_000,
                 true,
-                6_000));
+                6_000,
+                300));
   }
 
   @Test
@@ -61,7 +62,8 @@ class OptionsTest {
                 100,
                 24_000,
                 true,
-                24_000));
+                24_000,
+                1_200));
     assertThat(of("--namespaces --second mysql").faults())
         .isEqualTo(FaultKind.all().stream().filter(kind -> !kind.needsReplicas()).toList());
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);
@@ -77,6 +79,26 @@ class OptionsTest {
     assertThat(of("--quick --webhooks 7").webhooks()).isEqualTo(7);
     assertThatThrownBy(() -> of("--webhooks 7 --replicated"))
         .hasMessageContaining("--webhooks cannot");
+  }
+
+  @Test
+  void startWorkflowsUnlessTheRunIsQuickReplicatedOrMixed() {
+    assertThat(of("--quick").workflows()).isZero();
+    assertThat(of("--replicated").workflows()).isZero();
+    assertThat(of("--upgrade-from /old.jar").workflows()).isZero();
+    assertThat(of("--quick --workflows 7").workflows()).isEqualTo(7);
+    assertThatThrownBy(() -> of("--workflows 7 --replicated"))
+        .hasMessageContaining("--workflows cannot");
+    assertThatThrownBy(() -> of("--workflows -1")).hasMessage("--workflows must be 0 to 200000");
+  }
+
+  @Test
+  void haveOnlyTheNamedWorkloadsWithoutLoad() {
+    assertThat(of("--load 0 --workflows 7"))
+        .extracting(Options::workflows, Options::orders, Options::webhooks, Options::sqs)
+        .containsExactly(7, 0, 0, false);
+    assertThatThrownBy(() -> of("--load 0")).hasMessageContaining("--load 0 needs");
+    assertThatThrownBy(() -> of("--load 0 --orders 7 --sqs")).hasMessageContaining("with --sqs");
   }
 
   @Test

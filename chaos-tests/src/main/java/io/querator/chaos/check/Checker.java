@@ -28,6 +28,12 @@ public final class Checker {
     violations.addAll(OutboxRule.check(history));
     violations.addAll(SqsRules.check(history));
     violations.addAll(PushRule.check(history, evidence));
+    WorkflowEvidence workflows = new WorkflowEvidence(history);
+    violations.addAll(FollowUpRule.check(workflows));
+    violations.addAll(JoinRule.check(workflows, evidence.clocksMoved()));
+    violations.addAll(WaitRules.check(workflows));
+    violations.addAll(SubscriptionRule.check(workflows));
+    violations.addAll(WorkflowRestRule.check(workflows));
     violations.addAll(TimeRule.check(evidence));
     violations.addAll(StateRules.check(evidence));
     violations.addAll(Linearizability.check(evidence));

@@ -112,6 +112,7 @@ final class Evidence {
       case Entry.Transaction _, Entry.Jobs _, Entry.Orders _ -> {} // see OutboxRule
       case Entry.SqsCall _ -> {} // see SqsRules
       case Entry.Webhook _ -> {} // see PushRule
+      case Entry.Workflow _ -> {} // see WorkflowEvidence
     }
   }
 

@@ -156,7 +156,12 @@ final class Item {
       case Entry.Transaction transaction -> transaction.span().start();
       case Entry.Jobs jobs -> jobs.span().start();
       case Entry.SqsCall call -> call.span().start();
-      case Entry.Orders _, Entry.Webhook _, Entry.Rest _, Entry.Scheduled _, Entry.Drained _ ->
+      case Entry.Orders _,
+          Entry.Webhook _,
+          Entry.Workflow _,
+          Entry.Rest _,
+          Entry.Scheduled _,
+          Entry.Drained _ ->
           Long.MAX_VALUE;
       case Entry.Setup _, Entry.Queue _ -> 0;
     };

@@ -47,6 +47,22 @@ public enum Rule {
   /// An acknowledged item of a pushed queue is accepted by its receiver. All its requests have one
   /// `webhook-id`, and it is sent again after a 2xx response only if something was broken.
   A_PUSHED_ITEM_ARRIVES,
+  /// A follow-up or part arrives exactly once if its call took effect, and otherwise never. The
+  /// items that one partition sends to one group arrive in order.
+  A_FOLLOW_UP_ARRIVES_ONCE,
+  /// An item continues once for each split, when all parts have ended or at its timeout. Its counts
+  /// match `queue.parts`, and the listed results are those of the parts.
+  A_JOIN_FIRES_ONCE,
+  /// All answers of `queue.wait` about an item's end agree with each other and with the call that
+  /// took effect, and a wait that begins after a known end reports that end.
+  WAITS_AGREE,
+  /// Each subscription copies each matching item exactly once, and counts it.
+  A_SUBSCRIPTION_COPIES_ONCE,
+  /// Each workflow ends with the result that its program must compute.
+  A_WORKFLOW_HAS_ITS_RESULT,
+  /// In the end, no item of a workflow is unfinished or outgoing, and `kept` equals the number of
+  /// kept items that are listed.
+  WORKFLOWS_COME_TO_REST,
   /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
   /// the way, or the machine stands still.
   A_CALL_ENDS_IN_TIME,

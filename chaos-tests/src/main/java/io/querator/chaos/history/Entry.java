@@ -40,6 +40,11 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Orders.class, name = "orders"),
   @JsonSubTypes.Type(value = Entry.SqsCall.class, name = "sqs"),
   @JsonSubTypes.Type(value = Entry.Webhook.class, name = "webhook"),
+  @JsonSubTypes.Type(value = WorkflowStart.class, name = "workflow"),
+  @JsonSubTypes.Type(value = Attempt.class, name = "attempt"),
+  @JsonSubTypes.Type(value = WaitAnswer.class, name = "wait"),
+  @JsonSubTypes.Type(value = WorkerKill.class, name = "worker-kill"),
+  @JsonSubTypes.Type(value = WorkflowRest.class, name = "workflow-rest"),
 })
 public sealed interface Entry {
   /// What the names of queues begin with that are only written to, to see when they do not serve.
@@ -313,6 +318,10 @@ public sealed interface Entry {
   /// @param id the header `webhook-id`
   /// @param accepted whether the receiver responded with a 2xx status
   record WebhookRequest(long at, String id, boolean accepted) {}
+
+  /// The entries about workflows, which have rules of their own.
+  sealed interface Workflow extends Entry
+      permits WorkflowStart, Attempt, WaitAnswer, WorkerKill, WorkflowRest {}
 
   /// What was in a partition after the last call.
   ///

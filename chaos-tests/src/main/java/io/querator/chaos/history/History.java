@@ -37,6 +37,12 @@ public final class History implements AutoCloseable {
     }
   }
 
+  /// Adds an entry that is in the file even if this process is killed right afterwards.
+  public synchronized void addAndFlush(Entry entry) throws IOException {
+    add(entry);
+    writer.flush();
+  }
+
   @Override
   public synchronized void close() throws IOException {
     closed = true;

@@ -36,6 +36,7 @@ public record Figures(
     OrderCounts orders,
     SqsCounts sqs,
     WebhookCounts webhooks,
+    WorkflowCounts workflows,
     List<Service.Gaps> gaps) {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final String BUSY = "454 ";
@@ -64,6 +65,7 @@ public record Figures(
         OrderCounts.of(history),
         SqsCounts.of(history),
         WebhookCounts.of(history),
+        WorkflowCounts.of(history),
         new Service(history).byKind(faults));
   }
 
@@ -124,6 +126,7 @@ public record Figures(
             Entry.Orders _,
             Entry.SqsCall _,
             Entry.Webhook _,
+            Entry.Workflow _,
             Entry.Rest _ -> {}
       }
     }
@@ -179,7 +182,7 @@ public record Figures(
         unknown,
         bursts,
         overrun,
-        orders.line() + sqs.line() + webhooks.line(),
+        orders.line() + sqs.line() + webhooks.line() + workflows.line(),
         gaps.stream().map(one -> "\n  " + one.text()).collect(Collectors.joining()));
   }
 }

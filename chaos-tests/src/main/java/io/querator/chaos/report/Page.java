@@ -3,9 +3,14 @@ package io.querator.chaos.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.querator.chaos.check.Violation;
+import io.querator.chaos.history.Attempt;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.Result;
 import io.querator.chaos.history.Span;
+import io.querator.chaos.history.WaitAnswer;
+import io.querator.chaos.history.WorkerKill;
+import io.querator.chaos.history.WorkflowRest;
+import io.querator.chaos.history.WorkflowStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -94,6 +99,7 @@ final class Page {
           Entry.Orders _,
           Entry.SqsCall _,
           Entry.Webhook _,
+          Entry.Workflow _,
           Entry.Rest _ -> {}
     }
   }
@@ -247,7 +253,12 @@ final class Page {
           case Entry.Transaction transaction -> transaction.span();
           case Entry.Jobs jobs -> jobs.span();
           case Entry.SqsCall call -> call.span();
+          case WorkflowStart start -> start.span();
+          case Attempt attempt -> attempt.span();
+          case WaitAnswer answer -> answer.span();
+          case WorkerKill kill -> kill.span();
           case Entry.Orders _,
+              WorkflowRest _,
               Entry.Webhook _,
               Entry.Setup _,
               Entry.Queue _,

@@ -97,6 +97,9 @@ public final class Workload implements AutoCloseable {
   /// Creates the queues, and produces a first item, so that even the earliest fault on a busy
   /// machine comes after an acknowledgement.
   public void prepare() {
+    if (isOff()) {
+      return;
+    }
     for (Entry.Queue queue : Queues.worked()) {
       create(queue);
     }
@@ -122,6 +125,10 @@ public final class Workload implements AutoCloseable {
         throw new IllegalStateException("the nodes accept no item");
       }
     }
+  }
+
+  private boolean isOff() {
+    return run.mix().loadPercent() == 0;
   }
 
   private boolean pauses() {
@@ -153,6 +160,9 @@ public final class Workload implements AutoCloseable {
   /// Has all clients begin.
   public void start() {
     threads.execute(new Pulse(run)::watch);
+    if (isOff()) {
+      return;
+    }
     for (int i = 0; i < PRODUCERS; i++) {
       begin(new Producer(run, ++clients, random(clients), PRODUCE_PAUSE_MILLIS)::work);
     }
@@ -233,6 +243,9 @@ public final class Workload implements AutoCloseable {
   /// of it, and records what is there then.
   public void finish() throws InterruptedException {
     run.end().countDown();
+    if (isOff()) {
+      return;
+    }
     for (Future<?> worker : workers) {
       try {
         worker.get();

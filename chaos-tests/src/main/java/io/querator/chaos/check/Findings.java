@@ -1,0 +1,27 @@
+package io.querator.chaos.check;
+
+import io.querator.chaos.history.Entry;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Collects the violations of one rule.
+final class Findings {
+  private final Rule rule;
+  private final List<Violation> violations = new ArrayList<>();
+
+  Findings(Rule rule) {
+    this.rule = rule;
+  }
+
+  void add(String text, Entry... evidence) {
+    add(text, List.of(evidence));
+  }
+
+  void add(String text, List<? extends Entry> evidence) {
+    violations.add(new Violation(rule, text, List.copyOf(evidence)));
+  }
+
+  List<Violation> violations() {
+    return List.copyOf(violations);
+  }
+}

@@ -1,0 +1,60 @@
+package io.querator.chaos.workflow;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// A group of virtual threads, which remembers the first failure. Safe for use by many threads.
+final class Tasks implements AutoCloseable {
+  private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+
+  @FunctionalInterface
+  interface Task {
+    void run() throws IOException, InterruptedException;
+  }
+
+  void start(Task task) {
+    Thread thread = Thread.ofVirtual().unstarted(() -> run(task));
+    running.add(thread);
+    thread.start();
+  }
+
+  private void run(Task task) {
+    try {
+      task.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException e) {
+      failure.compareAndSet(null, e);
+    } finally {
+      running.remove(Thread.currentThread());
+    }
+  }
+
+  /// Waits for the tasks that are running now, and interrupts those that take longer than
+  /// `timeout`.
+  ///
+  /// @throws IllegalStateException if a task has failed
+  void finish(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (Thread thread : Set.copyOf(running)) {
+      if (!thread.join(Duration.ofNanos(deadline - System.nanoTime()))) {
+        thread.interrupt();
+        thread.join();
+      }
+    }
+    Exception first = failure.get();
+    if (first != null) {
+      throw new IllegalStateException("a client of the workflows has failed", first);
+    }
+  }
+
+  @Override
+  public void close() {
+    running.forEach(Thread::interrupt);
+  }
+}
