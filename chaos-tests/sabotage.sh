@@ -34,6 +34,7 @@ finder() {
     group-forgotten) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
     false-duplicate) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
     plain-pays) echo 'PlainQueueTest#doesWhatWasRecorded' ;;
+    plain-chained) echo 'PlainQueueTest#doesWhatWasRecorded' ;;
     *) echo "no faults are known for '$1'" >&2; return 1 ;;
   esac
 }

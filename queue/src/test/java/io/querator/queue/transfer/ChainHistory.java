@@ -95,6 +95,8 @@ final class ChainHistory {
     /// The result of a part is counted but not stored.
     PART_RESULTS_LOST,
 
+    /// A completed item is kept without its result.
+    KEPT_RESULTS_LOST,
     /// A moved item cannot be found by its first id.
     LOCATIONS_LOST,
 
@@ -228,7 +230,7 @@ final class ChainHistory {
                     || row.content().extra() != null
                     || !row.head().isChained())
             .toList(),
-        batch.moves(),
+        batch.moves().stream().map(this::withDefect).toList(),
         batch.removed(),
         batch.leases(),
         batch.endedLeases(),
@@ -241,6 +243,22 @@ final class ChainHistory {
         new StateChanges(
             batch.state().puts().stream().filter(put -> put.key().kind() != lost).toList(),
             batch.state().deletes()));
+  }
+
+  private Move withDefect(Move move) {
+    if (defect != Defect.KEPT_RESULTS_LOST || !ChainRows.isKept(move.dueAt())) {
+      return move;
+    }
+    ItemExtra extra = requireNonNull(move.noted());
+    return new Move(
+        move.from(),
+        move.to(),
+        move.placedAt(),
+        move.dueAt(),
+        move.attempts(),
+        move.sourceId(),
+        move.expireAt(),
+        extra.with(extra.chain().with(ItemChain.Ending.completed(""))));
   }
 
   private Faults faults(double rate) {
@@ -454,7 +472,9 @@ final class ChainHistory {
               .orElseThrow()
               .extra()
               .chain();
-      assertThat(kept.ending()).isEqualTo(ItemChain.Ending.completed(result));
+      assertThat(kept.ending())
+          .as("the end of an acknowledged complete")
+          .isEqualTo(ItemChain.Ending.completed(result));
     }
   }
 

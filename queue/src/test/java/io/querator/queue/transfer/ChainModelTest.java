@@ -51,6 +51,7 @@ final class ChainModelTest {
   @CsvSource({
     "REFUSALS_NOT_STORED,has arrived twice",
     "PART_RESULTS_LOST,the counts match the parts",
+    "KEPT_RESULTS_LOST,the end of an acknowledged complete",
     "LOCATIONS_LOST,the location of a moved item",
     "CURSORS_LOST,(has arrived twice in copies|the count of copies)",
     "SUMMARY_LOST,the count of (kept|outgoing) rows"
