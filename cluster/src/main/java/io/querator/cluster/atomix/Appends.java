@@ -8,6 +8,8 @@ import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import io.atomix.protocols.raft.protocol.ConfigureResponse;
+import io.atomix.protocols.raft.protocol.PollRequest;
+import io.atomix.protocols.raft.protocol.PollResponse;
 import io.atomix.utils.serializer.Serializer;
 import java.net.ConnectException;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.function.ObjLongConsumer;
 /// heartbeat, all that the seed has up to there would count as committed: also what it wrote while
 /// it led and nobody heard it.
 final class Appends extends RaftServerCommunicator {
+  private final Polls polls;
   private final LongSupplier term;
   private final Consumer<MemberId> forgetful;
   private final ObjLongConsumer<MemberId> answered;
@@ -46,10 +49,12 @@ final class Appends extends RaftServerCommunicator {
   Appends(
       String group,
       ClusterCommunicationService messages,
+      Polls polls,
       LongSupplier term,
       Consumer<MemberId> forgetful,
       ObjLongConsumer<MemberId> answered) {
     super(group, Serializer.using(RaftNamespaces.RAFT_PROTOCOL), messages);
+    this.polls = polls;
     this.term = term;
     this.forgetful = forgetful;
     this.answered = answered;
@@ -84,6 +89,16 @@ final class Appends extends RaftServerCommunicator {
       Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
     appendHandler = handler;
     super.registerAppendHandler(request -> handler.apply(compared(request)));
+  }
+
+  @Override
+  public CompletableFuture<PollResponse> poll(MemberId to, PollRequest request) {
+    return polls.send(request, own -> super.poll(to, own));
+  }
+
+  @Override
+  public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
+    super.registerPollHandler(request -> polls.receive(request, handler));
   }
 
   /// A new leader's first message is its configuration. Atomix takes the term of that, but not the

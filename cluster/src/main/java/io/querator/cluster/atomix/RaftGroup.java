@@ -213,10 +213,12 @@ public final class RaftGroup implements AutoCloseable {
 
   private RaftServer server() {
     List<MemberId> seeds = List.copyOf(seeds());
+    Polls polls = new Polls(settings.electionTimeout(), System::nanoTime);
     return RaftServer.builder(member(settings.node()))
         .withName(NAME)
         .withMembershipService(new FixedMembership(member(settings.node()), seeds))
-        .withProtocol(new Appends(NAME, messages, this::term, this::sendAllAgain, this::answered))
+        .withProtocol(
+            new Appends(NAME, messages, polls, this::term, this::sendAllAgain, this::answered))
         .withPrimitiveTypes(new OneType(type))
         // each is compared with the other, or with its default
         .withElectionTimeout(RaftSettings.ELECTION_TIMEOUT_MAX)

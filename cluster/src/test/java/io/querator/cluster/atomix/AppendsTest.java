@@ -9,6 +9,7 @@ import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.atomix.utils.serializer.Serializer;
 import io.querator.cluster.NodeId;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +33,7 @@ class AppendsTest {
       new Appends(
           "group",
           new RaftMessages(new NodeId("leader"), (_, _, _, _) -> answer(ends.remove())),
+          new Polls(Duration.ZERO, System::nanoTime),
           () -> 1,
           forgetful::add,
           (_, _) -> {});
@@ -66,7 +68,14 @@ class AppendsTest {
     // messages to itself are answered by the thread that completes them
     RaftMessages own = new RaftMessages(new NodeId(SEED.id()), (_, _, _, _) -> answer(0));
     AtomicLong term = new AtomicLong(1);
-    Appends leader = new Appends("group", own, term::get, forgetful::add, (_, _) -> {});
+    Appends leader =
+        new Appends(
+            "group",
+            own,
+            new Polls(Duration.ZERO, System::nanoTime),
+            term::get,
+            forgetful::add,
+            (_, _) -> {});
     CompletableFuture<AppendResponse> slow = new CompletableFuture<>();
     leader.registerAppendHandler(_ -> slow);
     CompletableFuture<AppendResponse> late = leader.append(SEED, heartbeat());

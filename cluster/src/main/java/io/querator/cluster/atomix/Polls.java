@@ -1,0 +1,88 @@
+package io.querator.cluster.atomix;
+
+import io.atomix.protocols.raft.protocol.PollRequest;
+import io.atomix.protocols.raft.protocol.PollResponse;
+import io.atomix.protocols.raft.protocol.RaftResponse;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps two seed nodes from becoming candidates at the same time. Thread-safe.
+///
+/// A follower that misses the leader first polls the others (Raft's pre-vote), and Atomix accepts
+/// every poll whose log is recent enough. Raft relies on random timeouts to separate candidates,
+/// but on a busy machine a poll and the vote after it take a large part of the timeout. Both
+/// survivors then often vote for themselves, which delays the failover by another timeout.
+///
+/// Here, a seed that has accepted a poll does not poll for a while, and of two seeds that poll at
+/// the same time only one is accepted. Rejecting a poll cannot affect Raft's safety.
+final class Polls {
+  /// The greater poll wins: that with the more recent log, and otherwise that of the first name.
+  private static final Comparator<PollRequest> PRECEDENCE =
+      Comparator.comparingLong(PollRequest::term)
+          .thenComparingLong(PollRequest::lastLogTerm)
+          .thenComparingLong(PollRequest::lastLogIndex)
+          .thenComparing(poll -> poll.candidate().id(), Comparator.reverseOrder());
+
+  private final long validNanos;
+  private final LongSupplier clock;
+
+  // These are guarded by this object.
+  private @Nullable PollRequest sent;
+  private long sentUntilNanos;
+  private long acceptedUntilNanos;
+
+  /// @param valid for how long a poll holds back others; at most the election timeout, so that a
+  ///   seed that polls in vain leaves gaps for the others
+  /// @param clock like [System#nanoTime()]
+  Polls(Duration valid, LongSupplier clock) {
+    this.validNanos = valid.toNanos();
+    this.clock = clock;
+    acceptedUntilNanos = clock.getAsLong();
+  }
+
+  /// Sends this seed's poll, unless another seed is about to become a candidate.
+  CompletableFuture<PollResponse> send(
+      PollRequest own, Function<PollRequest, CompletableFuture<PollResponse>> sender) {
+    return maySend(own) ? sender.apply(own) : CompletableFuture.completedFuture(rejection(own));
+  }
+
+  /// Returns Raft's response to another seed's poll, or a rejection if this seed is polling too and
+  /// takes precedence.
+  CompletableFuture<PollResponse> receive(
+      PollRequest other, Function<PollRequest, CompletableFuture<PollResponse>> raft) {
+    return raft.apply(other)
+        .thenApply(
+            response -> !response.accepted() || mayAccept(other) ? response : rejection(other));
+  }
+
+  private synchronized boolean maySend(PollRequest own) {
+    long now = clock.getAsLong();
+    if (now - acceptedUntilNanos < 0) {
+      return false;
+    }
+    sent = own;
+    sentUntilNanos = now + validNanos;
+    return true;
+  }
+
+  private synchronized boolean mayAccept(PollRequest other) {
+    long now = clock.getAsLong();
+    if (sent != null && now - sentUntilNanos < 0 && PRECEDENCE.compare(sent, other) > 0) {
+      return false;
+    }
+    acceptedUntilNanos = now + validNanos;
+    return true;
+  }
+
+  private static PollResponse rejection(PollRequest poll) {
+    return PollResponse.builder()
+        .withStatus(RaftResponse.Status.OK)
+        .withTerm(poll.term())
+        .withAccepted(false)
+        .build();
+  }
+}
