@@ -22,11 +22,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// `querator server`: runs a node until it is asked to stop.
 final class ServerCommand {
+  /// How long a node keeps its extra carriers after it is ready. It gets its partitions in this
+  /// time.
+  private static final int COLD_SECONDS = 12;
+
   private ServerCommand() {}
 
   static int run(List<String> arguments) throws InterruptedException {
@@ -75,6 +81,10 @@ final class ServerCommand {
     StopSignals signals = StopSignals.install();
     Node node = new Node(settings);
     CompletableFuture<Void> started = new CompletableFuture<>();
+    if (settings.cluster().seeds() != null) {
+      Executor later = CompletableFuture.delayedExecutor(COLD_SECONDS, TimeUnit.SECONDS);
+      var _ = VirtualThreads.addCarriersUntil(started.thenRunAsync(() -> {}, later));
+    }
     Thread.ofPlatform().name("start").start(() -> start(node, started));
     try {
       CompletableFuture.anyOf(started, signals.asked()).get();

@@ -1,6 +1,9 @@
 package io.querator.node;
 
+import java.lang.management.ManagementFactory;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import jdk.management.VirtualThreadSchedulerMXBean;
 
 /// Configures the JDK's scheduler so that no virtual thread starves while the node is saturated.
 ///
@@ -14,7 +17,29 @@ final class VirtualThreads {
   private static final String CARRIERS = "jdk.virtualThreadScheduler.parallelism";
   private static final String POLLERS = "jdk.readPollers";
 
+  private static final int COLD_EXTRA_CARRIERS = 3;
+
   private VirtualThreads() {}
+
+  /// Adds carriers for as long as this process is cold.
+  ///
+  /// Cold code takes many milliseconds for a request, and loading a class blocks its carrier. With
+  /// few carriers, each step of a partition that has just moved here would wait behind all
+  /// requests, for seconds in total. With more carriers, the operating system interleaves them. A
+  /// warm node uses less CPU time with few. A number that the user has set is not changed.
+  ///
+  /// @param warm completes when the carriers are no longer needed
+  /// @return completes when they have been removed
+  static CompletableFuture<?> addCarriersUntil(CompletableFuture<?> warm) {
+    if (ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .anyMatch(argument -> argument.startsWith("-D" + CARRIERS + "="))) {
+      return warm;
+    }
+    var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+    int usual = scheduler.getParallelism();
+    scheduler.setParallelism(usual + COLD_EXTRA_CARRIERS);
+    return warm.whenComplete((_, _) -> scheduler.setParallelism(usual));
+  }
 
   /// Must be called before the first virtual thread is created. Properties that the user has set
   /// are kept.

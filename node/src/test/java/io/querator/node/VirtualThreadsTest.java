@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -12,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +58,21 @@ class VirtualThreadsTest {
 
     assertThat(process.inputReader().lines()).contains("the new thread has run");
     assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
+  void hasMoreCarriersUntilTheProcessIsWarm() {
+    var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+    int usual = scheduler.getParallelism();
+    CompletableFuture<Boolean> warm = new CompletableFuture<>();
+
+    CompletableFuture<?> removed = VirtualThreads.addCarriersUntil(warm);
+    int cold = scheduler.getParallelism();
+    warm.complete(true);
+    removed.join();
+
+    assertThat(cold).isGreaterThan(usual);
+    assertThat(scheduler.getParallelism()).isEqualTo(usual);
   }
 
   /// Pairs of virtual threads pass a byte back and forth. With the JDK's defaults for one

@@ -23,6 +23,7 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemContent;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -43,7 +44,11 @@ import org.slf4j.LoggerFactory;
 /// [io.querator.service.catalog.OrphanCleaner] later drops the scratch partition.
 final class WarmUp {
   private static final int OPENINGS = 5;
-  private static final int ITEMS = 5;
+  private static final int CYCLES = 5;
+
+  /// Each cycle leases only one of these items, so that the next opening has a backlog to load.
+  private static final int BATCH = 50;
+
   private static final long WAIT_MICROS = 1_000_000;
   private static final QueueSettings SETTINGS =
       new QueueSettings(Duration.ofMinutes(1), Duration.ofMinutes(1), 0, "");
@@ -130,7 +135,7 @@ final class WarmUp {
     Partition partition = new Partition(0, opened.key(), store, opened, SETTINGS, room, context);
     partition.start(Thread::startVirtualThread, () -> {});
     try {
-      for (int i = 0; i < ITEMS && !ending; i++) {
+      for (int i = 0; i < CYCLES && !ending; i++) {
         serve(partition, room);
       }
     } finally {
@@ -141,7 +146,8 @@ final class WarmUp {
   private void serve(Partition partition, WaitingRoom room)
       throws InterruptedException, TimeoutException {
     long now = Micros.of(context.clock().instant());
-    if (!(partition.call(new Produce(List.of(ITEM), now, null), now + WAIT_MICROS)
+    if (!(partition.call(
+            new Produce(Collections.nCopies(BATCH, ITEM), now, null), now + WAIT_MICROS)
         instanceof Done)) {
       return;
     }
