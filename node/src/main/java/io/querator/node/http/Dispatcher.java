@@ -240,7 +240,6 @@ final class Dispatcher implements HttpRouting {
   private Answer answer(Frame frame, RequestContext context, ByteBudget.Share share) {
     Accepted accepted = Objects.requireNonNullElse(Accepted.of(frame.accept()), Accepted.JSON);
     try {
-      share.take(frame.body().length());
       MessageHandler message = messages.get(frame.path());
       return message != null
           ? Answer.message(message.answer(context.caller(), frame.body().bytes()))

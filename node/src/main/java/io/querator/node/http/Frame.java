@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +48,13 @@ public record Frame(
   /// The response header with the receiver's random contribution to the connection's key.
   public static final String NONCE_HEADER = "Querator-Nonce";
 
-  /// The largest request. A node reads that much before it can verify or refuse the request.
+  /// The largest request. Requests of this size do not count against the node's memory budget, so a
+  /// heartbeat is not refused when large requests have used it up.
   public static final int BYTES_MAX = 64 * 1024;
+
+  /// A request must arrive within this time after the previous response, so that a request that was
+  /// held up in the network is not executed long after its sender has given up.
+  public static final Duration ARRIVAL_MAX = Duration.ofSeconds(30);
 
   public static final int RESPONSE_HEAD_BYTES = Integer.BYTES + Short.BYTES + 1;
 

@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /// Serves the [Frame]s of one upgraded connection. Owned by the thread of the connection.
@@ -38,6 +40,7 @@ record FrameLoop(
   private static final byte[] NO_DIGEST = {};
 
   private static final int NONCE_BYTES = 16;
+  private static final Logger LOG = LoggerFactory.getLogger(FrameLoop.class);
 
   /// Answers one frame, whose signature has been verified.
   @FunctionalInterface
@@ -68,15 +71,24 @@ record FrameLoop(
     write(head.formatted(Frame.PROTOCOL, Frame.NONCE_HEADER, nonce).getBytes(US_ASCII));
     // A server that stops sets `draining`, and then closes the connections that are idle.
     connection.enter(ConnectionPhase.IDLE);
-    while (!draining.getAsBoolean()) {
-      serve(read(), handler);
-      connection.enter(ConnectionPhase.IDLE);
+    try {
+      while (!draining.getAsBoolean()) {
+        serve(read(), handler);
+        connection.enter(ConnectionPhase.IDLE);
+      }
+    } catch (CloseConnectionException e) {
+      return e;
+    } catch (RuntimeException | Error e) {
+      // The caller would send an HTTP error, which the other node would read as a frame.
+      LOG.atError().setCause(e).log("failed to serve a frame");
+      return new CloseConnectionException("failed to serve a frame", e);
     }
     return new CloseConnectionException("the server is stopping");
   }
 
   private Frame read() {
     Connection connection = upgrade.connection();
+    long idleSinceNanos = System.nanoTime();
     int length = ByteBuffer.wrap(connection.requestReader().readBytes(Integer.BYTES)).getInt();
     if (length < 0 || length > Frame.BYTES_MAX) {
       throw new CloseConnectionException("the length of a frame is out of range: " + length);
@@ -84,6 +96,9 @@ record FrameLoop(
     connection.enter(ConnectionPhase.RECEIVING);
     byte[] bytes = connection.requestReader().readBytes(length);
     connection.enter(ConnectionPhase.HANDLING);
+    if (System.nanoTime() - idleSinceNanos > Frame.ARRIVAL_MAX.toNanos()) {
+      throw new CloseConnectionException("a frame has arrived too late");
+    }
     if (!signer.verifies(bytes)) {
       throw new CloseConnectionException("a frame is not signed for this connection");
     }

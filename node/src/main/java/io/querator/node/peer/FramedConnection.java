@@ -86,6 +86,7 @@ final class FramedConnection implements AutoCloseable {
       return false;
     }
     signer = upgrade.signer().apply(upgraded.group(1));
+    usedAtNanos = System.nanoTime();
     return true;
   }
 

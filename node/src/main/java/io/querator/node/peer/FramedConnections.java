@@ -24,13 +24,22 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends small requests to other nodes as [Frame]s, which cost both nodes much less CPU time than
 /// HTTP requests. It never waits for a connection: whatever it cannot send is left to
 /// [PeerConnections]. A request is sent once, by the thread of its caller. Thread-safe.
 final class FramedConnections implements AutoCloseable {
+  private static final Duration UPGRADE_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A refusal to upgrade is forgotten when nothing has been sent to that node for about this long.
+  private static final Duration FORGET_AFTER = Duration.ofMinutes(2);
+
+  private static final Logger log = LoggerFactory.getLogger(FramedConnections.class);
+
   private final int connectionsMax;
-  private final Patience patience;
+  private final Timeouts timeouts;
   private final PeerNames names;
   private final @Nullable Supplier<SSLContext> tls;
   private final Function<NodeId, Upgrade> upgrades;
@@ -55,12 +64,12 @@ final class FramedConnections implements AutoCloseable {
     }
   }
 
-  /// @param trusted a connection that was idle for longer is checked before it is used
-  /// @param idleMax a connection that was idle for longer is closed
-  /// @param declined a node that declined an upgrade is not asked again for this long
-  record Patience(Duration trusted, Duration idleMax, Duration declined) {
-    static final Patience DEFAULT =
-        new Patience(PeerConnections.TRUSTED, PeerConnections.IDLE_MAX, Duration.ofSeconds(30));
+  /// @param validateAfter a connection that was idle for longer is checked before it is used
+  /// @param idleMax a connection that was idle for longer is closed; less than [Frame#ARRIVAL_MAX]
+  /// @param askAgainAfter how often a node that has declined an upgrade is asked again
+  record Timeouts(Duration validateAfter, Duration idleMax, Duration askAgainAfter) {
+    static final Timeouts DEFAULT =
+        new Timeouts(PeerConnections.TRUSTED, Duration.ofSeconds(20), Duration.ofSeconds(30));
   }
 
   /// @param connectionsMax to all nodes together, including idle connections
@@ -68,12 +77,12 @@ final class FramedConnections implements AutoCloseable {
   /// @param upgrades signs a new upgrade request for a node
   FramedConnections(
       int connectionsMax,
-      Patience patience,
+      Timeouts timeouts,
       PeerNames names,
       @Nullable Supplier<SSLContext> tls,
       Function<NodeId, Upgrade> upgrades) {
     this.connectionsMax = connectionsMax;
-    this.patience = patience;
+    this.timeouts = timeouts;
     this.names = names;
     this.tls = tls;
     this.upgrades = upgrades;
@@ -93,7 +102,10 @@ final class FramedConnections implements AutoCloseable {
       return null;
     }
     FramedConnection reused = reuse(to);
-    FramedConnection connection = reused == null ? create(to) : reused;
+    if (reused == null && hasDeclined(to)) {
+      return null;
+    }
+    FramedConnection connection = reused == null ? create() : reused;
     if (connection == null) {
       return null;
     }
@@ -107,12 +119,15 @@ final class FramedConnections implements AutoCloseable {
       }
       return response;
     } finally {
-      boolean cancelled = Alarms.cancel(limit);
-      if (cancelled && response != null) {
-        release(to, connection);
-      } else {
-        discard(connection);
-      }
+      finish(to, connection, limit, response != null);
+    }
+  }
+
+  private void finish(Target to, FramedConnection connection, Alarm limit, boolean usable) {
+    if (Alarms.cancel(limit) && usable) {
+      release(to, connection);
+    } else {
+      discard(connection);
     }
   }
 
@@ -122,9 +137,7 @@ final class FramedConnections implements AutoCloseable {
       connection.connect(
           new InetSocketAddress(names.address(host.host(), timeout), host.port()), tls);
       boolean upgraded = connection.upgrade(to.address(), upgrades.apply(to.node()));
-      if (!upgraded) {
-        decline(to);
-      }
+      noteAnswer(to, upgraded);
       return upgraded;
     } catch (ConnectException e) {
       throw new PeerException(Kind.REFUSED, to.node() + " is not there", e);
@@ -149,7 +162,9 @@ final class FramedConnections implements AutoCloseable {
   /// Returns the connection that was used last, so that the others can expire.
   private @Nullable FramedConnection reuse(Target to) {
     for (FramedConnection last = takeIdle(to); last != null; last = takeIdle(to)) {
-      if (last.idleNanos() < patience.trusted().toNanos() || !last.isStale()) {
+      long idleNanos = last.idleNanos();
+      if (idleNanos < timeouts.idleMax().toNanos()
+          && (idleNanos < timeouts.validateAfter().toNanos() || !last.isStale())) {
         return last;
       }
       discard(last);
@@ -162,8 +177,8 @@ final class FramedConnections implements AutoCloseable {
     return connections == null ? null : connections.pollLast();
   }
 
-  private synchronized @Nullable FramedConnection create(Target to) {
-    if (closed || open.size() >= connectionsMax || declinedAtNanos.containsKey(to)) {
+  private synchronized @Nullable FramedConnection create() {
+    if (closed || open.size() >= connectionsMax) {
       return null;
     }
     FramedConnection connection = new FramedConnection();
@@ -171,8 +186,39 @@ final class FramedConnections implements AutoCloseable {
     return connection;
   }
 
-  private synchronized void decline(Target to) {
-    declinedAtNanos.put(to, System.nanoTime());
+  private synchronized void noteAnswer(Target to, boolean upgraded) {
+    if (upgraded) {
+      declinedAtNanos.remove(to);
+    } else {
+      declinedAtNanos.put(to, System.nanoTime());
+    }
+  }
+
+  /// A node that has declined is asked again in the background. A busy node is slow to accept a new
+  /// connection, and heartbeats must not wait for that while an HTTP connection is open.
+  private synchronized boolean hasDeclined(Target to) {
+    Long at = declinedAtNanos.get(to);
+    if (at != null && System.nanoTime() - at >= timeouts.askAgainAfter().toNanos()) {
+      declinedAtNanos.put(to, System.nanoTime());
+      Thread.ofVirtual().name("peer-upgrade").start(() -> askAgain(to));
+    }
+    return at != null;
+  }
+
+  private void askAgain(Target to) {
+    FramedConnection connection = create();
+    if (connection == null) {
+      return;
+    }
+    Alarm limit = Alarms.set(connection::close, UPGRADE_TIMEOUT.toNanos());
+    boolean upgraded = false;
+    try {
+      upgraded = open(connection, to, UPGRADE_TIMEOUT);
+    } catch (PeerException e) {
+      log.atDebug().addKeyValue("node", to.node()).setCause(e).log("no answer to an upgrade");
+    } finally {
+      finish(to, connection, limit, upgraded);
+    }
   }
 
   private synchronized void release(Target to, FramedConnection connection) {
@@ -200,13 +246,13 @@ final class FramedConnections implements AutoCloseable {
   synchronized void expire() {
     for (Deque<FramedConnection> connections : idle.values()) {
       while (!connections.isEmpty()
-          && connections.getFirst().idleNanos() >= patience.idleMax().toNanos()) {
+          && connections.getFirst().idleNanos() >= timeouts.idleMax().toNanos()) {
         discard(connections.removeFirst());
       }
     }
     idle.values().removeIf(Deque::isEmpty);
     long now = System.nanoTime();
-    declinedAtNanos.values().removeIf(at -> now - at >= patience.declined().toNanos());
+    declinedAtNanos.values().removeIf(at -> now - at >= FORGET_AFTER.toNanos());
   }
 
   /// Ends all requests in flight.

@@ -32,7 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Forwards calls to other nodes over HTTP.
+/// Forwards calls to other nodes through a [PeerClient].
 public final class HttpForwarding implements Forwarding {
   /// What a node says that has not executed a call, where another one may.
   private static final Set<RefusalCode> ELSEWHERE =

@@ -17,8 +17,8 @@ import io.querator.node.http.Body;
 import io.querator.node.http.Frame;
 import io.querator.node.peer.FramedConnection.Response;
 import io.querator.node.peer.FramedConnection.Upgrade;
-import io.querator.node.peer.FramedConnections.Patience;
 import io.querator.node.peer.FramedConnections.Target;
+import io.querator.node.peer.FramedConnections.Timeouts;
 import io.querator.node.peer.PeerConnections.Exchange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class PeerClient implements PeerLink, AutoCloseable {
   /// has under way by default.
   public static final int CALLS_MAX = 16_000;
 
-  /// One in so many of the connections for calls may be used for frames.
+  /// One eighth of the connections for calls may carry frames.
   private static final int CALLS_PER_FRAMED = 8;
 
   private static final byte[] NO_BODY = {};
@@ -124,7 +124,7 @@ public final class PeerClient implements PeerLink, AutoCloseable {
     this.addresses = requireNonNull(addresses, "addresses");
     int toOne = Math.max(1, callsMax / 2);
     int framed = callsMax / CALLS_PER_FRAMED;
-    calls = new Lane(frames(framed, Frame.PATH, tls), http(toOne, callsMax - framed, tls));
+    calls = new Lane(frames(framed, Frame.PATH, tls), http(toOne - framed, callsMax - framed, tls));
     messages =
         new Lane(frames(MESSAGES_MAX, Frame.PATH, tls), http(MESSAGES_MAX, Integer.MAX_VALUE, tls));
     control =
@@ -139,7 +139,7 @@ public final class PeerClient implements PeerLink, AutoCloseable {
 
   private FramedConnections frames(int toAll, String path, @Nullable Supplier<SSLContext> tls) {
     FramedConnections frames =
-        new FramedConnections(toAll, Patience.DEFAULT, names, tls, to -> upgrade(to, path));
+        new FramedConnections(toAll, Timeouts.DEFAULT, names, tls, to -> upgrade(to, path));
     PeerConnections.every(watchdog, PeerConnections.IDLE_LOOK, frames::expire);
     return frames;
   }

@@ -62,7 +62,7 @@ final class PeerConnections implements AutoCloseable {
   private static final int PIECE = 64 << 10;
 
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
-  static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
   static final Duration IDLE_LOOK = Duration.ofSeconds(5);
 
   /// What a client said in a header arrives as it was signed.

@@ -100,7 +100,7 @@ public final class Connection implements ConnectionContext {
     return readAhead.hasEnded();
   }
 
-  /// Notes that the connection has left HTTP. Helidon then takes it for one endless request.
+  /// Notes that the connection has left HTTP. Helidon treats it as a request that never ends.
   public void markUpgraded() {
     upgraded = true;
   }

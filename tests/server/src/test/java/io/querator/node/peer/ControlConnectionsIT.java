@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.querator.api.AccessObserver;
 import io.querator.client.BodyLimit;
 import io.querator.cluster.NodeId;
+import io.querator.node.http.Frame;
 import io.querator.node.http.HttpApi;
 import io.querator.node.http.HttpServer;
 import io.querator.node.http.HttpSettings;
@@ -22,6 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Raft's messages and heartbeats have their own connections, which platform threads serve.
 final class ControlConnectionsIT {
@@ -59,15 +62,21 @@ final class ControlConnectionsIT {
   }
 
   private String threadOf(String subject) {
-    return new String(client.call(SERVER, subject, new byte[1], PATIENCE), UTF_8);
+    return threadOf(subject, 1);
   }
 
-  @Test
-  void answersOnlyControlMessagesOnPlatformThreads() {
+  private String threadOf(String subject, int bytes) {
+    return new String(client.call(SERVER, subject, new byte[bytes], PATIENCE), UTF_8);
+  }
+
+  /// The small message travels as a frame, and the large one by HTTP.
+  @ParameterizedTest
+  @ValueSource(ints = {1, Frame.BYTES_MAX})
+  void answersOnlyControlMessagesOnPlatformThreads(int bytes) {
     try (server) {
       for (int i = 0; i < 2; i++) {
-        assertThat(threadOf(ORDINARY)).isEqualTo("virtual");
-        assertThat(threadOf(CONTROL)).isEqualTo("platform");
+        assertThat(threadOf(ORDINARY, bytes)).isEqualTo("virtual");
+        assertThat(threadOf(CONTROL, bytes)).isEqualTo("platform");
       }
     }
   }

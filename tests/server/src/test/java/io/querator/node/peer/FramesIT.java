@@ -26,8 +26,8 @@ import io.querator.node.http.RequestHeaders;
 import io.querator.node.http.SiteRules;
 import io.querator.node.peer.FramedConnection.Response;
 import io.querator.node.peer.FramedConnection.Upgrade;
-import io.querator.node.peer.FramedConnections.Patience;
 import io.querator.node.peer.FramedConnections.Target;
+import io.querator.node.peer.FramedConnections.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,6 +46,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -59,7 +60,6 @@ final class FramesIT {
   private static final byte[] HELLO = "hello".getBytes(UTF_8);
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final Duration NEVER = Duration.ofHours(1);
-  private static final Patience WARY = new Patience(Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
   /// The paths of all HTTP requests, including those for an upgrade.
   private final List<String> httpRequests = new CopyOnWriteArrayList<>();
@@ -138,9 +138,9 @@ final class FramesIT {
     return new Upgrade(Frame.PATH, signed, nonce -> Signature.ofFrames(signed, nonce, SECRET));
   }
 
-  private static FramedConnections connections(int max, Patience patience) {
+  private static FramedConnections connections(int max, Timeouts timeouts) {
     return new FramedConnections(
-        max, patience, new PeerNames(InetAddress::getByName), null, _ -> upgrade());
+        max, timeouts, new PeerNames(InetAddress::getByName), null, _ -> upgrade());
   }
 
   private FramedConnection connect(Upgrade upgrade) throws IOException {
@@ -205,18 +205,31 @@ final class FramesIT {
   }
 
   @Test
-  void asksForTheUpgradeAgainOnlyAfterAWhile() {
-    try (FramedConnections connections = connections(5, WARY)) {
+  void asksForTheUpgradeAgainOnlyAfterAWhileAndInTheBackground() {
+    try (FramedConnections rarely = connections(5, new Timeouts(NEVER, NEVER, NEVER));
+        FramedConnections often = connections(5, new Timeouts(NEVER, NEVER, Duration.ZERO))) {
       acceptsFrames = false;
-      assertThat(connections.send(target(), frame(ECHO, LONG))).isNull();
+      assertThat(rarely.send(target(), frame(ECHO, LONG))).isNull();
+      assertThat(often.send(target(), frame(ECHO, LONG))).isNull();
+
       acceptsFrames = true;
-      assertThat(connections.send(target(), frame(ECHO, LONG))).isNull();
 
-      connections.expire();
-
-      assertThat(echo(connections)).isEqualTo(HELLO);
-      assertThat(httpRequests).containsExactly(Frame.PATH, Frame.PATH);
+      assertThat(often.send(target(), frame(ECHO, LONG))).isNull();
+      await().until(() -> often.send(target(), frame(ECHO, LONG)) != null);
+      assertThat(rarely.send(target(), frame(ECHO, LONG))).isNull();
     }
+  }
+
+  @Test
+  @Tag("long")
+  void executesNoFrameThatArrivesLate() throws IOException {
+    try (FramedConnection connection = connect(upgrade())) {
+      long late = Frame.ARRIVAL_MAX.plusSeconds(2).toNanos();
+      await().atMost(LONG).until(() -> connection.idleNanos() > late);
+
+      assertThatThrownBy(() -> connection.exchange(encoded())).isInstanceOf(IOException.class);
+    }
+    assertThat(callers).isEmpty();
   }
 
   @Test
@@ -301,7 +314,7 @@ final class FramesIT {
 
   @Test
   void leavesARequestToHttpWhenAllConnectionsAreInUseAndEndsThemOnClose() {
-    FramedConnections one = connections(1, Patience.DEFAULT);
+    FramedConnections one = connections(1, Timeouts.DEFAULT);
     var first = inBackground(() -> failure(() -> one.send(target(), frame(HANG, LONG))));
     await().until(() -> hanging.get() == 1);
 
@@ -312,12 +325,21 @@ final class FramesIT {
   }
 
   @Test
-  void closesIdleConnections() {
-    try (FramedConnections connections = connections(1, WARY)) {
-      connections.send(target(), frame(ECHO, LONG));
-      // The check of an idle connection must leave it usable.
+  void keepsUsingAConnectionThatItHasChecked() {
+    try (FramedConnections connections =
+        connections(1, new Timeouts(Duration.ZERO, NEVER, NEVER))) {
+      echo(connections);
+
       assertThat(echo(connections)).isEqualTo(HELLO);
       assertThat(httpRequests).hasSize(1);
+    }
+  }
+
+  @Test
+  void closesIdleConnections() {
+    try (FramedConnections connections =
+        connections(1, new Timeouts(NEVER, Duration.ZERO, NEVER))) {
+      echo(connections);
 
       connections.expire();
 
@@ -329,7 +351,7 @@ final class FramesIT {
   @Test
   void finishesARequestWhileItStopsAndThenTellsTheSenderToClose() throws IOException {
     try (FramedConnection idle = connect(upgrade());
-        FramedConnections connections = connections(1, Patience.DEFAULT)) {
+        FramedConnections connections = connections(1, Timeouts.DEFAULT)) {
       Target target = target();
       CompletableFuture<Response> inFlight =
           inBackground(() -> connections.send(target, frame(HANG, LONG)));

@@ -11,6 +11,7 @@ import io.querator.client.TlsFiles;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.node.TestCertificates;
+import io.querator.node.http.Frame;
 import io.querator.node.http.HttpApi;
 import io.querator.node.http.HttpServer;
 import io.querator.node.http.HttpSettings;
@@ -63,6 +64,10 @@ final class PeerTlsIT {
   }
 
   private static byte[] ask(HttpServer server, @Nullable Supplier<SSLContext> tls) {
+    return ask(server, tls, "hello".getBytes(UTF_8));
+  }
+
+  private static byte[] ask(HttpServer server, @Nullable Supplier<SSLContext> tls, byte[] message) {
     try (PeerClient client =
         new PeerClient(
             OTHER,
@@ -71,7 +76,7 @@ final class PeerTlsIT {
             _ -> Optional.of("127.0.0.1:" + server.port()),
             10,
             tls)) {
-      return client.call(NODE, "echo", "hello".getBytes(UTF_8), Duration.ofSeconds(30));
+      return client.call(NODE, "echo", message, Duration.ofSeconds(30));
     }
   }
 
@@ -86,6 +91,8 @@ final class PeerTlsIT {
     SSLContext suspicious = context(node(foreign));
     try (HttpServer server = start(own)) {
       assertThat(ask(server, () -> own)).asString(UTF_8).isEqualTo("hello");
+      byte[] tooLargeForAFrame = new byte[Frame.BYTES_MAX];
+      assertThat(ask(server, () -> own, tooLargeForAFrame)).isEqualTo(tooLargeForAFrame);
 
       assertThatThrownBy(() -> ask(server, () -> without)).isInstanceOf(PeerException.class);
       assertThatThrownBy(() -> ask(server, () -> ofOthers)).isInstanceOf(PeerException.class);
