@@ -54,6 +54,9 @@ public final class ForwardCommand extends WorkerCommand {
       description = "plain, cloudevents or cloudevents-json; default: plain")
   private String format = PushFormat.PLAIN.text();
 
+  @Option(names = "--result", description = "use the body of a 2xx response as the item's result")
+  private boolean result;
+
   public ForwardCommand(Shell shell) {
     super(shell);
   }
@@ -69,7 +72,7 @@ public final class ForwardCommand extends WorkerCommand {
             "http://localhost:3000/hook",
             to.matches("[^/]+:\\d+(/.*)?") ? "http://" + to : to);
     List<WebhookSecret> secrets = secretFile == null ? List.of() : SecretFile.read(secretFile);
-    return new Hook(template(url), pushFormat(), secrets, output(), stopped);
+    return new Hook(template(url), pushFormat(), secrets, result, output(), stopped);
   }
 
   private PushFormat pushFormat() {
@@ -82,7 +85,8 @@ public final class ForwardCommand extends WorkerCommand {
 
   private Request template(URI url) {
     try {
-      return Request.to(url, headers, null, Limits.ITEM_ERROR_BYTES_MAX);
+      return Request.to(
+          url, headers, null, result ? Limits.RESULT_BYTES_MAX : Limits.ITEM_ERROR_BYTES_MAX);
     } catch (IllegalArgumentException e) {
       throw new UsageException("--header is invalid: " + e.getMessage());
     }

@@ -1,6 +1,7 @@
 package io.querator.cli.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
@@ -16,6 +17,8 @@ import io.querator.client.push.WebhookAnswer;
 import io.querator.client.push.WebhookSecret;
 import io.querator.client.work.Item;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,15 +44,18 @@ final class Hook implements Job {
   private final Request template;
   private final Webhook webhook;
   private final List<WebhookSecret> secrets;
+  private final boolean setsResult;
   private final Output output;
   private final Future<Void> stopped;
   private final AtomicBoolean away = new AtomicBoolean();
 
-  /// @param template has the URL and the user's headers
+  /// @param template has the URL, the user's headers, and how much of a response is read
+  /// @param setsResult whether the body of a successful response becomes the item's result
   Hook(
       Request template,
       PushFormat format,
       List<WebhookSecret> secrets,
+      boolean setsResult,
       Output output,
       Future<Void> stopped) {
     Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -57,6 +63,7 @@ final class Hook implements Job {
     headers.putIfAbsent("User-Agent", "querator");
     this.webhook = new Webhook(format, headers, true, Hook::isJson);
     this.secrets = secrets;
+    this.setsResult = setsResult;
     this.template = template;
     this.output = output;
     this.stopped = stopped;
@@ -66,14 +73,13 @@ final class Hook implements Job {
   public Verdict run(Item<byte[]> item, Consumer<String> printed) throws InterruptedException {
     Exchange exchange = new Exchange(NO_TIMEOUT);
     try {
-      Response answer =
-          sender.send(
-              webhook.request(item, template.origin(), template.target(), secrets), exchange);
+      Response answer = sender.send(request(item), exchange);
       if (away.getAndSet(false)) {
         output.note(template.origin().authority() + " answers again");
       }
       printed.accept(new String(answer.body(), UTF_8));
-      return verdict(WebhookAnswer.of(answer, Instant.now()));
+      Verdict verdict = verdict(WebhookAnswer.of(answer, Instant.now()));
+      return setsResult && verdict instanceof Verdict.Done ? setResult(answer, item) : verdict;
     } catch (IOException | TimeoutException e) {
       if (exchange.wasSent() && !(e instanceof SSLHandshakeException)) {
         return new Verdict.Failed("no answer: " + e.getMessage());
@@ -87,6 +93,29 @@ final class Hook implements Job {
       }
       Shell.endsWithin(stopped, PAUSE);
       return new Verdict.Untried();
+    }
+  }
+
+  private Request request(Item<byte[]> item) {
+    Request request = webhook.request(item, template.origin(), template.target(), secrets);
+    return new Request(
+        request.origin(),
+        request.target(),
+        request.headers(),
+        requireNonNull(request.body()),
+        template.responseBytesMax());
+  }
+
+  private static Verdict setResult(Response answer, Item<?> item) {
+    if (answer.truncated()) {
+      return new Verdict.Failed("the response is larger than the 64 KiB that a result can have");
+    }
+    try {
+      item.setResultText(UTF_8.newDecoder().decode(ByteBuffer.wrap(answer.body())).toString());
+      return new Verdict.Done();
+    } catch (CharacterCodingException | IllegalArgumentException e) {
+      return new Verdict.Failed(
+          "the response cannot be a result, because it is not UTF-8 text without NUL");
     }
   }
 

@@ -216,6 +216,24 @@ final class WorkIT {
   }
 
   @Test
+  void storesTheResponseOfAForwardedItemAsItsResult() throws IOException {
+    String keeping = queue + "-results";
+    user.ok("queues put --keep 1h --max-attempts 1", keeping);
+    String fits = user.ok("produce --ids -o ndjson", keeping, "32768").json().path("id").asText();
+    String tooLong =
+        user.ok("produce --ids -o ndjson", keeping, "32769").json().path("id").asText();
+    try (TestReceiver receiver = new TestReceiver()) {
+      receiver.respond(
+          request -> TestReceiver.Response.of(200, "é".repeat(Integer.parseInt(request.body()))));
+
+      user.run("forward -n 2 --result", "--to=" + receiver.url("/"), keeping).with(3);
+    }
+
+    assertThat(user.ok("wait", keeping, fits).out().strip()).isEqualTo("é".repeat(32_768));
+    assertThat(user.run("wait", keeping, tooLong).with(1).err()).contains("larger than the 64 KiB");
+  }
+
+  @Test
   void signsAForwardedCloudEvent(@TempDir Path directory) throws IOException {
     Path secret = Files.writeString(directory.resolve("secret"), WebhookSecret.generate().text());
     user.ok("produce --kind mail", queue, "a");
