@@ -52,6 +52,7 @@ public final class Dashboard {
     "queue.js",
     "queues.js",
     "redrive.js",
+    "reference.js",
     "retry.js",
     "rights.js",
     "router.js",

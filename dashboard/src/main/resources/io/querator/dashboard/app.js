@@ -8,6 +8,7 @@ import { help, listen } from './keyboard.js';
 import { nothingHere, select } from './parts.js';
 import { forget as forgetRights, learn, may, me, permission } from './rights.js';
 import { go, link, parse } from './router.js';
+import { byReference } from './reference.js';
 import { search } from './search.js';
 import { askForKey } from './signin.js';
 import { themeName, turnTheme } from './theme.js';
@@ -105,7 +106,7 @@ function open() {
     case 'access':
       return access(route);
     case 'find':
-      return search(route);
+      return /^reference:/.test(route.query.get('text') ?? '') ? byReference(route, shell) : search(route);
     default:
       return overview();
   }
@@ -225,7 +226,7 @@ const bar = () => html`<a class="skip" href="#main" @click=${(/** @type {Event} 
     <nav class="nav" aria-label="Pages">${NAV.filter(([, , needs]) => me().mode === '' || may(needs)).map(
       ([id, name]) => html`<a href=${home(id)} aria-current=${page.nav === id ? 'page' : 'false'}>${name}${id === 'dead' && deadItems > 0 ? html` <b>${number(deadItems)}</b>` : nothing}</a>`,
     )}</nav>
-    <form class="find" role="search" @submit=${find}><input type="search" name="text" aria-label="Find a queue or an item" placeholder="Queue, item id or kind:…"><kbd>/</kbd></form>
+    <form class="find" role="search" @submit=${find}><input type="search" name="text" aria-label="Find a queue or an item" placeholder="Queue, item id or reference:…"><kbd>/</kbd></form>
     <span class="fresh">${fresh()} ${page.still
       ? html`<button class="plain" @click=${loadAll}>Refresh</button>`
       : select('Refresh interval', [['', `auto, ${cheap()} s`], ...INTERVALS.map(pace)], chosen, choose)}</span>

@@ -32,7 +32,7 @@ function actions(info, found) {
           ...(info.dead_queue ? [['queue.retry', 'harm', 'Dead-letter…', () => giveUp(queue, partition, item.id)]] : []),
         ])
       : []),
-    ...(isDelayed(item) ? /** @type {[string, string, string, () => void][]} */ ([['storage/items.run', 'first', `${runLabel(item)}…`, () => runNow(queue, [found])]]) : []),
+    ...(isDelayed(item) ? /** @type {[string, string, string, () => void][]} */ ([['storage/items.run', state === 'split' ? '' : 'first', state === 'split' ? 'Stop waiting…' : `${runLabel(item)}…`, () => runNow(queue, [found])]]) : []),
     ...(item.dead_from
       ? /** @type {[string, string, string, () => void][]} */ ([
           ['queue.redrive', 'first', 'Redrive this item…', () => redrive(queue, { ids })],
@@ -146,7 +146,7 @@ const facts = ({ item, partition = 0 }, hides) => html`<section class="part" ari
     ${item.group ? html`<dt>Group</dt><dd><bdi>${item.group}</bdi></dd>` : nothing}
     ${item.priority ? html`<dt>Priority</dt><dd>${item.priority}; 1 is leased first, 5 last</dd>` : ''}
     <dt>Attempts</dt><dd>${attempts(item)}</dd>
-    ${item.parent ? html`<dt>${item.part === undefined ? 'Came from' : `Part ${item.part} of`}</dt><dd class="mono"><a href=${link(['find'], { text: item.parent, queue: item.parent_queue ?? '' })}>${item.parent}</a></dd>` : nothing}
+    ${item.parent ? html`<dt>${item.part === undefined ? 'Came from' : `Part ${item.part} of`}</dt><dd class="mono"><a href=${link(['find'], { text: item.parent, queue: item.parent_queue ?? '' })}>${item.parent}</a> in <bdi>${item.parent_queue}</bdi></dd>` : nothing}
     ${item.parts ? html`<dt>Step ${item.step}</dt><dd>${partsDone(item.parts)}</dd>` : nothing}
     ${Object.entries({ Progress: item.progress, Memo: item.memo, Result: item.result }).map(([name, value]) => (value ? html`<dt>${name}</dt><dd class="mono"><bdi>${hides ? 'hidden' : visible(value)}</bdi></dd>` : nothing))}
     ${item.encoding ? html`<dt>Encoding</dt><dd>${item.encoding}</dd>` : nothing}

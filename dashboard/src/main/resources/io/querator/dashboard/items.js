@@ -4,7 +4,7 @@ import { html, nothing } from './lit-html.js';
 import { deleteAll, deleteChosen } from './deletion.js';
 import { told } from './dialog.js';
 import { bytes, firstLine, moment, number } from './format.js';
-import { causeText, nothingHere, time } from './parts.js';
+import { causeText, nothingHere, outcome, time } from './parts.js';
 import { redrive } from './redrive.js';
 import { isDelayed, runLabel, runNow } from './retry.js';
 import { may } from './rights.js';
@@ -81,6 +81,7 @@ export function items({ path, query }, shell) {
     <td class="row"><span class="cut"><b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
     ${names ? whose(one.item) : nothing}
     ${state === 'leased' ? html`<td class="row" data-l="Leased by"><span class="cut" title=${one.client_id ?? ''}><bdi>${one.client_id || 'an import'}</bdi></span></td>` : nothing}
+    ${state === 'kept' ? html`<td class="row">${outcome(one.item)}</td>` : nothing}
     <td class="n half" data-l=${label}>${time(moment(/** @type {any} */ (one.item)[field]))}</td>
     <td class="n" data-l="Attempts">${one.item.dead_attempts ?? one.item.attempts ?? 0}</td>
     <td class="n" data-l="Size">${bytes(one.payload_bytes ?? 0)}</td>
@@ -147,7 +148,7 @@ export function items({ path, query }, shell) {
         ? nothingHere(`${words || group ? 'Nothing matches' : `No item is ${state}`}${scan.ended ? '' : ' so far'}`)
         : html`<table class="fold">
             <thead><tr>${maySelect() ? html`<th class="w1">${tick(scan.found, 'Select all')}</th>` : nothing}
-              <th class="w11">Item</th><th>Kind and reference</th>${hasNames(scan) ? html`<th>Tenant and group</th>` : nothing}${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}
+              <th class="w11">Item</th><th>Kind and reference</th>${hasNames(scan) ? html`<th>Tenant and group</th>` : nothing}${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}${state === 'kept' ? html`<th class="w6">Outcome</th>` : nothing}
               <th class="n w6">${label}</th>${attemptsHead(scan)}<th class="n w4">Size</th><th>Last error</th>
               ${mayRun ? html`<th class="n w4"><span class="hidden">Action</span></th>` : nothing}</tr></thead>
             <tbody>${scan.found.map(row(hasNames(scan)))}</tbody>

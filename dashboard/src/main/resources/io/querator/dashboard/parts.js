@@ -52,6 +52,9 @@ export const causeText = cause => (cause ? html`<bdi class="cause">${visible(cau
 export const time = date =>
   date ? html`<time datetime=${date.toISOString()} title=${clock(date)}>${relative(date)}</time>` : html`<span class="zero">–</span>`;
 
+/** How a kept item has ended. @param {{dead_reason?: string}} item */
+export const outcome = ({ dead_reason }) => (dead_reason ? html`<b class="dead">Dead</b>` : html`<b>Completed</b>`);
+
 /**
  * Sixty points as bars: a shape, whose size is told by the numbers beside it.
  *

@@ -45,7 +45,7 @@ export function search({ query }) {
     needs: 'queues.overview',
     still: true,
     load: async signal => {
-      if (within && /^(kind|reference|tenant|group|error|older):/.test(text)) {
+      if (within && /^(kind|tenant|group|error|older):/.test(text)) {
         instead(link(['queue', within, 'waiting'], { find: text }));
         return 0;
       }
@@ -55,7 +55,7 @@ export function search({ query }) {
         return 0;
       }
       const names = items.filter(line => line.waiting + line.leased + line.scheduled + line.kept > 0).map(line => line.queue_name);
-      const found = await locate(text, [...new Set([...(within ? [within] : []), ...names])], signal);
+      const found = (within && (await locate(text, [within], signal))) || (await locate(text, names.filter(name => name !== within), signal));
       if (found) {
         instead(found);
       }

@@ -29,9 +29,11 @@ function events({ item, state }, [now, ...more]) {
   const again = !item.ended_at && !item.failures && item.origin !== item.id && !item.dead_from && (tries > 0 || Boolean(item.error));
   /** @type {Event[]} */
   const all = [
-    { at: item.ended_at ? null : moment(item.expire_deadline), state: '', what: 'Expires, unless it is completed first' },
+    { at: item.ended_at || state === 'split' ? null : moment(item.expire_deadline), state: '', what: 'Expires, unless it is completed first' },
     { at: moment(item.lease_deadline), state: '', what: 'Its lease expires unless it is extended, and another consumer gets it' },
-    item.retry_at ? { at: moment(item.retry_at), state: 'retrying', what: 'Next attempt' } : { at: moment(item.enqueue_at), state: 'scheduled', what: 'Due' },
+    state === 'split'
+      ? { at: moment(item.retry_at ?? item.enqueue_at), state: 'scheduled', what: 'Continues even if parts are missing' }
+      : item.retry_at ? { at: moment(item.retry_at), state: 'retrying', what: 'Next attempt' } : { at: moment(item.enqueue_at), state: 'scheduled', what: 'Due' },
     ...(item.failures ?? []).map(({ at, attempt, error }) => ({ at: moment(at), state: 'dead', what: html`<b>Attempt ${attempt} failed</b>`, more: html`<pre class="error">${visible(error)}</pre>` })),
     { at: moment(item.ended_at) ?? new Date(), state, what: item.dead_from ? html`<b>It stays here until you redrive or delete it.</b> Fix the cause, then redrive it.` : html`<b>${now}</b> ${more.join(' ')}` },
     {

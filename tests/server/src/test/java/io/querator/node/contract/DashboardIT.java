@@ -16,6 +16,7 @@ import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.NamespaceInfo;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueDone;
+import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueFlow;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueuePauseRequest;
@@ -252,6 +253,59 @@ class DashboardIT {
     tab.awaitText("1 subscription");
     eventually(() -> copies.items().size() == 1);
     delete(queue, copies);
+  }
+
+  @Test
+  void showsWhetherItemsWithAReferenceRanAndWhatHappenedToThem() {
+    ChainCalls calls = new ChainCalls(server.client());
+    TestQueue videos = server.queue(info -> info.setKeep("1h").setLeaseTimeout("1h"));
+    TestQueue segments = server.queue(info -> info.setKeep("1h").setLeaseTimeout("1h"));
+    String reference = TestServer.freshName();
+    String film =
+        calls.produce(
+            videos.name(), QueueProduceItem.newBuilder().setKind("film").setReference(reference));
+    calls.fail(calls.lease(videos.name()), "disk full", false);
+    calls.fail(calls.lease(videos.name()), MARKUP, false);
+    QueueProduceItem.Builder part = ChainCalls.to(segments.name(), "a").setReference(reference);
+    calls.split(calls.lease(videos.name()), "", part, part, part);
+    List<ChainCalls.Leased> parts = calls.lease(segments.name(), 3);
+    calls.complete(parts.get(0), "0.ts");
+    calls.fail(parts.get(1), "no audio", true);
+    calls
+        .client()
+        .extend(
+            QueueExtendRequest.newBuilder()
+                .setQueueName(segments.name())
+                .addIds(parts.get(2).item().getId())
+                .setProgress("frame 7")
+                .build());
+    eventually(() -> calls.parts(videos.name(), film).size() == 2);
+
+    tab.open(hash(segments));
+    page.getByLabel("Find a queue or an item").fill("reference:" + reference);
+    page.keyboard().press("Enter");
+    tab.awaitText("3 items found");
+    assertThat(tab.text("tbody")).contains("Completed", "Dead", "no audio", "Leased");
+    tab.press("Search all queues");
+    tab.awaitText("in all queues");
+    eventually(() -> {
+      // Other tests may have left more queues than one round searches.
+      page.evaluate("document.querySelector('.foot button')?.click()");
+      return tab.text(".foot").contains("4 items found");
+    });
+    tab.press("Leased");
+    tab.awaitText("frame 7");
+    assertThat(tab.text("[aria-labelledby=facts]")).contains("Part 2 of");
+    tab.press(film);
+
+    tab.awaitText("1 of 3 parts completed, 1 failed");
+    assertThat(page.locator("progress").getAttribute("value")).isEqualTo("2");
+    assertThat(tab.text("[aria-labelledby=line]"))
+        .contains("Attempt 1 failed", "disk full", "Attempt 2 failed", MARKUP)
+        .doesNotContain("Expires");
+    tab.open(hash(segments, parts.get(1).item().getId()));
+    tab.awaitText("no audio");
+    delete(videos, segments);
   }
 
   @Test
