@@ -698,7 +698,8 @@ paths:
       summary: Creates or changes a subscription, which copies completed items into another queue.
       description: |
         The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A call that changes nothing, or
-        only `kinds`, keeps the subscription's place. Any other change starts it again.
+        only `kinds`, keeps the subscription's place. Any other change starts it again. The call returns when every partition has
+        applied the subscription.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -736,12 +737,14 @@ paths:
         - 400 to queue name is invalid; cannot contain a NUL character
         - 400 name is invalid; cannot be greater than '512' bytes
         - 400 name is invalid; cannot contain a NUL character
+        - 400 name is invalid; cannot contain control and format characters, which nobody sees, found <U+xxxx>
         - 400 kinds is invalid; cannot be greater than '4096' bytes
         - 400 kinds is invalid; cannot contain a NUL character
         - 400 since is invalid; not within the years 1 to 9999
         - 400 until is invalid; not within the years 1 to 9999
         - 400 until is invalid; must be later than 'since'
         - 400 subscription is invalid; a queue can have at most 100
+        - $ref: '#/components/x-messages/partition'
   /v1/subscriptions.list:
     post:
       tags: [queues]

@@ -120,6 +120,18 @@ class ChainsIT extends ChainsContract {
   }
 
   @Test
+  void refusesMoreThanAHundredSubscriptions() {
+    Subscription.Builder subscription =
+        Subscription.newBuilder().setQueueName(calls.keeping()).setTo(calls.queue());
+    IntStream.range(0, 100)
+        .forEach(i -> calls.client().subscribe(subscription.setName("s" + i).build()));
+
+    assertRefused(
+        "a queue can have at most 100",
+        () -> calls.client().subscribe(subscription.setName("more").build()));
+  }
+
+  @Test
   void appliesUniqueKeysWhenFollowUpsArrive() {
     String source = calls.queue();
     String target = calls.queue();

@@ -16,7 +16,13 @@ import java.util.stream.Stream;
 /// @param scheduled the id of a scheduled item in `queue`
 /// @param leased the id of a leased item in `queue`
 record Contract(
-    String queue, String dead, String chained, String queued, String scheduled, String leased) {
+    String queue,
+    String dead,
+    String chained,
+    String queued,
+    String scheduled,
+    String leased,
+    ChainRules chains) {
   private static final String BLANKS = " \\t\\u0085\\u00a0\\u2003\\u3000";
   private static final String GO_FORMAT = " - expected format: 900ms, 5m or 15m";
   private static final String NUL = " is invalid; cannot contain a NUL character";
@@ -36,40 +42,42 @@ record Contract(
 
   List<Rules> all() {
     ScheduleContract schedules = new ScheduleContract(this);
-    return List.of(
-        produce(),
-        lease(),
-        complete(),
-        retry(),
-        extend(),
-        release(),
-        next(),
-        pause(),
-        resume(),
-        redrive(),
-        redrives(),
-        stopRedrive(),
-        schedules.put(),
-        schedules.list(),
-        schedules.delete(),
-        schedules.run(),
-        clear(),
-        reload(),
-        stats(),
-        explain(),
-        failures(),
-        overview(),
-        search(),
-        create(),
-        update(),
-        list(),
-        info(),
-        delete(),
-        itemsList(),
-        scheduledList(),
-        itemsImport(),
-        itemsDelete(),
-        itemsRun());
+    List<Rules> calls =
+        List.of(
+            produce(),
+            lease(),
+            complete(),
+            retry(),
+            extend(),
+            release(),
+            next(),
+            pause(),
+            resume(),
+            redrive(),
+            redrives(),
+            stopRedrive(),
+            schedules.put(),
+            schedules.list(),
+            schedules.delete(),
+            schedules.run(),
+            clear(),
+            reload(),
+            stats(),
+            explain(),
+            failures(),
+            overview(),
+            search(),
+            create(),
+            update(),
+            list(),
+            info(),
+            delete(),
+            itemsList(),
+            scheduledList(),
+            itemsImport(),
+            itemsDelete(),
+            itemsRun());
+    return Stream.concat(calls.stream(), chains.calls(this).stream()).toList();
   }
 
   private String name() {
@@ -205,6 +213,9 @@ record Contract(
         .refuses(
             "unique" + NO_DURATION.replace("30s, 5m", "waiting, done, 10m"),
             "{'items':[{'group':'g','unique':'soon'}]}")
+        .refuses(
+            "queue_name is invalid; an item can name its queue only in 'then' and 'parts'",
+            "{'items':[{'queue_name':'other'}]}")
         .refuses("idempotency key is invalid; cannot be blank", "{'idempotency_key':' '}")
         .refuses(
             "idempotency key is invalid; cannot be greater than '256' bytes",
@@ -216,6 +227,7 @@ record Contract(
     Rules.Builder rules =
         onQueue(Call.QUEUE_LEASE, "'client_id':'contract','batch_size':1,'request_timeout':'11ms'");
     timeoutSyntax(rules)
+        .and(chains::notTopic)
         .refuses(
             "invalid client id; cannot be empty",
             "{'client_id':null}",
@@ -249,10 +261,9 @@ record Contract(
 
   private Rules complete() {
     Rules.Builder rules =
-        partition(
-            onQueue(
-                Call.QUEUE_COMPLETE,
-                "'partition':0,'request_timeout':'1m','ids':['" + leased + "']"));
+        onQueue(
+            Call.QUEUE_COMPLETE, "'partition':0,'request_timeout':'1m','ids':['" + leased + "']");
+    partition(ChainRules.then(rules, leased));
     timeoutSyntax(rules)
         .refuses("ids is invalid; list of ids cannot be empty", "{'ids':null}", "{'ids':[]}")
         .refuses(
@@ -262,7 +273,10 @@ record Contract(
     timeoutMax(rules, "15m1s", "15m1s");
     timeoutGiven(
         rules, "{'request_timeout':null}", "{'request_timeout':''}", "{'request_timeout':'0'}");
-    return ids(rules, "completed", "'ids':['%s']").build();
+    rules.refuses(
+        "done is invalid; cannot be given with 'follow'",
+        "{'ids':null,'follow':true,'done':[{'id':'" + leased + "'}]}");
+    return ChainRules.results(ids(rules, "completed", "'ids':['%s']"), leased).build();
   }
 
   private Rules retry() {
@@ -296,6 +310,7 @@ record Contract(
         .refuses(range.formatted("-1s"), "{'lease_timeout':'-1s'}")
         .refuses(range.formatted("24h0m1s"), "{'lease_timeout':'24h1s'}");
     SqsFieldRules.exactLease(rules, "'exact':true,");
+    ChainRules.text(rules, "progress", 256, "{'progress':'%s'}");
     return malformedIds(rules, "'ids':['%s']").build();
   }
 
@@ -314,7 +329,7 @@ record Contract(
             "{'ids':[" + listOf(1001, "'bad'") + "]}");
   }
 
-  private static void workerTimeout(Rules.Builder rules) {
+  static void workerTimeout(Rules.Builder rules) {
     timeoutSyntax(rules);
     timeoutMax(rules, "15m1s", "15m1s");
     timeoutMin(rules, "10ms", "10ms");
@@ -335,7 +350,8 @@ record Contract(
                 Call.QUEUE_NEXT,
                 "'partition':0,'client_id':'contract','batch_size':1,'ids':['" + leased + "']"));
     workerTimeout(rules);
-    rules
+    chains
+        .notTopic(rules)
         .refuses("invalid client id; cannot be empty", "{'client_id':null}")
         .refuses(
             "invalid client id; cannot be greater than '2000' characters",
@@ -348,12 +364,14 @@ record Contract(
         .refuses(
             "ids is invalid; max_next_batch_size is 1000 but received 1001",
             "{'ids':[" + listOf(1001, "'bad'") + "],'failed':null}");
+    ChainRules.then(rules, leased);
     String failed = "{'failed':[{'id':'" + leased + "','delay':'%s'}]}";
     return delay(malformedIds(rules, "'ids':['%s']"), "delay", failed)
         .refuses(
             "delay is invalid; give either 'delay' or 'retry_at'",
             "{'failed':[{'id':'" + leased + "','delay':'1s','retry_at':'2030-01-01T00:00:00Z'}]}")
         .refuses("error" + NUL, "{'failed':[{'id':'" + leased + "','error':'\\u0000'}]}")
+        .and(more -> ChainRules.results(more, leased))
         .build();
   }
 
@@ -409,7 +427,7 @@ record Contract(
     return onDeadQueue(Call.REDRIVES_STOP, "").build();
   }
 
-  private static Rules.Builder partition(Rules.Builder rules) {
+  static Rules.Builder partition(Rules.Builder rules) {
     for (String number : List.of("1", "-1", "2147483647", "-2147483648")) {
       rules.refuses(
           "partition is invalid; '" + number + "' is not a valid partition",
@@ -418,7 +436,7 @@ record Contract(
     return rules;
   }
 
-  private Rules.Builder ids(Rules.Builder rules, String verb, String field) {
+  Rules.Builder ids(Rules.Builder rules, String verb, String field) {
     malformedIds(rules, field);
     for (String unknown : List.of(FOREIGN_ID, scheduled, "000000000000000000000000000")) {
       rules.refuses("invalid storage id; '" + unknown + "' does not exist", one(field, unknown));
@@ -428,7 +446,7 @@ record Contract(
         one(field, queued));
   }
 
-  private static Rules.Builder malformedIds(Rules.Builder rules, String field) {
+  static Rules.Builder malformedIds(Rules.Builder rules, String field) {
     for (String id : List.of("", "x", "é".repeat(27), "a".repeat(28))) {
       rules.refuses("invalid storage id; '" + id + "': " + LENGTH, one(field, id));
     }
@@ -502,7 +520,11 @@ record Contract(
             .refuses(
                 "texts is invalid; at most 10 texts of 256 bytes each",
                 "{'texts':['" + "é".repeat(129) + "']}");
-    return delay(names(rules), "older_than", "{'older_than':'%s'}")
+    delay(names(rules), "older_than", "{'older_than':'%s'}");
+    return ChainRules.duration(rules, "newer_than", "newer_than", "87600h0m0s", "87600h0m1s")
+        .refuses(
+            "sort is invalid; kept items are listed in the order in which they ended",
+            "{'state':'kept','sort':'attempts'}")
         .refuses("limit is invalid; must be 0 to 1000", "{'limit':1001}")
         .refuses(
             "sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'",
@@ -606,7 +628,10 @@ record Contract(
             "{'dead_queue':'missing'}")
         .refuses(
             "dead_queue is invalid; '" + chained + "' already has its own dead_queue configured",
-            "{'dead_queue':'" + chained + "'}");
+            "{'dead_queue':'" + chained + "'}")
+        .refuses(
+            "dead_queue is invalid; '" + chains.topic() + "' is a topic",
+            "{'dead_queue':'" + chains.topic() + "'}");
   }
 
   private static Rules.Builder numbers(Rules.Builder rules) {
@@ -674,6 +699,7 @@ record Contract(
         .refuses(
             "lease timeout is too long; 1h0m0.001s cannot be greater than the expire timeout 1h0m0s",
             "{'lease_timeout':'1h0m0.001s'}")
+        .and(more -> chains.definition(more, true))
         .build();
   }
 
@@ -693,6 +719,8 @@ record Contract(
         .refuses(
             "lease timeout is too long; 2h0m0s cannot be greater than the expire timeout 1h0m0s",
             "{'lease_timeout':'2h'}")
+        .and(more -> chains.definition(more, false))
+        .and(chains::subscribed)
         .build();
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
+import io.querator.client.Call;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueLeaseItem;
@@ -65,7 +66,8 @@ class ContractIT {
             chained.name(),
             queue.items().get(1).getId(),
             queue.scheduled().getFirst().getId(),
-            leased.getId());
+            leased.getId(),
+            ChainRules.prepare(server));
     all =
         Stream.concat(contract.all().stream(), AccessContract.prepare(server).all().stream())
             .toList();
@@ -97,7 +99,7 @@ class ContractIT {
             for (Encoding sent : Encoding.values()) {
               byte[] body = sent.encode(request);
               for (Accept accept : Accept.values()) {
-                assertRefused(rule, answer(rules, sent, body, accept), accept);
+                assertRefused(rules.call(), rule, answer(rules, sent, body, accept), accept);
               }
             }
           }
@@ -163,7 +165,7 @@ class ContractIT {
     assertThat(answer.reply().getMessage()).as("with %s", other).isEqualTo(rule.message());
   }
 
-  private static void assertRefused(Rule rule, Answer answer, Accept accept) {
+  private static void assertRefused(Call<?, ?> call, Rule rule, Answer answer, Accept accept) {
     Reply reply = answer.reply();
     assertThat(reply.getMessage()).isEqualTo(rule.message());
     assertThat(reply.getCode()).isEqualTo(rule.code());
@@ -174,8 +176,16 @@ class ContractIT {
     if (reply.getMessage().startsWith("invalid storage id") || reply.getMessage().contains("(s)")) {
       return; // the ids are in the details of some calls, which has a test of its own
     }
-    assertThat(reply.getDetailsMap().keySet()).isSubsetOf("reason", "field", "advice", "example");
-    if (rule.code() == ReplyCode.BAD_REQUEST.code()) {
+    Map<String, String> details = new HashMap<>(reply.getDetailsMap());
+    if (rule.message().matches("(then|result|done) .*")
+        && !rule.message().matches(".*(max_items|follow).*")) {
+      assertThat(details.remove("ids")).as("the items whose `done` is wrong").isNotEmpty();
+    }
+    assertThat(details.keySet()).isSubsetOf("reason", "field", "advice", "example");
+    if (rule.message().contains(" is invalid; no such queue named")
+        && !call.equals(Call.QUEUE_REDRIVE)) {
+      assertThat(details).containsEntry("reason", RefusalCode.NO_TARGET.text());
+    } else if (rule.code() == ReplyCode.BAD_REQUEST.code()) {
       assertThat(reply.getDetailsMap().get("reason"))
           .as("the reason that clients assume where an earlier node sends this message")
           .isEqualTo(RefusalCode.of(Map.of(), rule.message()).map(RefusalCode::text).orElse(null));
@@ -223,42 +233,11 @@ class ContractIT {
       }
       described.removeAll(met);
       described.removeIf(one -> TROUBLE.contains(one.text()) || ELSEWHERE.contains(one.text()));
-      described.removeIf(one -> OF_CHAINS.contains(one.text()));
+
       assertThat(undescribed).as(rules.call().path()).isEmpty();
       assertThat(described).as(rules.call().path()).isEmpty();
     }
   }
-
-  /// Messages about results, follow-ups and topics, which have no rows. See [ChainsIT].
-  private static final List<String> OF_CHAINS =
-      List.of(
-          "queue_name is invalid; an item can name its queue only in 'then' and 'parts'",
-          "queue is a topic; subscribe a queue to '<q>'",
-          "done cannot be used; a node of the cluster is too old",
-          "done is invalid; '<id>' is listed twice",
-          "result is invalid; cannot be greater than '65536' bytes",
-          "result is invalid; cannot contain a NUL character",
-          "then is invalid; max_items is 10000 but received <n>",
-          "then is invalid; no such queue named '<q>'",
-          "then queue name is invalid; cannot be greater than '512' bytes",
-          "then queue name is invalid; cannot contain a NUL character",
-          "done is invalid; cannot be given with 'follow'",
-          "progress is invalid; cannot be greater than '256' bytes",
-          "progress is invalid; cannot contain a NUL character",
-          "keep and topic cannot be used; a node of the cluster is too old",
-          "keep is invalid; <go text> - expected format: 30s, 5m or 24h",
-          "keep is invalid; cannot be negative",
-          "newer_than and the state kept cannot be used; a node of the cluster is too old",
-          "newer_than is invalid; <go text> - expected format: 30s, 5m or 24h",
-          "newer_than is invalid; cannot be negative",
-          "newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested",
-          "sort is invalid; kept items are listed in the order in which they ended",
-          "keep is invalid; maximum is '87600h0m0s' but '<d>' was requested",
-          "keep is invalid; a topic keeps its items for at least '1m'",
-          "flow is invalid; a topic has no flow control, set it on the queues that subscribe",
-          "dead_queue is invalid; '<q>' is a topic",
-          "keep is invalid; delete the subscriptions of the queue first",
-          "namespace quota exceeded; '<n>' allows <limit> items, try again later");
 
   /// What depends on more than one request, or on the transport.
   private static final List<String> ELSEWHERE =
@@ -321,6 +300,14 @@ class ContractIT {
           "follow cannot be used; a node of the cluster is too old",
           "exact and follow cannot be used; a node of the cluster is too old",
           "drop_expired, tags and sqs cannot be used; a node of the cluster is too old",
+          "done cannot be used; a node of the cluster is too old",
+          "keep and topic cannot be used; a node of the cluster is too old",
+          "newer_than and the state kept cannot be used; a node of the cluster is too old",
+          "split, parts and wait cannot be used; a node of the cluster is too old",
+          "subscriptions cannot be used; a node of the cluster is too old",
+          "subscription is invalid; a queue can have at most 100",
+          "since is invalid; not within the years 1 to 9999",
+          "until is invalid; not within the years 1 to 9999",
           "priority is invalid; a node of the cluster is too old",
           "flow is invalid; a node of the cluster is too old",
           "L and ? cannot be used in cron; a node of the cluster is too old",

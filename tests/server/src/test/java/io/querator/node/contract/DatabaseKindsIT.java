@@ -84,6 +84,10 @@ final class DatabaseKindsIT {
       new GroupsIT(server).deduplicatesByUniqueKeyWithinAGroup();
       new GroupsIT(server).followsADelayedItemWithAUniqueKeyAndNoGroup();
       new PutQueueIT(server).changesOnlyTheGivenFieldsAndWritesNothingTwice();
+      ChainsIT chains = new ChainsIT(server);
+      chains.keepsTheResultAndHistoryOfAnItem();
+      chains.continuesAnItemWhenItsPartsHaveEnded();
+      chains.copiesTheItemsOfATopicAndReplaysThem();
     }
   }
 

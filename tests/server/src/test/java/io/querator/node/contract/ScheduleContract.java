@@ -62,6 +62,9 @@ record ScheduleContract(Contract contract) {
     }
     return rules
         .refuses("headers" + NUL, "{'item':{'headers':{'a':'\\u0000'}}}")
+        .refuses(
+            "queue_name is invalid; an item can name its queue only in 'then' and 'parts'",
+            "{'item':{'queue_name':'other'}}")
         .refuses("priority is invalid; must be between 1 and 5", "{'item':{'priority':6}}")
         .refuses(
             "item is invalid; a schedule says when, so leave out 'enqueue_at' and 'delay'",
