@@ -69,7 +69,8 @@ public final class SubqueueExpiry {
     if (!page.isEmpty()) {
       // Rows that were added during the round are skipped, so that a growing subqueue ends too.
       ItemHead last = page.getLast();
-      after = last.position() > rest.to() ? new Due(last.dueAt() + 1, Long.MIN_VALUE) : last.due();
+      after =
+          last.position() > rest.to() ? new Due(last.subqueue() + 1, Long.MIN_VALUE) : last.due();
     }
     return page;
   }

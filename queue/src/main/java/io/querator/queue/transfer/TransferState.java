@@ -14,6 +14,7 @@ import io.querator.storage.state.StateKind;
 import io.querator.storage.state.TransferBatch;
 import io.querator.storage.state.TransferReceipt;
 import io.querator.storage.state.TransferSender;
+import io.querator.storage.state.TransferSource;
 import io.querator.storage.state.TransferStart;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,12 +67,13 @@ public final class TransferState {
         store.heads(memory.opened(), positions).stream()
             .filter(head -> head.isChained() || !memory.isCleared(head))
             .toList();
+    TransferSource source = batch.source();
     // The rows of a lane can be gone only if a newer owner has settled the batch.
-    long dueAt = rows.isEmpty() ? batch.source().dueAt() : rows.getFirst().dueAt();
     TransferQueue queue =
-        batch.source().isChained()
-            ? memory.chains.lanes.stored(dueAt)
-            : memory.outgoing(batch.source());
+        source.isChained()
+            ? memory.chains.lanes.stored(
+                rows.isEmpty() ? source.dueAt() : rows.getFirst().subqueue())
+            : memory.outgoing(source);
     queue.open(new OpenBatch(batch, rows, null));
   }
 
