@@ -52,6 +52,9 @@ export const causeText = cause => (cause ? html`<bdi class="cause">${visible(cau
 export const time = date =>
   date ? html`<time datetime=${date.toISOString()} title=${clock(date)}>${relative(date)}</time>` : html`<span class="zero">–</span>`;
 
+/** Whether some parts of an item's last split have not ended. @param {import('./types.js').StorageItem} item */
+export const lacksParts = ({ parts: { total = 0, completed = 0, failed = 0 } = {} }) => completed + failed < total;
+
 /** How a kept item has ended. @param {{dead_reason?: string}} item */
 export const outcome = ({ dead_reason }) => (dead_reason ? html`<b class="dead">Dead</b>` : html`<b>Completed</b>`);
 

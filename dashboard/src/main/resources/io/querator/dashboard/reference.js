@@ -4,7 +4,7 @@ import { html, nothing } from './lit-html.js';
 import { told } from './dialog.js';
 import { figures } from './figures.js';
 import { count, firstLine, moment } from './format.js';
-import { nothingHere, outcome, queueName, time } from './parts.js';
+import { lacksParts, nothingHere, outcome, queueName, time } from './parts.js';
 import { link } from './router.js';
 import { Scan, wanted } from './scan.js';
 
@@ -15,9 +15,12 @@ const SHOWN_MAX = 1000;
 /** In the order of an item's life, so that one that moves on during the search is still found. @type {import('./types.js').Search['state'][]} */
 const STATES = ['delayed', 'retrying', 'waiting', 'leased', 'kept'];
 
+/** @param {Scan[][]} queues */
+const foundIn = queues => queues.flat().reduce((sum, scan) => sum + scan.found.length, 0);
+
 /** @param {Scan} scan @param {import('./types.js').FoundItem} found */
 function row({ search: { queue_name: queue, state } }, { item }) {
-  const waitsForParts = state !== 'leased' && item.parts && (item.parts.completed ?? 0) + (item.parts.failed ?? 0) < (item.parts.total ?? 0);
+  const waitsForParts = state === 'delayed' && lacksParts(item);
   return html`<tr>
     <td class="row"><a href=${link(['item', queue, item.id])}>${state === 'kept' ? outcome(item) : item.dead_from ? 'Dead letter' : waitsForParts ? 'Waits for parts' : state[0].toUpperCase() + state.slice(1)}</a></td>
     <td class="row">${queueName(queue)}</td>
@@ -35,23 +38,35 @@ export function byReference({ query }, shell) {
   const within = query.get('queue');
   /** @type {Map<Scan[], string>} the queues that cannot be searched, and why */
   const refused = new Map();
+  const hash = location.hash;
+  /** @type {Scan[][] | undefined} the queues that the current search has yet to finish */
+  let running;
   const isOpen = (/** @type {Scan[]} */ scans) => !refused.has(scans) && scans.some(scan => !scan.ended);
 
-  /** @param {Scan[]} scans @param {AbortSignal} [signal] */
-  async function searchQueue(scans, signal) {
+  /** @param {Scan[]} scans */
+  async function searchQueue(scans) {
     try {
       for (const scan of scans.filter(one => !one.ended)) {
-        await scan.more(signal);
+        await scan.more();
       }
     } catch (problem) {
-      if (signal?.aborted) {
-        throw problem;
-      }
       refused.set(scans, told(problem));
     }
   }
-  /** @param {Scan[][]} queues @param {AbortSignal} [signal] */
-  const searchMore = (queues, signal) => Promise.all(queues.filter(isOpen).slice(0, QUEUES_AT_ONCE).map(scans => searchQueue(scans, signal)));
+
+  /** Searches the queues in turn until all have ended, or the user stops or leaves. @param {Scan[][]} queues */
+  async function search(queues) {
+    const turn = queues.filter(isOpen);
+    running = turn;
+    while (running === turn && location.hash === hash && turn.length > 0 && foundIn(queues) < SHOWN_MAX) {
+      const some = turn.splice(0, QUEUES_AT_ONCE);
+      await Promise.all(some.map(searchQueue));
+      turn.push(...some.filter(isOpen));
+      shell.draw();
+    }
+    running = running === turn ? undefined : running;
+    shell.draw();
+  }
 
   return {
     nav: '',
@@ -59,19 +74,24 @@ export function byReference({ query }, shell) {
     needs: 'storage/items.search',
     still: true,
     load: async signal => {
-      const lines = within ? [] : (await figures({ limit: QUEUES_MAX }, signal)).items.filter(line => line.waiting + line.leased + line.scheduled + line.kept + line.not_served > 0);
+      const all = within ? undefined : await figures({ limit: QUEUES_MAX }, signal);
+      const lines = all?.items.filter(line => all.missing_nodes.length + line.not_served + line.waiting + line.leased + line.scheduled + line.kept > 0) ?? [];
       const names = within ? [within] : lines.map(line => line.queue_name);
       const queues = names.map(queue_name => STATES.map(state => new Scan({ ...wanted(text), queue_name, state })));
       refused.clear();
-      await searchMore(queues, signal);
+      void search(queues);
       return queues;
     },
     view: queues => {
       const rows = queues.flat().flatMap(scan => scan.found.map(found => row(scan, found)));
       const open = queues.some(isOpen);
-      const busy = queues.flat().some(scan => scan.busy);
-      const more = () => {
-        void searchMore(queues).finally(shell.draw);
+      const stopping = !running && queues.flat().some(scan => scan.busy);
+      const toggle = () => {
+        if (running) {
+          running = undefined;
+        } else {
+          void search(queues);
+        }
         shell.draw();
       };
       return html`<div class="head"><h1><bdi>${text}</bdi> <span class="soft">in <bdi>${within || 'all queues'}</bdi></span></h1></div>
@@ -79,10 +99,10 @@ export function byReference({ query }, shell) {
           ? nothingHere(`Nothing matches${open || refused.size > 0 ? ' so far' : ''}`, html`<p>A completed item is found only in a queue that keeps its items.</p>`)
           : html`<table class="fold"><thead><tr><th class="w6">State</th><th class="w10">Queue</th><th>Kind and reference</th><th class="n w6">Produced</th><th class="n w6">Ended</th><th class="n w5">Attempts</th><th>Last error</th></tr></thead>
               <tbody>${rows}</tbody></table>`}
-        ${[...refused].map(([[{ search }], why]) => html`<p class="refused" role="alert"><bdi>${search.queue_name}</bdi> was not searched: ${why}</p>`)}
+        ${[...refused].map(([[scan], why]) => html`<p class="refused" role="alert"><bdi>${scan.search.queue_name}</bdi> was not searched: ${why}</p>`)}
         <div class="foot"><span>${count(rows.length, 'item')} found${open ? ' so far' : ''}</span>
           ${within ? html`<a href=${link(['find'], { text })}>Search all queues</a>` : nothing}
-          ${!open ? nothing : rows.length >= SHOWN_MAX ? html`<span>Narrow the search to see the other matches.</span>` : html`<button class="button" ?disabled=${busy} @click=${more}>${busy ? 'Searching…' : 'Load more'}</button>`}</div>`;
+          ${!open ? nothing : rows.length >= SHOWN_MAX ? html`<span>Narrow the search to see the other matches.</span>` : html`<button class="button" ?disabled=${stopping} @click=${toggle}>${running ? 'Stop searching' : 'Resume'}</button>`}</div>`;
     },
   };
 }

@@ -288,11 +288,8 @@ class DashboardIT {
     assertThat(tab.text("tbody")).contains("Completed", "Dead", "no audio", "Leased");
     tab.press("Search all queues");
     tab.awaitText("in all queues");
-    eventually(() -> {
-      // Other tests may have left more queues than one round searches.
-      page.evaluate("document.querySelector('.foot button')?.click()");
-      return tab.text(".foot").contains("4 items found");
-    });
+    tab.awaitText("4 items found");
+    eventually(() -> !tab.text(".foot").contains("so far"));
     tab.press("Leased");
     tab.awaitText("frame 7");
     assertThat(tab.text("[aria-labelledby=facts]")).contains("Part 2 of");
@@ -303,6 +300,9 @@ class DashboardIT {
     assertThat(tab.text("[aria-labelledby=line]"))
         .contains("Attempt 1 failed", "disk full", "Attempt 2 failed", MARKUP)
         .doesNotContain("Expires");
+    tab.press("Stop waiting…");
+    tab.awaitText("continues without the missing ones");
+    page.keyboard().press("Escape");
     tab.open(hash(segments, parts.get(1).item().getId()));
     tab.awaitText("no audio");
     delete(videos, segments);
