@@ -96,7 +96,7 @@ final class SubscriptionHandlers {
     }
     Reply reply = Refusals.changed(queue.name(), result, "");
     try {
-      var _ = owners.readEach(queue, request, context);
+      owners.changeEach(queue, request, context);
     } catch (ReplyException e) {
       // The subscription is stored, but a partition may not have applied it.
       throw e.code() == ReplyCode.RETRY_REQUEST ? Refusals.storageAway(Outcome.UNKNOWN) : e;

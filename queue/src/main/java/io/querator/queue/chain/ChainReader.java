@@ -29,7 +29,7 @@ import java.util.Set;
 /// any thread may call them.
 
 public record ChainReader(PartitionStore store, Opened opened) {
-  /// Few items share a due time, and usually only one does.
+  /// A small page is enough, because kept items rarely have the same due time.
   private static final PageLimit KEPT_PAGE = new PageLimit(4, 1 << 20);
 
   private static final int LOCATIONS_PAGE = 8;

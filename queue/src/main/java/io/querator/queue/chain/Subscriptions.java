@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
 /// the cursor's new place, so every item is copied once. The next page follows when the last copy
 /// has been delivered. A target that is unavailable therefore costs one page of rows.
 final class Subscriptions {
-
   private static final PageLimit PAGE = new PageLimit(500, 4 << 20);
 
   /// Once a turn has copied this much, the other subscriptions wait for the next turn.

@@ -105,7 +105,8 @@ public sealed interface LoopMessage {
   /// @param rangeGeneration the [PartitionMemory#rangeGeneration] when the task started
   record Sent(long generation, long rangeGeneration, LoopMessage message) {}
 
-  /// The kinds of background task. At most one task of each kind runs at a time.
+  /// The kinds of background task. Except for [#LANES], at most one task of each kind runs at a
+  /// time.
   enum Work {
     REFILL,
     LOAD_DUE,
@@ -117,7 +118,7 @@ public sealed interface LoopMessage {
     LOAD_REDRIVEN,
     DELIVER_REDRIVEN,
 
-    /// The exception: each lane runs its own tasks.
+    /// The tasks of all lanes, several of which can run at once.
     LANES;
 
     static Work load(TransferSource source) {

@@ -26,6 +26,9 @@ import java.util.SequencedMap;
 public final class TransferLanes {
   private static final int ACTIVE_MAX = 8;
 
+  /// A target that has failed may hang again, so such lanes leave room for the others.
+  private static final int FAILING_ACTIVE_MAX = ACTIVE_MAX / 2;
+
   /// A lane may cache this many rows, however many lanes share the memory.
   private static final int SHARE_MIN = 100;
 
@@ -47,6 +50,10 @@ public final class TransferLanes {
 
     private boolean isActive() {
       return running || queue.hasUnsentBatch();
+    }
+
+    private boolean isFailing() {
+      return !queue.waitsFor.isEmpty();
     }
 
     private boolean hasWork() {
@@ -114,7 +121,7 @@ public final class TransferLanes {
     if (lanes.isEmpty()) {
       return List.of();
     }
-    long room = room();
+    Room room = new Room();
     List<TransferQueue> begun = new ArrayList<>();
     for (Lane lane : lanes.values()) {
       if (lane.running || lane.notBefore > now) {
@@ -123,7 +130,10 @@ public final class TransferLanes {
       if (lane.queue.nextPass() <= now) {
         lane.queue.beginPass();
       }
-      if (lane.isActive() || (lane.hasWork() && room-- > 0)) {
+      if (lane.isActive() || (lane.hasWork() && room.fits(lane))) {
+        if (!lane.isActive()) {
+          room.take(lane);
+        }
         lane.running = true;
         begun.add(lane.queue);
       }
@@ -132,17 +142,33 @@ public final class TransferLanes {
     return begun;
   }
 
-  private long room() {
-    return ACTIVE_MAX - lanes.values().stream().filter(Lane::isActive).count();
+  /// How many more lanes may become active.
+  private final class Room {
+    private int any = ACTIVE_MAX;
+    private int failing = FAILING_ACTIVE_MAX;
+
+    private Room() {
+      lanes.values().stream().filter(Lane::isActive).forEach(this::take);
+    }
+
+    private boolean fits(Lane lane) {
+      return any > 0 && (failing > 0 || !lane.isFailing());
+    }
+
+    private void take(Lane lane) {
+      any--;
+      failing -= lane.isFailing() ? 1 : 0;
+    }
   }
 
   /// Returns when [#begin] has something to do, unless a task finishes first, or [Long#MAX_VALUE].
   public long nextBegin() {
-    if (lanes.isEmpty() || room() <= 0) {
+    if (lanes.isEmpty()) {
       return Long.MAX_VALUE;
     }
+    Room room = new Room();
     return lanes.values().stream()
-        .filter(lane -> !lane.running)
+        .filter(lane -> !lane.running && room.fits(lane))
         .mapToLong(lane ->
             lane.hasWork() ? lane.notBefore : Math.max(lane.notBefore, lane.queue.nextPass()))
         .min()

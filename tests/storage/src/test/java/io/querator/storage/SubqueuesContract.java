@@ -191,7 +191,6 @@ abstract class SubqueuesContract extends ContractPart {
         .isEqualTo(1);
   }
 
-  /// MySQL merges nested JSON objects where the other databases replace them.
   @Test
   void countsTheResultsOfKeptItemsTowardsTheSizeOfAPage() {
     Opened opened = opened();
@@ -211,6 +210,7 @@ abstract class SubqueuesContract extends ContractPart {
         .hasSizeBetween(1, 2);
   }
 
+  /// MySQL merges nested JSON objects where the other databases replace them.
   @Test
   void replacesTheChainOfAnItemWithEachMove() {
     Opened opened = opened();

@@ -8,8 +8,8 @@ import java.util.List;
 
 /// The checks of results, follow-ups, joins and subscriptions, for [Contract].
 ///
-/// A breach sometimes names a field with its valid value, or as `null`. That keeps it from being
-/// combined with a breach of that field, which would change what it means.
+/// [ContractIT] merges invalid requests that change different fields. Some requests here therefore
+/// repeat a valid field, to prevent a merge that would lead to another error.
 ///
 /// @param keeping a queue with `keep` and a subscription
 /// @param grouped the id of a leased item of the group `g` in `keeping`
