@@ -46,6 +46,7 @@ import io.querator.node.peer.QueueServer;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.ownership.Membership;
+import io.querator.service.routing.PartitionLoad;
 import io.querator.storage.AccessLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -188,9 +189,8 @@ final class ClusterConnection implements AutoCloseable {
       serving.learn(
           ready.queue(),
           ready.partition(),
-          ready.waiting(),
-          ready.headPlacedAt(),
-          ready.priority(),
+          new PartitionLoad.Ready(
+              ready.waiting(), ready.headPlacedAt(), ready.priority(), ready.leftToOwner()),
           ready.flow());
     }
   }

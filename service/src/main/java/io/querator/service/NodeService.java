@@ -405,25 +405,15 @@ public final class NodeService implements AutoCloseable {
   }
 
   /// Records what another node has reported about the waiting items of a partition that it owns.
-  ///
-  /// @param waiting the number of waiting items
-  /// @param headPlacedAt when the first waiting item got its position, in microseconds since 1970,
-  ///   or [Long#MAX_VALUE] if there is none
-  /// @param priority the priority of that item
   public void learn(
-      String queue,
-      PartitionKey partition,
-      long waiting,
-      long headPlacedAt,
-      int priority,
-      @Nullable FlowStats flow) {
+      String queue, PartitionKey partition, PartitionLoad.Ready ready, @Nullable FlowStats flow) {
     ServedQueue served = queues.find(queue);
     PartitionSlot slot = served == null ? null : served.partition(partition);
     if (served != null && slot != null) {
-      served.room().sawPriority(priority);
+      served.room().sawPriority(ready.priority());
       served.room().sawFlow(flow);
       slot.load().remoteFlow(flow);
-      slot.load().remoteReady(new PartitionLoad.Ready(waiting, headPlacedAt, priority));
+      slot.load().remoteReady(ready);
     }
   }
 

@@ -80,12 +80,14 @@ public final class QueuePeers implements Peers, AutoCloseable {
   /// What is ready in a partition of another node.
   ///
   /// @param headPlacedAt see [io.querator.queue.PartitionStats#nextPlacedAt]
+  /// @param leftToOwner whether the owner's own workers will take the ready items
   public record Ready(
       String queue,
       PartitionKey partition,
       long waiting,
       long headPlacedAt,
       int priority,
+      boolean leftToOwner,
       @Nullable FlowStats flow) {}
 
   /// Is told what is ready elsewhere.
@@ -285,6 +287,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
         message.getWaiting(),
         message.getHeadPlacedAt() + (leftToOwner ? allowance : 0),
         Subqueue.PRIORITY_NORMAL + message.getPriorityOffset(),
+        leftToOwner,
         message.hasFlow() ? FlowCodec.stats(message.getFlow()) : null);
   }
 

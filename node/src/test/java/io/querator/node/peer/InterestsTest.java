@@ -46,6 +46,7 @@ class InterestsTest {
 
     long allowance = TimeUnit.MICROSECONDS.convert(InterestSchedule.OWN_WORKERS_ALLOWANCE);
     assertThat(learned.headPlacedAt()).isEqualTo(PLACED_AT + (left ? allowance : 0));
+    assertThat(learned.leftToOwner()).isEqualTo(left);
   }
 
   /// Returns what a node learns from the owner of its queue's partition.

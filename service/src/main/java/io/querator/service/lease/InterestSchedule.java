@@ -14,7 +14,8 @@ import java.util.Map;
 /// An owner gets a message at once if a request starts to wait and that owner does not know it.
 /// Otherwise it gets one in each refresh, twice a second. While its answers give this node nothing
 /// to do, up to three refreshes in a row are skipped. The messages between two nodes then do not
-/// depend on the number of items.
+/// depend on the number of items. A node that has enough work skips more refreshes the more owners
+/// there are, so that its messages do not depend on the number of nodes either.
 public final class InterestSchedule {
   /// This much is added to the time of the first item of a partition whose owner has workers of its
   /// own. Without it, that item would nearly always seem older than the items on this node, because
@@ -23,6 +24,9 @@ public final class InterestSchedule {
 
   /// The resulting interval of 2 s is well below the 5 s after which [ReadyHints] forgets a node.
   private static final int SKIPS_MAX = 3;
+
+  /// A busy node notices within 10 s that an owner has lost its workers.
+  private static final int BUSY_SKIPS_MAX = 19;
 
   private final Map<NodeId, Owner> owners = new HashMap<>();
 
@@ -125,7 +129,10 @@ public final class InterestSchedule {
     }
     if (answer.withoutFlowControl() && (owner.sendsHints ? answer.empty() : answer.hasWorkers())) {
       owner.skips = owner.nextSkips;
-      owner.nextSkips = Math.min(owner.nextSkips + 1, SKIPS_MAX);
+      // Two refreshes for each owner make one message a second in total.
+      int busySkips = Math.clamp(2L * owners.size() - 1, SKIPS_MAX, BUSY_SKIPS_MAX);
+      owner.nextSkips =
+          owner.skips < SKIPS_MAX ? owner.skips + 1 : owner.sendsHints ? SKIPS_MAX : busySkips;
     } else {
       owner.stopSkipping();
     }

@@ -3,6 +3,8 @@ package io.querator.service.routing;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.flow.FlowStats;
 import io.querator.storage.item.Subqueue;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// the numbers come from its own statistics. Otherwise they come from the owner's last report.
 /// Thread-safe.
 public final class PartitionLoad {
+  /// How old a report can be in a small cluster. A report's `headPlacedAt` already allows for this.
+  private static final Duration USUAL_REPORT_AGE = Duration.ofSeconds(2);
+
   private final PartitionSlot slot;
   private final AtomicLong pendingItems = new AtomicLong();
   private final AtomicInteger producing = new AtomicInteger();
   private final AtomicInteger leasing = new AtomicInteger();
   private volatile Ready remoteReady = Ready.NOTHING;
+  private volatile long reportedAtNanos;
   private volatile @Nullable FlowStats remoteFlow;
   private volatile long lastProduce;
   private volatile long lastLease;
@@ -27,8 +33,20 @@ public final class PartitionLoad {
   /// @param headPlacedAt when the first waiting item got its position, in microseconds since 1970,
   ///   or [Long#MAX_VALUE] if there is none
   /// @param priority the priority of that item
-  public record Ready(long waiting, long headPlacedAt, int priority) {
+  /// @param leftToOwner whether the owner's own workers are taking the items
+  public record Ready(long waiting, long headPlacedAt, int priority, boolean leftToOwner) {
     public static final Ready NOTHING = new Ready(0, Long.MAX_VALUE, Subqueue.PRIORITY_NORMAL);
+
+    public Ready(long waiting, long headPlacedAt, int priority) {
+      this(waiting, headPlacedAt, priority, false);
+    }
+
+    /// Estimates [#headPlacedAt] from a report of this age. If the owner has workers, its first
+    /// item is assumed not to get older once the report is older than [#USUAL_REPORT_AGE].
+    long headPlacedAtAfter(long ageNanos) {
+      long overNanos = leftToOwner ? ageNanos - USUAL_REPORT_AGE.toNanos() : 0;
+      return headPlacedAt + TimeUnit.NANOSECONDS.toMicros(Math.max(0, overNanos));
+    }
   }
 
   PartitionLoad(PartitionSlot slot) {
@@ -43,6 +61,7 @@ public final class PartitionLoad {
 
   /// Records what the remote owner has reported about its ready items.
   public void remoteReady(Ready ready) {
+    reportedAtNanos = System.nanoTime();
     remoteReady = ready;
   }
 
@@ -79,7 +98,9 @@ public final class PartitionLoad {
   /// Returns when the next item to be leased got its position, in microseconds since 1970.
   long headPlacedAt() {
     PartitionStats stats = slot.stats();
-    return stats == null ? remoteReady.headPlacedAt() : stats.nextPlacedAt();
+    return stats == null
+        ? remoteReady.headPlacedAtAfter(System.nanoTime() - reportedAtNanos)
+        : stats.nextPlacedAt();
   }
 
   /// Returns the highest priority (the lowest number) that has waiting items.

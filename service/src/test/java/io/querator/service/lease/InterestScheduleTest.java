@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.NodeId;
 import io.querator.service.lease.InterestSchedule.Answer;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InterestScheduleTest {
   private static final NodeId B = new NodeId("b");
@@ -62,6 +67,23 @@ class InterestScheduleTest {
   @Test
   void skipsRefreshesWhileBothNodesHaveWorkForTheirOwnWorkers() {
     assertThat(refreshes(11, false, WITH_WORKERS)).isEqualTo("xx.x..x...x");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5, 10})
+  void sendsOneMessageASecondWhileItIsBusyHoweverManyOwnersThereAre(int count) {
+    Map<NodeId, Integer> owners = new HashMap<>();
+    IntStream.range(0, count).forEach(i -> owners.put(new NodeId("n" + i), 1));
+    int seconds = 100;
+    int messages = 0;
+
+    for (int refresh = -100; refresh < 2 * seconds; refresh++) {
+      List<NodeId> asked = schedule.refresh(owners, false);
+      asked.forEach(owner -> schedule.answered(owner, WITH_WORKERS));
+      messages += refresh < 0 ? 0 : asked.size();
+    }
+
+    assertThat(messages).isEqualTo(seconds);
   }
 
   @Test
