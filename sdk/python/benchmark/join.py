@@ -54,7 +54,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory(prefix="querator-python-") as folder, Servers(Path(folder)) as servers:
         joins = {name: start(servers, *side) for name, side in SIDES.items()}
         for join in joins.values():
-            seconds(join, math.ceil(options.parts / 100))  # Waits until the worker has started.
+            seconds(join, math.ceil(options.parts / 10))  # Without a JIT compiler, a short warm-up is enough.
         rounds = [[seconds(join, options.parts) for join in joins.values()] for _ in range(options.rounds)]
         for name, times in zip(joins, zip(*rounds, strict=True), strict=True):
             print(f"{name}: {spread(list(times), 2)} s", flush=True)

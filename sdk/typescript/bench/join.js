@@ -58,7 +58,7 @@ try {
     { name: "BullMQ flow", join: bullmq(servers.addresses.redisPort), times: [] },
   ];
   const parts = Number(options.parts);
-  for (const { join } of sides) await seconds(join, Math.ceil(parts / 10)); // The warm-up.
+  for (const { join } of sides) await seconds(join, parts); // The warm-up.
   for (let round = 0; round < Number(options.rounds); round++) {
     for (const { join, times } of sides) times.push(await seconds(join, parts));
   }

@@ -22,7 +22,7 @@ record Calls(QueratorClient client) implements AutoCloseable {
   static final QueueProduceItem ITEM =
       QueueProduceItem.newBuilder().setUtf8("x".repeat(100)).build();
 
-  /// The result of every item. It is a number, so that a join can add up its parts.
+  /// The result of most items. It is a number, so that a join can add up its parts.
   static final String RESULT = "1";
 
   /// The client sends no idempotency keys, because they would slow down the baselines.

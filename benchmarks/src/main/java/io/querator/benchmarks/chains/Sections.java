@@ -44,8 +44,8 @@ record Sections(
       String name = format("keep and results with %,d kept items", many.count());
       rates(
           plain,
-          new Series("keep and results", workloads.keep(few.queue(), items), plain),
-          new Series(name, workloads.keep(many.queue(), items), plain));
+          new Series("keep and results", workloads.keep(few.queue(), items, Calls.RESULT), plain),
+          new Series(name, workloads.keep(many.queue(), items, Calls.RESULT), plain));
     }
     addHeap("after these tests");
     int kept = calls.kept(many.queue());
@@ -109,7 +109,8 @@ record Sections(
       Series copies = new Series("producing to three queues", load.copiesByHand(items / 3), null);
       rates(
           plain,
-          new Series("keep and results", load.keep("results", items), plain),
+          new Series(
+              "keep and results of 100 bytes", load.keep("results", items, "r".repeat(100)), plain),
           new Series(joinName(options.parts()), load.join(options.parts()), plain),
           steps,
           new Series("two steps by then", load.followUps(items / 2, BATCH), steps),

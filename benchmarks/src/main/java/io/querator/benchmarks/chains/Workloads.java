@@ -29,8 +29,8 @@ record Workloads(Calls calls, Workers workers) {
   }
 
   /// @param queue an existing queue with `keep`
-  Measurement keep(String queue, int items) {
-    completeWithResults(queue);
+  Measurement keep(String queue, int items, String result) {
+    completeWith(result, queue);
     return producing(items, BATCH, 1, List.of(queue));
   }
 
@@ -91,8 +91,8 @@ record Workloads(Calls calls, Workers workers) {
     workers.consume(queue, batch, leased -> calls.complete(queue, leased));
   }
 
-  private void completeWithResults(String queue) {
-    workers.consume(queue, BATCH, leased -> calls.complete(queue, leased, Calls.result(RESULT)));
+  private void completeWith(String result, String queue) {
+    workers.consume(queue, BATCH, leased -> calls.complete(queue, leased, Calls.result(result)));
   }
 
   /// @param leasesEach how many leases follow from each item
@@ -112,7 +112,7 @@ record Workloads(Calls calls, Workers workers) {
   void startJoins() {
     calls.putQueue(PARTS);
     calls.putQueue(JOINS, "1h");
-    completeWithResults(PARTS);
+    completeWith(RESULT, PARTS);
     workers.consume(JOINS, 1, leased -> splitOrAdd(leased.getFirst()));
   }
 
