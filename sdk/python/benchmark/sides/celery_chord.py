@@ -23,4 +23,6 @@ def add(results: list[int]) -> int:
 
 
 def join(parts: int) -> int:
-    return int(chord(part.s(PAYLOAD) for _ in range(parts))(add.s()).get(timeout=600))
+    result = chord(part.s(PAYLOAD) for _ in range(parts))(add.s())
+    # By default, `get` asks Redis for every unfinished part each time that one part ends.
+    return int(result.get(timeout=600, follow_parents=False))
