@@ -26,6 +26,7 @@ finder() {
     outbox-unnumbered) echo lose-commits,kill-database --orders 50000 --load 5 ;;
     declined-dropped) echo kill-node --workflows 120 --load 0 ;;
     join-early) echo kill-node --workflows 120 --load 0 ;;
+    timeout-ignored) echo kill-node --workflows 120 --load 0 ;;
     dead-unkept) echo kill-node --workflows 120 --load 0 ;;
     cursor-unstored) echo kill-node --workflows 120 --load 0 ;;
     failover-unnoticed) echo promote-lagging --replicated ;;
@@ -42,8 +43,13 @@ finder() {
 # These two end with 1 if they find something: by_… FINDER COPY LOG
 by_chaos() {
   ended=0
+  # Workflows run only for the defects that they are meant to find.
+  case $1 in
+    *--workflows*) options=$1 ;;
+    *) options="$1 --workflows 0" ;;
+  esac
   # shellcheck disable=SC2086 # the faults may be followed by options
-  "$2/querator" chaos --minutes 2 --seed "${SEED:-1}" --faults $1 --report "$2/report" >"$3" 2>&1 || ended=$?
+  "$2/querator" chaos --minutes 2 --seed "${SEED:-1}" --faults $options --report "$2/report" >"$3" 2>&1 || ended=$?
   grep -E 'violations;|^[A-Z_]+: ' "$3" | head -n 6
   return "$ended"
 }

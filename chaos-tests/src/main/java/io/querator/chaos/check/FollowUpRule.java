@@ -87,8 +87,9 @@ final class FollowUpRule {
     }
     if (!arrival.item().parent().equals(send.by.item().origin())
         || arrival.item().part() != send.part()
-        || !arrival.item().kind().equals(send.item().kind())) {
-      findings.add(name + " has the wrong parent, part number or kind", send.by, arrival);
+        || !arrival.item().kind().equals(send.item().kind())
+        || !arrival.item().group().equals(send.item().group())) {
+      findings.add(name + " has the wrong parent, part number, kind or group", send.by, arrival);
     }
     if (!send.item().group().isEmpty()) {
       checkOrder(send);

@@ -9,6 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 /// [Rule#A_JOIN_FIRES_ONCE].
 final class JoinRule {
+  /// A single part can beat a timeout that has passed, if its parent's partition is unavailable. If
+  /// so many do and no split times out, timeouts do not work.
+  private static final int OVERDUE_MIN = 3;
+
   private final WorkflowEvidence evidence;
   private final boolean clocksMoved;
   private final Findings findings = new Findings(Rule.A_JOIN_FIRES_ONCE);
@@ -28,6 +32,7 @@ final class JoinRule {
     evidence.steps().stream()
         .filter(attempts -> attempts.getFirst().item().join().step() > 0)
         .forEach(rule::checkStep);
+    rule.checkTimeoutsFire();
     return rule.findings.violations();
   }
 
@@ -36,6 +41,32 @@ final class JoinRule {
         .noneMatch(next -> continues(next, split))) {
       findings.add(Name.of(split) + " has not continued after its split", split);
     }
+  }
+
+  private void checkTimeoutsFire() {
+    List<Attempt> overdue = evidence.attempts.stream().filter(this::hasOverduePart).toList();
+    if (overdue.size() >= OVERDUE_MIN && overdue.stream().noneMatch(this::hasTimedOut)) {
+      findings.add(
+          "none of " + overdue.size() + " splits with overdue parts has timed out", overdue);
+    }
+  }
+
+  /// Whether every attempt at one of the parts took longer than the timeout of the split.
+  private boolean hasOverduePart(Attempt split) {
+    long timeout = TimeUnit.MILLISECONDS.toNanos(split.decision().timeoutMillis());
+    return split.decision().action() == Attempt.Action.SPLIT
+        && split.decision().sent().stream()
+            .map(evidence::attemptsOf)
+            .filter(attempts -> !attempts.isEmpty())
+            .anyMatch(attempts ->
+                attempts.stream().allMatch(one -> one.span().end() - one.span().start() > timeout));
+  }
+
+  private boolean hasTimedOut(Attempt split) {
+    return evidence.attemptsOf(split.item().origin()).stream()
+        .filter(next -> continues(next, split))
+        .map(next -> next.item().join())
+        .anyMatch(join -> join.completed() + join.failed() < join.total());
   }
 
   private static boolean continues(Attempt next, Attempt split) {

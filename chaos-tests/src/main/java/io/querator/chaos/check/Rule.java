@@ -56,7 +56,7 @@ public enum Rule {
   /// All answers of `queue.wait` about an item's end agree with each other and with the call that
   /// took effect, and a wait that begins after a known end reports that end.
   WAITS_AGREE,
-  /// Each subscription copies each matching item exactly once, and counts it.
+  /// Each subscription copies each matching item exactly once and in order, and counts it.
   A_SUBSCRIPTION_COPIES_ONCE,
   /// Each workflow ends with the result that its program must compute.
   A_WORKFLOW_HAS_ITS_RESULT,

@@ -75,6 +75,7 @@ record FinalState(QueratorClient client, Topic topic) {
                 item.getOrigin(),
                 item.getReference(),
                 item.getKind(),
+                item.getGroup(),
                 Topic.micros(item.getEndedAt())));
       }
       request.setFrom(page.getNext());

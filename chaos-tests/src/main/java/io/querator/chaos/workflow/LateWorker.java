@@ -111,6 +111,7 @@ final class LateWorker {
         partition,
         item.getBytes().toStringUtf8(),
         item.getKind(),
+        item.getGroup(),
         item.getOrigin(),
         item.getParent(),
         item.hasPart() ? item.getPart() : Attempt.NO_PART,

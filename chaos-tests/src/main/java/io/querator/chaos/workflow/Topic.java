@@ -1,9 +1,9 @@
 package io.querator.chaos.workflow;
 
 import static io.querator.chaos.workflow.WorkflowQueues.EVENTS;
-import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.Timestamp;
+import io.querator.chaos.history.Span;
 import io.querator.chaos.history.WorkflowRest;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -18,30 +18,35 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// The subscriptions of the run's topic: three permanent ones, and replays. Safe for use by many
-/// threads.
+/// The subscriptions of the run's topic: three from the start, and more during the run. Safe for
+/// use by many threads.
 final class Topic {
-  private static final Duration REPLAY_PAUSE_MIN = Duration.ofSeconds(15);
+  private static final Duration ROUND_PAUSE_MIN = Duration.ofSeconds(15);
 
-  /// A queue can have 100 subscriptions.
-  private static final int REPLAYS_MAX = 50;
+  /// A queue can have 100 subscriptions, and each round adds two.
+  private static final int ROUNDS_MAX = 40;
 
   /// A replay starts in the past and ends in the future, so it has to catch up without a gap.
   private static final Duration REPLAYED_PAST = Duration.ofSeconds(20);
 
   private static final Duration REPLAYED_FUTURE = Duration.ofSeconds(3);
 
+  private static final Duration PUT_TIMEOUT = Duration.ofMinutes(5);
+
+  private final WorkflowCalls calls;
   private final QueratorClient client;
 
-  /// By name, the subscriptions that were acknowledged.
-  private final Map<String, Subscription> acknowledged = new ConcurrentSkipListMap<>();
+  /// By the name of the subscription.
+  private final Map<String, Put> acknowledged = new ConcurrentSkipListMap<>();
 
-  Topic(QueratorClient client) {
-    this.client = client;
+  private record Put(Subscription subscription, Span span) {}
+
+  Topic(WorkflowCalls calls) {
+    this.calls = calls;
+    client = calls.client();
   }
 
-  /// Must be called before the first event is produced.
-  void subscribe() {
+  void subscribe() throws InterruptedException {
     put(to(WorkflowQueues.BILLING).addKinds("order.paid").build());
     put(to(WorkflowQueues.MAIL).addKinds("order.*").build());
     put(to(WorkflowQueues.SEARCH).build());
@@ -51,17 +56,31 @@ final class Topic {
     return Subscription.newBuilder().setQueueName(EVENTS).setTo(queue).setName(queue);
   }
 
-  private void put(Subscription subscription) {
-    client.subscribe(subscription);
-    acknowledged.put(subscription.getName(), subscription);
+  /// Repeats the call until it succeeds. That must not restart the subscription's cursor.
+  ///
+  /// @throws QueratorException if it still fails after [#PUT_TIMEOUT]
+  private void put(Subscription subscription) throws InterruptedException {
+    long start = calls.clock().getAsLong();
+    while (true) {
+      try {
+        client.subscribe(subscription);
+        acknowledged.put(subscription.getName(), new Put(subscription, calls.since(start)));
+        return;
+      } catch (QueratorException e) {
+        if (calls.clock().getAsLong() - start > PUT_TIMEOUT.toNanos()) {
+          throw e;
+        }
+        Thread.sleep(WorkflowCalls.RETRY_PAUSE);
+      }
+    }
   }
 
-  /// Starts replays until `end` is open.
+  /// In each round until `end` is open, adds a replay, and a subscription that starts at once.
   ///
   /// @param time the length of the run
-  void replay(Duration time, CountDownLatch end) throws InterruptedException {
-    long pause = Math.max(REPLAY_PAUSE_MIN.toNanos(), time.toNanos() / REPLAYS_MAX);
-    for (int i = 1; i <= REPLAYS_MAX && !end.await(pause, TimeUnit.NANOSECONDS); i++) {
+  void subscribeMore(Duration time, CountDownLatch end) throws InterruptedException {
+    long pause = Math.max(ROUND_PAUSE_MIN.toNanos(), time.toNanos() / ROUNDS_MAX);
+    for (int i = 1; i <= ROUNDS_MAX && !end.await(pause, TimeUnit.NANOSECONDS); i++) {
       Instant now = Instant.now();
       Subscription replay =
           to(WorkflowQueues.SEARCH)
@@ -71,14 +90,8 @@ final class Topic {
               .setUntil(
                   Timestamp.newBuilder().setSeconds(now.plus(REPLAYED_FUTURE).getEpochSecond()))
               .build();
-      while (!acknowledged.containsKey(replay.getName())) {
-        try {
-          put(replay);
-        } catch (QueratorException e) {
-          // Repeating a put must not restart its cursor.
-          Thread.sleep(WorkflowCalls.RETRY_PAUSE);
-        }
-      }
+      put(replay);
+      put(to(WorkflowQueues.AUDIT).setName("audit-" + i).addKinds("user.*").build());
     }
   }
 
@@ -94,13 +107,16 @@ final class Topic {
     Map<String, Subscription> listed =
         list().stream().collect(Collectors.toMap(Subscription::getName, one -> one));
     return acknowledged.values().stream()
-        .map(put -> entry(put, requireNonNull(listed.getOrDefault(put.getName(), put))))
+        .map(put -> entry(put.subscription(), put.span(), listed))
         .toList();
   }
 
-  private static WorkflowRest.Subscription entry(Subscription put, Subscription listed) {
+  private static WorkflowRest.Subscription entry(
+      Subscription put, Span span, Map<String, Subscription> all) {
+    Subscription listed = all.getOrDefault(put.getName(), put);
     return new WorkflowRest.Subscription(
         put.getName(),
+        span,
         put.getTo(),
         List.copyOf(put.getKindsList()),
         micros(put.getSince()),

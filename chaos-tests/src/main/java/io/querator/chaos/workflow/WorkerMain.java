@@ -77,6 +77,7 @@ final class WorkerMain {
         item.partition(),
         item.payload(),
         item.kind(),
+        item.group(),
         item.origin(),
         item.parent(),
         item.part().orElse(Attempt.NO_PART),

@@ -21,6 +21,7 @@ final class WorkflowQueues {
   static final String BILLING = "billing";
   static final String MAIL = "mail";
   static final String SEARCH = "search";
+  static final String AUDIT = "audit";
   static final String DEAD = "workflows-dead";
 
   /// All but the dead-letter queue. A queue comes before those to which it sends items, so that a
@@ -41,7 +42,8 @@ final class WorkflowQueues {
           EVENTS,
           BILLING,
           MAIL,
-          SEARCH);
+          SEARCH,
+          AUDIT);
 
   /// The queues that have workers.
   static final List<String> WORKED = ALL.stream().filter(name -> !name.equals(EVENTS)).toList();

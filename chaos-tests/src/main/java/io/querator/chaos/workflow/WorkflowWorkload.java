@@ -72,11 +72,11 @@ public final class WorkflowWorkload implements AutoCloseable {
         new QueratorClient(
             ClientSettings.builder(List.of(nodes)).callTimeout(CALL_TIMEOUT).build());
     calls = new WorkflowCalls(client, history, () -> System.nanoTime() - startNanos);
-    topic = new Topic(client);
+    topic = new Topic(calls);
   }
 
   /// Creates the queues and the workers, and starts `count` workflows evenly over `time`.
-  public void start(int count, Duration time, long seed) throws IOException {
+  public void start(int count, Duration time, long seed) throws IOException, InterruptedException {
     client.createQueue(WorkflowQueues.definition(WorkflowQueues.DEAD).build());
     WorkflowQueues.ALL.forEach(
         queue -> client.createQueue(WorkflowQueues.definition(queue).build()));
@@ -92,7 +92,7 @@ public final class WorkflowWorkload implements AutoCloseable {
     RandomGenerator kills = seeds.split();
     drivers.start(() -> killProcesses(kills));
     drivers.start(() -> repartition(seeds));
-    drivers.start(() -> topic.replay(time, end));
+    drivers.start(() -> topic.subscribeMore(time, end));
     drivers.start(() -> startWorkflows(count, time.dividedBy(count)));
   }
 

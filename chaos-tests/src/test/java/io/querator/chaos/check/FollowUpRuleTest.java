@@ -110,7 +110,7 @@ class FollowUpRuleTest {
     Attempt.Sent part = history.split(first, OK, 1, "").decision().sent().getFirst();
     history.complete(history.item(part.queue(), part.payload(), first.origin(), 1), OK);
 
-    assertFinds("wrong parent, part number or kind");
+    assertFinds("wrong parent, part number, kind or group");
   }
 
   @Test

@@ -77,6 +77,28 @@ class JoinRuleTest {
   }
 
   @Test
+  void findsThatNoTimeoutFires() {
+    history.complete(joined(), OK);
+    waitForAnOverduePart();
+    waitForAnOverduePart();
+    assertLegal();
+
+    waitForAnOverduePart();
+    assertFinds("none of 3 splits with overdue parts has timed out");
+
+    Attempt timedOut = history.split(history.start(), OK, 1, "");
+    history.completeSlowly(history.arrival(timedOut, 0));
+    history.complete(continued(timedOut), OK);
+    assertLegal();
+  }
+
+  private void waitForAnOverduePart() {
+    Attempt patient = history.split(history.start(), OK, 1, "");
+    Attempt part = history.completeSlowly(history.arrival(patient, 0));
+    history.complete(continued(patient, listed(part)), OK);
+  }
+
+  @Test
   void findsAJoinThatHangs() {
     history.complete(second, OK);
 

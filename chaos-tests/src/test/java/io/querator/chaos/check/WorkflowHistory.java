@@ -49,14 +49,18 @@ final class WorkflowHistory {
 
   /// Returns an item with a new origin.
   Delivery item(String queue, String payload, String parent, int part) {
-    return new Delivery(queue, 0, payload, "", "o" + ++names, parent, part, Join.NONE);
+    return item(queue, payload, "", parent, part);
+  }
+
+  Delivery item(String queue, String payload, String group, String parent, int part) {
+    return new Delivery(queue, 0, payload, "", group, "o" + ++names, parent, part, Join.NONE);
   }
 
   /// Returns a follow-up or part as it should arrive.
   Delivery arrival(Attempt sender, int index) {
     Sent sent = sender.decision().sent().get(index);
     int part = sender.decision().action() == Action.SPLIT ? index : Attempt.NO_PART;
-    return item(sent.queue(), sent.payload(), sender.item().origin(), part);
+    return item(sent.queue(), sent.payload(), sent.group(), sender.item().origin(), part);
   }
 
   /// Returns the item after a split, with counts that match `parts`.
@@ -73,6 +77,7 @@ final class WorkflowHistory {
         item.partition(),
         item.payload(),
         item.kind(),
+        item.group(),
         item.origin(),
         item.parent(),
         item.part(),
@@ -98,6 +103,16 @@ final class WorkflowHistory {
 
   Attempt complete(Delivery item, Result result) {
     return complete(item, result, 0);
+  }
+
+  /// Completes an item after a handler that takes two hours.
+  Attempt completeSlowly(Delivery item) {
+    long start = span().start();
+    pass(Duration.ofHours(2));
+    String token = "t" + ++names;
+    Decision decision =
+        new Decision(Action.COMPLETE, Attempt.withToken("done", token), List.of(), 0);
+    return add(new Attempt(new Span(start, span().end()), token, item, decision, Result.OK));
   }
 
   Attempt reject(Delivery item, Result result) {

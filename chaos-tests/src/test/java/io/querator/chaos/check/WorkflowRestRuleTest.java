@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WorkflowRestRuleTest {
-  private static final WorkflowRest.Kept KEPT = new WorkflowRest.Kept("o1", "p1", "", 1);
+  private static final WorkflowRest.Kept KEPT = new WorkflowRest.Kept("o1", "p1", "", "", 1);
 
   private static List<String> broken(
       int unfinished, int outgoing, int kept, WorkflowRest.Kept... listed) {
