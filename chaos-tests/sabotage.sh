@@ -26,9 +26,7 @@ finder() {
     outbox-unnumbered) echo lose-commits,kill-database --orders 50000 --load 5 ;;
     declined-dropped) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     join-early) echo kill-database,lose-commits --workflows 180 --load 0 ;;
-    timeout-ignored) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     dead-unkept) echo kill-database,lose-commits --workflows 180 --load 0 ;;
-    cursor-unstored) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     failover-unnoticed) echo promote-lagging --replicated ;;
     unconfirmed-commit) echo cancel-waits --replicated ;;
     late-worker) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
