@@ -19,8 +19,12 @@ final class Run implements AutoCloseable {
   /// the load that was paused for it has finished its calls.
   private static final Duration SETTLE = Duration.ofMillis(400);
 
+  /// After a pause, nodes exchange more reports until they have learned that all of them have
+  /// workers again.
+  private static final Duration SETTLE_REPORTS = Duration.ofSeconds(6);
+
   /// How long commits and calls are counted.
-  private static final Duration COUNTED = Duration.ofSeconds(3);
+  private static final Duration COUNTED = Duration.ofSeconds(5);
 
   private static final Duration IDLE = Duration.ofSeconds(4);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -130,7 +134,7 @@ final class Run implements AutoCloseable {
   /// Counts commits and calls. This takes a turn of its own, because reading the counters takes CPU
   /// time, and because heartbeats are also counted during a pause.
   private void count(List<Loaded> group) throws InterruptedException {
-    group.getFirst().traffic().pass(SETTLE);
+    group.getFirst().traffic().pass(SETTLE_REPORTS);
     List<Counters> before = Concurrently.map(group, Loaded::counters);
     pass(group, COUNTED);
     List<Counters> after = Concurrently.map(group, Loaded::counters);
