@@ -64,7 +64,7 @@ record Latencies(Calls calls) {
               return System.nanoTime();
             },
             Thread::startVirtualThread);
-    Thread.sleep(PAUSE);
+    Thread.sleep(PAUSE); // The request must be waiting on the node before the clock starts.
     long start = System.nanoTime();
     cause.run();
     return (end.join() - start) / 1e6;

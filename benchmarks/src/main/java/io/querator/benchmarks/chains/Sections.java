@@ -84,7 +84,7 @@ record Sections(
     int before = calls.kept(queue);
     calls.putQueue(queue, "0s");
     while (before > 0) {
-      Thread.sleep(POLL_PAUSE);
+      Thread.sleep(POLL_PAUSE); // The node sends no notification when kept items expire.
       int left = calls.kept(queue);
       progressAt = left < before ? System.nanoTime() : progressAt;
       if (System.nanoTime() - progressAt > STALL.toNanos()) {

@@ -252,7 +252,7 @@ public final class PushBench {
   }
 
   private void idle(URI node) throws IOException, InterruptedException {
-    Thread.sleep(SETTLE);
+    Thread.sleep(SETTLE); // Commits for earlier deliveries must not count as idle commits.
     long before = commits(node);
     Thread.sleep(IDLE);
     facts.add(

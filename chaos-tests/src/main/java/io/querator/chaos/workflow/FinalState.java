@@ -23,7 +23,7 @@ record FinalState(QueratorClient client, Topic topic) {
   void awaitRest(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     for (int quiet = 0; quiet < 2 && System.nanoTime() < deadline; ) {
-      Thread.sleep(POLL_PAUSE);
+      Thread.sleep(POLL_PAUSE); // The nodes send no notification when the queues are empty.
       quiet = isAtRest() ? quiet + 1 : 0;
     }
   }

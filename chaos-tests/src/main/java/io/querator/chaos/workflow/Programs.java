@@ -133,7 +133,7 @@ final class Programs {
   private Decision report(Consumer<String> progress) throws InterruptedException {
     for (int quarter = 1; quarter <= QUARTERS; quarter++) {
       progress.accept(quarter + "/" + QUARTERS);
-      Thread.sleep(QUARTER);
+      Thread.sleep(QUARTER); // This stands for the work on one quarter.
     }
     return fails(number) ? reject("no data") : complete(path + ".pdf", List.of());
   }
@@ -211,7 +211,7 @@ final class Programs {
   private Decision sagaStep() throws InterruptedException {
     int step = SAGA_STEPS.indexOf(item.queue());
     if (isSlow(number, step)) {
-      Thread.sleep(SLOW_STEP_TIME);
+      Thread.sleep(SLOW_STEP_TIME); // This step is meant to outlast the timeout of its split.
     }
     return fails(number) && step == failingStep(number)
         ? reject("declined")

@@ -70,7 +70,7 @@ final class Topic {
         if (calls.clock().getAsLong() - start > PUT_TIMEOUT.toNanos()) {
           throw e;
         }
-        Thread.sleep(WorkflowCalls.RETRY_PAUSE);
+        Thread.sleep(WorkflowCalls.RETRY_PAUSE); // A fault has made the call fail.
       }
     }
   }

@@ -49,8 +49,7 @@ record WorkflowCalls(QueratorClient client, History history, LongSupplier clock)
         }
         request.setSeen(item.getSeen()).setRequestTimeout("30s");
       } catch (QueratorException e) {
-        // Faults make calls fail.
-        Thread.sleep(RETRY_PAUSE);
+        Thread.sleep(RETRY_PAUSE); // Faults make calls fail, so the call is repeated.
       }
     }
   }
