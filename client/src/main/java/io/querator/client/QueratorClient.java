@@ -413,7 +413,9 @@ public final class QueratorClient implements AutoCloseable {
     }
   }
 
-  /// Makes a queue.
+  /// Creates a queue. If a response is lost, the client repeats the call, and the repeat may fail
+  /// with [RefusalCode#QUEUE_EXISTS] and [Outcome#UNKNOWN]. [#putQueue(QueuesPutRequest)] succeeds
+  /// in that case too.
   public void createQueue(QueueInfo request) {
     call(Call.QUEUES_CREATE, request);
   }

@@ -6,6 +6,7 @@ import io.querator.chaos.cluster.Database;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
+import io.querator.chaos.workload.SetUp;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -113,7 +114,7 @@ public final class OrderWorkload implements AutoCloseable {
     } catch (SQLException e) {
       throw new IllegalStateException("cannot create the application's tables", e);
     }
-    client.createQueue(queue(PARTITIONS_MAX).setExpireTimeout("24h").build());
+    SetUp.createQueue(client, queue(PARTITIONS_MAX).setExpireTimeout("24h").build());
     RandomGenerator seeds = random(seed);
     OrderWriter.Shared shared =
         new OrderWriter.Shared(database, orders, time, new AtomicLong(), history, clock);

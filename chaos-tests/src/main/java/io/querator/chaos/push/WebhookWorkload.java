@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
+import io.querator.chaos.workload.SetUp;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -79,7 +80,8 @@ public final class WebhookWorkload implements AutoCloseable {
     receiver.setExecutor(threads);
     receiver.createContext("/", this::receive);
     receiver.start();
-    client.createQueue(
+    SetUp.createQueue(
+        client,
         QueueInfo.newBuilder()
             .setQueueName(QUEUE)
             .setRequestedPartitions(PARTITIONS)
@@ -87,7 +89,7 @@ public final class WebhookWorkload implements AutoCloseable {
             .setExpireTimeout("24h")
             .setRetryDelay("100ms")
             .build());
-    client.putPush(Push.newBuilder().setQueueName(QUEUE).addPrefixes(url()).build());
+    SetUp.putPush(client, Push.newBuilder().setQueueName(QUEUE).addPrefixes(url()).build());
     Duration pause = time.multipliedBy(BATCH).dividedBy(count);
     producer =
         threads.submit(() -> {

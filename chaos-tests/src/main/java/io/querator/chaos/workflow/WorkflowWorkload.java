@@ -3,6 +3,7 @@ package io.querator.chaos.workflow;
 import io.querator.chaos.history.History;
 import io.querator.chaos.history.WorkerKill;
 import io.querator.chaos.history.WorkflowStart;
+import io.querator.chaos.workload.SetUp;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -77,9 +78,9 @@ public final class WorkflowWorkload implements AutoCloseable {
 
   /// Creates the queues and the workers, and starts `count` workflows evenly over `time`.
   public void start(int count, Duration time, long seed) throws IOException, InterruptedException {
-    client.createQueue(WorkflowQueues.definition(WorkflowQueues.DEAD).build());
+    SetUp.createQueue(client, WorkflowQueues.definition(WorkflowQueues.DEAD).build());
     WorkflowQueues.ALL.forEach(
-        queue -> client.createQueue(WorkflowQueues.definition(queue).build()));
+        queue -> SetUp.createQueue(client, WorkflowQueues.definition(queue).build()));
     topic.subscribe();
     for (int i = 1; i <= PROCESSES; i++) {
       startProcess(i);

@@ -10,12 +10,8 @@ import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseResponse;
-import io.querator.client.message.QueuePartitionStats;
-import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueuesDeleteRequest;
 import io.querator.client.message.StorageItem;
-import io.querator.client.message.StorageItemsListRequest;
-import io.querator.client.message.StorageItemsListResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,8 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -44,7 +38,6 @@ public final class Workload implements AutoCloseable {
   private static final int PROBES_PER_NODE = 2;
   private static final int PRODUCE_PAUSE_MILLIS = 150;
   private static final int BURST_PAUSE_MILLIS = 3_000;
-  private static final int PAGE = 1_000;
   private static final int DRAIN_BATCH = 1_000;
   private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
   private static final String EXPIRE_TIMEOUT = "24h";
@@ -53,13 +46,13 @@ public final class Workload implements AutoCloseable {
   private static final Duration DRAIN = Duration.ofMinutes(1);
 
   private static final Duration OPERATOR_TIMEOUT = Duration.ofMinutes(1);
-  private static final long LOOK_NANOS = 1_000_000_000;
 
   private final QueratorClient client;
 
   /// For the calls before and after the faults, which must succeed on a busy machine too.
   private final QueratorClient operator;
 
+  private final Inventory inventory;
   private final Run run;
   private final long seed;
   private final List<Entry.Queue> probes;
@@ -90,6 +83,7 @@ public final class Workload implements AutoCloseable {
     operator =
         new QueratorClient(
             ClientSettings.builder(List.of(nodes)).callTimeout(OPERATOR_TIMEOUT).build());
+    inventory = new Inventory(operator);
     Caller caller = new Caller(client, clock);
     run = new Run(caller, history, clock, startedAt, new CountDownLatch(1), mix);
   }
@@ -118,9 +112,14 @@ public final class Workload implements AutoCloseable {
       create(Schedules.QUEUE);
       Schedules.ALL.forEach(operator::putSchedule);
     }
-    Calls calls = new Calls(run, 0);
+    produceOne(0);
+  }
+
+  /// Produces items as the client `number`, until one of them is acknowledged.
+  private void produceOne(int number) {
+    Calls calls = new Calls(run, number);
     long end = System.nanoTime() + OPERATOR_TIMEOUT.toNanos();
-    for (int i = 0; calls.produce(Queues.ONE, "0-" + i) != Result.OK; i++) {
+    for (int i = 0; calls.produce(Queues.ONE, number + "-" + i) != Result.OK; i++) {
       if (System.nanoTime() > end) {
         throw new IllegalStateException("the nodes accept no item");
       }
@@ -140,7 +139,8 @@ public final class Workload implements AutoCloseable {
   }
 
   private void create(QueratorClient by, Entry.Queue queue) {
-    by.createQueue(
+    SetUp.createQueue(
+        by,
         QueueInfo.newBuilder()
             .setQueueName(queue.name())
             .setLeaseTimeout(queue.leaseMillis() + "ms")
@@ -216,17 +216,19 @@ public final class Workload implements AutoCloseable {
 
   private void bursts(RandomGenerator random) throws InterruptedException {
     for (int number = 1; run.goesOn(); number++) {
-      burst(number, random);
+      burst(client, number, random);
       run.pace(BURST_PAUSE_MILLIS);
     }
   }
 
-  private void burst(int number, RandomGenerator random) throws InterruptedException {
+  /// @param admin creates and deletes the queue
+  private void burst(QueratorClient admin, int number, RandomGenerator random)
+      throws InterruptedException {
     Entry.Queue queue = Queues.burst(number);
     try {
-      create(client, queue);
+      create(admin, queue);
       new Burst(run, threads, queue, Integer.MAX_VALUE / 2 + 10 * number).work(random);
-      client.deleteQueue(
+      admin.deleteQueue(
           QueuesDeleteRequest.newBuilder().setQueueName(queue.name()).setForce(true).build());
     } catch (QueratorException e) {
       // enough is broken that there is no queue, which others find out
@@ -253,6 +255,8 @@ public final class Workload implements AutoCloseable {
         throw new IllegalStateException("a client failed", e.getCause());
       }
     }
+    // On a busy machine, the last fault may have lasted until the clients ended.
+    produceOne(++clients);
     List<Entry.Queue> worked = new ArrayList<>(Queues.worked());
     worked.addAll(idle);
     List<Entry.Queue> all = new ArrayList<>(worked);
@@ -284,124 +288,32 @@ public final class Workload implements AutoCloseable {
       recordScheduled();
     }
     // all others may have met a fault, and then no order is looked for
-    burst(0, random(++clients));
+    burst(operator, 0, random(++clients));
   }
 
   private void recordScheduled() {
     for (int partition = 0; partition < Schedules.QUEUE.partitions(); partition++) {
-      for (StorageItem item : items(Schedules.QUEUE, partition, QueratorClient::listItems)) {
+      for (StorageItem item : inventory.items(Schedules.QUEUE, partition)) {
         run.history().add(Schedules.entry(partition, item));
       }
     }
   }
 
-  private void recordRest(List<Entry.Queue> queues) throws InterruptedException {
-    List<List<QueuePartitionStats>> counters = countersAtRest(queues);
-    for (int i = 0; i < queues.size(); i++) {
-      Entry.Queue queue = queues.get(i);
-      counters.get(i).forEach(partition -> recordRest(queue, partition));
-    }
-  }
-
-  /// The counters of each queue's partitions, once nothing is leased and they stand still twice in
-  /// a row, or it takes too long.
-  private List<List<QueuePartitionStats>> countersAtRest(List<Entry.Queue> queues)
-      throws InterruptedException {
-    long end = System.nanoTime() + DRAIN.toNanos();
-    List<List<QueuePartitionStats>> last = List.of();
-    while (true) {
-      List<List<QueuePartitionStats>> now = new ArrayList<>();
-      for (Entry.Queue queue : queues) {
-        now.add(counters(queue));
-      }
-      boolean leased =
-          now.stream().flatMap(List::stream).anyMatch(one -> one.getTotalLeased() != 0);
-      boolean known = now.stream().flatMap(List::stream).allMatch(Workload::isCounted);
-      if (!leased && known && now.equals(last)) {
-        return now;
-      }
-      if (System.nanoTime() > end) {
-        // a node whose memory is wrong never rests, which is for the checker to find
-        return now;
-      }
-      last = now;
-      LockSupport.parkNanos(LOOK_NANOS);
-    }
-  }
-
-  /// Without ages, which never stand still.
-  private List<QueuePartitionStats> counters(Entry.Queue queue) {
-    return operator
-        .stats(QueueStatsRequest.newBuilder().setQueueName(queue.name()).build())
-        .getLogicalQueues(0)
-        .getPartitionsList()
-        .stream()
-        .map(one -> one.toBuilder().clearAverageAge().clearAverageLeasedAge().build())
-        .toList();
-  }
-
-  private static boolean isCounted(QueuePartitionStats partition) {
-    return partition.getFailures() == 0;
-  }
-
-  private void recordRest(Entry.Queue queue, QueuePartitionStats partition) {
-    run.history()
-        .add(
-            new Entry.Rest(
-                queue.name(),
-                partition.getPartition(),
-                isCounted(partition),
-                partition.getTotal(),
-                partition.getScheduled(),
-                payloads(items(queue, partition.getPartition(), QueratorClient::listItems)),
-                payloads(items(queue, partition.getPartition(), QueratorClient::listScheduled))));
-  }
-
-  private static List<String> payloads(List<StorageItem> items) {
-    return items.stream().map(item -> item.getPayload().toStringUtf8()).toList();
-  }
-
-  private List<StorageItem> items(
-      Entry.Queue queue,
-      int partition,
-      BiFunction<QueratorClient, StorageItemsListRequest, StorageItemsListResponse> list) {
-    List<StorageItem> items = new ArrayList<>();
-    String pivot = "";
-    while (true) {
-      StorageItemsListRequest request =
-          StorageItemsListRequest.newBuilder()
-              .setQueueName(queue.name())
-              .setPartition(partition)
-              .setPivot(pivot)
-              .setLimit(PAGE)
-              .build();
-      List<StorageItem> page = list.apply(operator, request).getItemsList();
-      // the pivot is part of the page that follows
-      int from = pivot.isEmpty() ? 0 : 1;
-      items.addAll(page.subList(Math.min(from, page.size()), page.size()));
-      if (page.size() < PAGE) {
-        return items;
-      }
-      pivot = page.getLast().getId();
-    }
+  private void recordRest(List<Entry.Queue> queues) {
+    inventory.atRest(queues, DRAIN).forEach(run.history()::add);
   }
 
   /// Leases and completes until the queue counts no item, or it takes too long: what is completed
   /// and comes back again and again is for the checker to find.
   private void drain(Calls calls, Entry.Queue queue) {
     long end = System.nanoTime() + DRAIN.toNanos();
-    while (System.nanoTime() < end && !isEmpty(queue)) {
+    while (System.nanoTime() < end && !inventory.isEmpty(queue)) {
       QueueLeaseResponse answer =
           calls.lease(queue, DRAIN_BATCH / queue.partitions(), DRAIN_TIMEOUT);
       if (answer != null) {
         calls.complete(queue, answer.getPartition(), answer.getItemsList());
       }
     }
-  }
-
-  private boolean isEmpty(Entry.Queue queue) {
-    return counters(queue).stream()
-        .allMatch(one -> isCounted(one) && one.getTotal() == 0 && one.getScheduled() == 0);
   }
 
   @Override

@@ -1,0 +1,45 @@
+package io.querator.chaos.workload;
+
+import io.querator.client.Outcome;
+import io.querator.client.QueratorClient;
+import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
+import io.querator.client.message.Push;
+import io.querator.client.message.QueueInfo;
+
+/// The calls that prepare a workload. Their responses can be lost even before the first fault,
+/// because the load balancer resets the connections to a node whose health check is slow.
+public final class SetUp {
+  private static final int PUSH_ATTEMPTS = 10;
+
+  private SetUp() {}
+
+  /// Creates a queue. The client repeats the call if its response is lost, and the repeat is then
+  /// refused because the first attempt has created the queue.
+  ///
+  /// @throws QueratorException if the call fails, or if the queue existed before it
+  public static void createQueue(QueratorClient client, QueueInfo queue) {
+    try {
+      client.createQueue(queue);
+    } catch (QueratorException e) {
+      if (!e.is(RefusalCode.QUEUE_EXISTS) || e.outcome() != Outcome.UNKNOWN) {
+        throw e;
+      }
+    }
+  }
+
+  /// Turns push delivery on. The client does not repeat this call by itself, because the repeat
+  /// would not return the generated secret. The workloads do not need that secret.
+  public static void putPush(QueratorClient client, Push push) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        client.putPush(push);
+        return;
+      } catch (QueratorException e) {
+        if (e.outcome() != Outcome.UNKNOWN || attempt == PUSH_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+}
