@@ -183,6 +183,7 @@ public final class ChaosRun {
         workflows.finish();
       }
       watcher.recordLosses();
+      watcher.recordLastFailovers();
     }
   }
 

@@ -22,6 +22,8 @@ final class Watcher {
   /// A node tells from its memory what it is asked, unless it does not get to run.
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  private static final int LAST_ATTEMPTS = 5;
+
   private final Cluster cluster;
   private final History history;
   private final LongSupplier clock;
@@ -46,6 +48,18 @@ final class Watcher {
     }
   }
 
+  /// Asks each node for the failovers that had not ended, or were not seen, while it was watched.
+  /// They explain the fenced commits that were recorded then.
+  void recordLastFailovers() throws InterruptedException {
+    for (String name : cluster.living()) {
+      Optional<JsonNode> page = Optional.empty();
+      for (int attempt = 0; attempt < LAST_ATTEMPTS && page.isEmpty(); attempt++) {
+        page = cluster.page(name);
+      }
+      page.ifPresent(this::takeFailovers);
+    }
+  }
+
   void askNext() throws InterruptedException {
     recordLosses();
     List<String> names = cluster.living();
@@ -61,7 +75,7 @@ final class Watcher {
     told.ifPresent(page -> {
       long at = clock.getAsLong();
       page.path("partitions").forEach(partition -> takePartition(partition, name, at));
-      page.path("failovers").forEach(failover -> takeFailover(failover, at));
+      takeFailovers(page);
     });
     cluster
         .fenced(name)
@@ -81,6 +95,11 @@ final class Watcher {
       owners.put(key, owner);
       history.add(owner);
     }
+  }
+
+  private void takeFailovers(JsonNode page) {
+    long at = clock.getAsLong();
+    page.path("failovers").forEach(failover -> takeFailover(failover, at));
   }
 
   /// One that is over; the others will be.
