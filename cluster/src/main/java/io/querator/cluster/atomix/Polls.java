@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps two seed nodes from becoming candidates at the same time. Thread-safe.
+/// Makes it rare that two seed nodes become candidates at the same time. Thread-safe.
 ///
 /// A follower that misses the leader first polls the others (Raft's pre-vote), and Atomix accepts
 /// every poll whose log is recent enough. Raft relies on random timeouts to separate candidates,
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// survivors then often vote for themselves, which delays the failover by another timeout.
 ///
 /// Here, a seed that has accepted a poll does not poll for a while, and of two seeds that poll at
-/// the same time only one is accepted. Rejecting a poll cannot affect Raft's safety.
+/// the same time only one accepts the other. With five seeds, both can still get a majority from
+/// the remaining seeds. Rejecting a poll cannot affect Raft's safety.
 final class Polls {
   /// The greater poll wins: that with the more recent log, and otherwise that of the first name.
   private static final Comparator<PollRequest> PRECEDENCE =
@@ -26,6 +27,10 @@ final class Polls {
           .thenComparingLong(PollRequest::lastLogTerm)
           .thenComparingLong(PollRequest::lastLogIndex)
           .thenComparing(poll -> poll.candidate().id(), Comparator.reverseOrder());
+
+  /// After being held back, a seed is free to poll for so many timeouts, in which Atomix polls at
+  /// least once. Otherwise, seeds that cannot win could silence the only one that can.
+  private static final int FREE_TIMEOUTS = 3;
 
   private final long validNanos;
   private final LongSupplier clock;
@@ -35,13 +40,12 @@ final class Polls {
   private long sentUntilNanos;
   private long acceptedUntilNanos;
 
-  /// @param valid for how long a poll holds back others; at most the election timeout, so that a
-  ///   seed that polls in vain leaves gaps for the others
+  /// @param valid for how long a poll holds back others, which is the election timeout
   /// @param clock like [System#nanoTime()]
   Polls(Duration valid, LongSupplier clock) {
     this.validNanos = valid.toNanos();
     this.clock = clock;
-    acceptedUntilNanos = clock.getAsLong();
+    acceptedUntilNanos = clock.getAsLong() - FREE_TIMEOUTS * validNanos;
   }
 
   /// Sends this seed's poll, unless another seed is about to become a candidate.
@@ -74,7 +78,9 @@ final class Polls {
     if (sent != null && now - sentUntilNanos < 0 && PRECEDENCE.compare(sent, other) > 0) {
       return false;
     }
-    acceptedUntilNanos = now + validNanos;
+    if (now - acceptedUntilNanos >= FREE_TIMEOUTS * validNanos) {
+      acceptedUntilNanos = now + validNanos;
+    }
     return true;
   }
 

@@ -43,6 +43,27 @@ final class PollsTest {
   }
 
   @Test
+  void isNotSilencedBySeedsThatKeepPollingInVain() {
+    assertThat(accepts(poll("a", 10))).isTrue();
+
+    for (int timeouts = 1; timeouts <= 3; timeouts++) {
+      nanos.addAndGet(VALID.toNanos());
+      assertThat(accepts(poll("a", 10))).isTrue();
+      assertThat(sends()).isTrue();
+    }
+  }
+
+  @Test
+  void holdsBackAgainInALaterElection() {
+    assertThat(accepts(poll("a", 10))).isTrue();
+    nanos.addAndGet(4 * VALID.toNanos());
+
+    assertThat(accepts(poll("a", 10))).isTrue();
+
+    assertThat(sends()).isFalse();
+  }
+
+  @Test
   void pollsAfterAPollThatRaftRejected() {
     assertThat(b.receive(poll("a", 9), _ -> answer(false)).join().accepted()).isFalse();
 
