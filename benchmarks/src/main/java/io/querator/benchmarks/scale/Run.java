@@ -46,7 +46,7 @@ final class Run implements AutoCloseable {
       for (ChildNode node : cluster.nodes()) {
         pages.add(MetricsPage.of(node.uri()));
       }
-      return Counters.of(pages);
+      return Counters.of(pages, System.nanoTime());
     }
 
     void awaitMoreItemsThan(long items) throws InterruptedException {

@@ -18,14 +18,15 @@ public record ScaleReport(String database, List<Row> rows) {
 
   private static final String HEAD =
       """
-      | Nodes | Calls | Batch | CPU µs | Commits | Thread switches | Forwarded calls | Heartbeats | Other calls | Cost | Efficiency | Marginal cost |
-      |---:|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|
+      | Nodes | Calls | Batch | CPU µs | Commits | Thread switches | Forwarded calls | Heartbeats | Other calls | Both per node-second | Cost | Efficiency | Marginal cost |
+      |---:|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|
       """;
 
   private static final String LEGEND =
       """
-      All values are per item. Pairs are: separate nodes / cluster.
+      Values are per item. Pairs are: separate nodes / cluster.
       Forwarded calls, heartbeats and other calls are the calls between the cluster's nodes.
+      Both per node-second is the number of heartbeats and other calls that one node sends in a second.
       Cost is the cluster's CPU time divided by that of the separate nodes, and efficiency is its inverse.
       Marginal cost is that ratio after subtracting the CPU time that the nodes use when they are idle.
       Calls that were answered with 454 and repeated: %d
@@ -49,7 +50,7 @@ public record ScaleReport(String database, List<Row> rows) {
     String text() {
       return String.format(
           Locale.ROOT,
-          "| %d | %s | %d | %s | %s | %s | %s | %s | %s | %.2f | %.0f %% | %.2f |",
+          "| %d | %s | %d | %s | %s | %s | %s | %s | %s | %s | %.2f | %.0f %% | %.2f |",
           nodes,
           workload.style(),
           workload.batch(),
@@ -59,6 +60,7 @@ public record ScaleReport(String database, List<Row> rows) {
           rounded(cluster.forwardedPerItem()),
           rounded(cluster.heartbeatsPerItem()),
           rounded(cluster.otherCallsPerItem()),
+          rounded(cluster.unforwardedPerNodeSecond()),
           cost(),
           100 / cost(),
           marginalCost());
@@ -106,7 +108,8 @@ public record ScaleReport(String database, List<Row> rows) {
             .put("cpu_micros_per_item", usage.cpuMicrosPerItem())
             .put("commits_per_item", usage.commitsPerItem())
             .put("switches_per_item", usage.switchesPerItem())
-            .put("node_calls_per_item", usage.callsPerItem());
+            .put("node_calls_per_item", usage.callsPerItem())
+            .put("unforwarded_calls_per_node_second", usage.unforwardedPerNodeSecond());
     ObjectNode byPath = json.putObject("node_calls_per_item_by_path");
     usage.counters().calls().forEach((path, n) -> byPath.put(path, usage.counters().perItem(n)));
     return json;

@@ -16,21 +16,25 @@ record Usage(
   static final Usage NONE = new Usage(0, 0, 0, 0, Counters.NONE, 0);
 
   private static final double NANOS_PER_MICRO = 1_000;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   /// The counters that the nodes publish. They are read outside the period in which CPU time is
   /// measured, because reading them takes CPU time, so they have an item count of their own.
   ///
   /// @param calls to other nodes, by path
-  record Counters(long items, long commits, Map<String, Long> calls) {
-    static final Counters NONE = new Counters(0, 0, Map.of());
+  /// @param nodeNanos for how long the nodes counted, added up over the nodes
+  record Counters(long items, long commits, Map<String, Long> calls, long nodeNanos) {
+    static final Counters NONE = new Counters(0, 0, Map.of(), 0);
 
-    static Counters of(List<MetricsPage> nodes) {
+    /// @param nanos the [System#nanoTime] at which the pages were read
+    static Counters of(List<MetricsPage> nodes, long nanos) {
       return nodes.stream()
           .map(page ->
               new Counters(
                   page.sum("queue_items_completed_total"),
                   page.sum("queue_commit_seconds_count"),
-                  page.byLabel("cluster_calls_total")))
+                  page.byLabel("cluster_calls_total"),
+                  nanos))
           .reduce(NONE, (sum, node) -> sum.plus(1, node));
     }
 
@@ -41,7 +45,11 @@ record Usage(
     private Counters plus(int factor, Counters other) {
       Map<String, Long> sums = new TreeMap<>(calls);
       other.calls.forEach((path, count) -> sums.merge(path, factor * count, Long::sum));
-      return new Counters(items + factor * other.items, commits + factor * other.commits, sums);
+      return new Counters(
+          items + factor * other.items,
+          commits + factor * other.commits,
+          sums,
+          nodeNanos + factor * other.nodeNanos);
     }
 
     double perItem(long count) {
@@ -93,6 +101,14 @@ record Usage(
   /// The remaining calls, nearly all of which help lease requests to find items.
   double otherCallsPerItem() {
     return callsPerItem(path -> !path.matches("/v1/.*|/peer/(raft|cluster)/.*"));
+  }
+
+  /// Heartbeats and other calls. Per item, they also grow when each node gets less CPU time.
+  double unforwardedPerNodeSecond() {
+    return (heartbeatsPerItem() + otherCallsPerItem())
+        * counters.items()
+        * NANOS_PER_SECOND
+        / counters.nodeNanos();
   }
 
   private double callsPerItem(Predicate<String> paths) {

@@ -63,14 +63,20 @@ final class ScaleTest {
             queue_items_completed_total{partition="1",queue="scale"} 5.0
             """);
 
-    assertThat(Counters.of(List.of(page, page)).since(Counters.of(List.of(page))))
-        .isEqualTo(new Counters(10_000_005, 7, Map.of("/peer/queue/hint", 3L)));
+    assertThat(Counters.of(List.of(page, page), 5).since(Counters.of(List.of(page), 4)))
+        .isEqualTo(new Counters(10_000_005, 7, Map.of("/peer/queue/hint", 3L), 6));
   }
 
   @Test
   void printsCostsPerItemAndTheEfficiency() {
     Usage separate =
-        new Usage(1_000, 200_000_000, 20_000_000, 500, new Counters(2_000, 300, Map.of()), 0);
+        new Usage(
+            1_000,
+            200_000_000,
+            20_000_000,
+            500,
+            new Counters(2_000, 300, Map.of(), 1_500_000_000),
+            0);
     Usage cluster =
         new Usage(
             500,
@@ -88,13 +94,14 @@ final class ScaleTest {
                     "/peer/cluster/b",
                     2L,
                     "/peer/queue/hint",
-                    3L)),
+                    3L),
+                1_500_000_000),
             2);
     Row row = new Row(3, new Workload(CallStyle.PLAIN, 10), separate, cluster);
 
     assertThat(new ScaleReport("PostgreSQL", List.of(row)).text())
         .contains(
-            "| 3 | plain | 10 | 200 / 250 | 0.15 / 0.16 | 0.5 / 0.8 | 0.04 | 0.01 | 0.005 | 1.25 | 80 % | 1.20 |\n")
+            "| 3 | plain | 10 | 200 / 250 | 0.15 / 0.16 | 0.5 / 0.8 | 0.04 | 0.01 | 0.005 | 6 | 1.25 | 80 % | 1.20 |\n")
         .contains("answered with 454 and repeated: 2");
   }
 }
