@@ -8,6 +8,7 @@ import io.querator.queue.Partition;
 import io.querator.queue.chain.ChainReader;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.StorageException;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import java.util.List;
@@ -17,8 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /// Finds an item by its first id without a scan. This works for items that have not moved, kept
 /// items, items of a queue with `keep`, and items that have split. Thread-safe.
 ///
-/// All methods block, and throw [io.querator.storage.StorageException] if the storage is
-/// unavailable.
+/// All methods block, and throw [StorageException] if the storage is unavailable.
 public record ItemTracker(ItemReader items) {
   /// An item, and a future that completes when it has changed. The caller must complete the future
   /// when it stops waiting.
@@ -72,9 +72,15 @@ public record ItemTracker(ItemReader items) {
 
   private static Optional<Watched> kept(
       ChainReader reader, ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
+    String server = reader.store().server();
     Optional<StoredItem> row = reader.kept(id);
     if (row.isPresent() && !isConfirmed(row.get(), reader, queue, slot, deadline)) {
       reader.store().confirmWrites();
+      if (!reader.store().server().equals(server)) {
+        // The new server has confirmed what it has, which may not include the row.
+        throw new StorageException.Unavailable(
+            "the database has failed over while item " + id + " was read", null);
+      }
     }
     return row.map(item ->
         new Watched(

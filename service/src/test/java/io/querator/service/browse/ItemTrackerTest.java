@@ -1,26 +1,40 @@
 package io.querator.service.browse;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.queue.Command.Complete;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
+import io.querator.queue.chain.ChainReader;
 import io.querator.service.ServedQueue;
 import io.querator.service.Storage;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Batch;
+import io.querator.storage.Claim;
+import io.querator.storage.CommitResult;
+import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
+import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.StorageException;
+import io.querator.storage.TurnToken;
 import io.querator.storage.catalog.KeepRule;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Move;
+import io.querator.storage.item.Position;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;
+import io.querator.storage.state.StateChanges;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +55,16 @@ class ItemTrackerTest {
 
   /// The calls of `confirmWrites` while an item is read.
   private final AtomicInteger barriers = new AtomicInteger();
+
+  private volatile String server = store.server();
+
+  /// The thread that reads the item.
+  private volatile @Nullable Thread reader;
+
+  /// These run just before and after that thread reads the kept row.
+  private Runnable beforeRead = () -> {};
+
+  private Runnable afterRead = () -> {};
 
   private final TestService service =
       new TestService(List.of(new Storage("s", watchedStore(), 1)), new MemoryCatalogue())
@@ -74,6 +98,69 @@ class ItemTrackerTest {
     assertThat(barriers.get()).isEqualTo(1);
   }
 
+  @Test
+  void waitsForTheDatabaseIfANewerOwnerHasWrittenTheRow() {
+    confirmed.complete(true);
+    ServedQueue queue = keepingQueue();
+    ItemId id = completeOne(queue);
+    beforeRead = () -> rewriteAsNewerOwner(slot(queue), id);
+
+    assertThat(isKept(queue, id, service.soon())).isTrue();
+
+    assertThat(barriers.get()).isEqualTo(1);
+  }
+
+  @Test
+  void waitsForTheDatabaseAfterAFailover() {
+    confirmed.complete(true);
+    ServedQueue queue = keepingQueue();
+    ItemId id = completeOne(queue);
+    server = "standby";
+
+    assertThat(isKept(queue, id, service.soon())).isTrue();
+
+    assertThat(barriers.get()).isEqualTo(1);
+  }
+
+  @Test
+  void doesNotReportARowThatWasReadJustBeforeAFailover() {
+    confirmed.complete(true);
+    ServedQueue queue = keepingQueue();
+    ItemId id = completeOne(queue);
+    afterRead = () -> server = "standby";
+
+    assertThatThrownBy(() -> isKept(queue, id, service.soon()))
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessageContaining("failed over");
+  }
+
+  /// Takes the partition over without the service noticing, and moves the kept row into the new
+  /// epoch.
+  private void rewriteAsNewerOwner(PartitionSlot slot, ItemId id) {
+    Claim claim = new Claim("newer", UUID.randomUUID(), store.highestGeneration() + 1, 1);
+    Opened opened = (Opened) store.open(Map.of(slot.key(), Epoch.NONE), claim).getFirst();
+    ItemHead row = new ChainReader(store, opened).kept(id).orElseThrow().head();
+    long to = Position.notReady(opened.epoch(), 1);
+    Move move = new Move(row.position(), to, row.placedAt(), row.dueAt(), row.attempts(), null);
+    long[] none = {};
+    Batch batch =
+        new Batch(
+            opened,
+            new TurnToken(1),
+            List.of(),
+            List.of(move),
+            none,
+            List.of(),
+            none,
+            List.of(),
+            List.of(),
+            null,
+            StateChanges.NONE);
+    assertThat(store.commit(List.of(batch)))
+        .singleElement()
+        .isInstanceOf(CommitResult.Committed.class);
+  }
+
   private ServedQueue keepingQueue() {
     KeepRule keep = new KeepRule(Duration.ofHours(1), false, List.of());
     service.create("keeping", TestService.DEFINITION.withKeeping(keep));
@@ -87,11 +174,11 @@ class ItemTrackerTest {
     Thread.startVirtualThread(
         () -> queue.complete(slot(queue), new Complete(List.of(id)), service.soon()));
     visible.join();
-    barriers.set(0);
     return id;
   }
 
   private boolean isKept(ServedQueue queue, ItemId id, long deadline) {
+    reader = Thread.currentThread();
     return new ItemTracker(service.node.items()).watch(queue, slot(queue), id, deadline)
             instanceof Outcome.Done<Optional<ItemTracker.Watched>>(var found)
         && found.orElseThrow().item().item().head().isKept();
@@ -111,15 +198,46 @@ class ItemTrackerTest {
 
   private @Nullable Object call(Method method, Object[] arguments)
       throws ReflectiveOperationException {
-    Object result = method.invoke(store, arguments);
-    if (method.getName().equals("confirmWrites")) {
-      barriers.incrementAndGet();
+    if (method.getName().equals("server")) {
+      return server;
     }
+    if (Thread.currentThread().equals(reader)) {
+      return callOfReader(method, arguments);
+    }
+    Object result = method.invoke(store, arguments);
     if (method.getName().equals("commit")
         && ((List<?>) arguments[0]).stream().anyMatch(one -> !((Batch) one).moves().isEmpty())) {
       visible.complete(true);
       confirmed.join();
     }
-    return result;
+    return result instanceof Opened opened ? onCurrentServer(opened) : result;
+  }
+
+  private @Nullable Object callOfReader(Method method, Object[] arguments)
+      throws ReflectiveOperationException {
+    if (method.getName().equals("confirmWrites")) {
+      barriers.incrementAndGet();
+    }
+    if (!method.getName().equals("subqueue")) {
+      return method.invoke(store, arguments);
+    }
+    beforeRead.run();
+    Object rows = method.invoke(store, arguments);
+    afterRead.run();
+    return rows;
+  }
+
+  /// The memory store reports the first server whenever it reopens a partition.
+  private Opened onCurrentServer(Opened opened) {
+    return new Opened(
+        opened.key(),
+        opened.claim(),
+        opened.epoch(),
+        opened.databaseTime(),
+        opened.lowWater(),
+        opened.historyLost(),
+        opened.empty(),
+        opened.mayHaveState(),
+        server);
   }
 }
