@@ -55,6 +55,7 @@ import io.querator.service.transfer.TransferCalls;
 import io.querator.service.transfer.TransferDirectory;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -331,9 +332,16 @@ public final class NodeService implements AutoCloseable {
   /// Reloads the definition of a queue that another node has changed.
   ///
   /// @return completes when the change is in force on this node, which includes opening any new
-  ///   partitions
+  ///   partitions. If the catalogue is unavailable, it completes at once. The [CatalogueFollower]
+  ///   then logs the outage, and keeps retrying
   public CompletableFuture<?> hear(String queue) {
-    return follower.changedElsewhere(queue).thenCompose(CatalogueFollower.Followed::done);
+    return follower
+        .changedElsewhere(queue)
+        .thenCompose(CatalogueFollower.Followed::done)
+        .exceptionallyCompose(e ->
+            e.getCause() instanceof StorageException.Unavailable
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(e));
   }
 
   CompletableFuture<?> catchUp() {

@@ -59,6 +59,22 @@ class StorageAwayTest {
   }
 
   @Test
+  void acceptsAnAnnouncementWithoutItsCatalogueAndAppliesTheChangeLater() {
+    try (TestService service = service().started()) {
+      service.create("q", TestService.DEFINITION);
+      first.off();
+      assertThat(catalogue.delete("q", service.find("q").record().version())).isTrue();
+
+      assertThat(service.node.hear("q")).succeedsWithin(Duration.ofMinutes(1));
+
+      first.on();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> service.node.queues().find("q") == null);
+    }
+  }
+
+  @Test
   void opensPartitionsWhenTheirStorageComes() {
     try (TestService before = service().started()) {
       before.create("q", TestService.partitions(4));
