@@ -83,7 +83,8 @@ final class TestNode implements AutoCloseable {
         List.of(memory("default")),
         new MemoryCatalogue(),
         rules,
-        CallFilter.NONE);
+        CallFilter.NONE,
+        Release.CURRENT);
   }
 
   TestNode(CallFilter filter) {
@@ -92,11 +93,23 @@ final class TestNode implements AutoCloseable {
         List.of(memory("default")),
         new MemoryCatalogue(),
         KeyRules.OPEN,
-        filter);
+        filter,
+        Release.CURRENT);
+  }
+
+  /// A node whose cluster has only the features of `oldest`, as during a rolling upgrade.
+  TestNode(Release oldest) {
+    this(
+        ServiceSettings.DEFAULT,
+        List.of(memory("default")),
+        new MemoryCatalogue(),
+        KeyRules.OPEN,
+        CallFilter.NONE,
+        oldest);
   }
 
   TestNode(ServiceSettings settings, List<Storage> storages, Catalogue catalogue) {
-    this(settings, storages, catalogue, KeyRules.OPEN, CallFilter.NONE);
+    this(settings, storages, catalogue, KeyRules.OPEN, CallFilter.NONE, Release.CURRENT);
   }
 
   private TestNode(
@@ -104,7 +117,8 @@ final class TestNode implements AutoCloseable {
       List<Storage> storages,
       Catalogue catalogue,
       KeyRules rules,
-      CallFilter filter) {
+      CallFilter filter,
+      Release oldest) {
     service =
         new NodeService(
             settings,
@@ -112,7 +126,7 @@ final class TestNode implements AutoCloseable {
             catalogue,
             new SteadyClock(InstantSource.system()),
             TurnObserver.NONE,
-            LoneNode.membership(Release.CURRENT.featureLevel()));
+            LoneNode.membership(oldest.featureLevel()));
     service.start().orTimeout(10, TimeUnit.SECONDS).join();
     access.start().orTimeout(10, TimeUnit.SECONDS).join();
     Authenticator keys = new KeyAuthenticator(() -> access, rules, service.clock());
