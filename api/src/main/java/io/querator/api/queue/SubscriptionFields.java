@@ -43,7 +43,14 @@ final class SubscriptionFields {
           "to is invalid; a queue is copied into itself only with an until in the past");
     }
     return new io.querator.storage.catalog.Subscription(
-        id, name, target.name(), target.anchor().bits(), request.getKindsList(), since, until);
+        id,
+        name,
+        target.name(),
+        target.anchor().bits(),
+        request.getKindsList(),
+        since,
+        until,
+        false);
   }
 
   /// Returns what one partition reports to the node that lists subscriptions. Its name is the id.

@@ -1,5 +1,7 @@
 package io.querator.api.queue;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.api.CallAccess;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -32,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Handles the `subscriptions` calls. Subscriptions are stored in the queue's definition, and their
 /// cursors in its partitions.
@@ -81,6 +84,7 @@ final class SubscriptionHandlers {
     ServedQueue target = queues.target("to", request.getTo(), context.access(), true);
     Subscription wanted =
         SubscriptionFields.of(request, target, random.nextLong(), service.clock().instant());
+    AtomicBoolean applied = new AtomicBoolean();
     DefinitionResult result =
         SubscriptionChanges.apply(
             service,
@@ -89,19 +93,42 @@ final class SubscriptionHandlers {
             (record, all) -> {
               KeepFields.checkKeeps(record.name(), record.definition().keeping());
               put(wanted, all, record, context.access());
+              applied.set(requireNonNull(all.get(wanted.name())).applied());
             });
     if (result == DefinitionResult.UNCHANGED) {
       // This keeps the audit log from getting a line each time that a process starts.
       context.access().markDryRun();
     }
     Reply reply = Refusals.changed(queue.name(), result, "");
+    if (!applied.get()) {
+      applyEverywhere(queue, request, context);
+    }
+    return reply;
+  }
+
+  /// Makes all partitions apply the queue's subscriptions, and then stores that they have. A
+  /// repeated put can then succeed even while a partition is unavailable.
+  private void applyEverywhere(
+      ServedQueue queue, io.querator.client.message.Subscription request, RequestContext context) {
+    QueueRecord before = queue.record();
     try {
       owners.changeEach(queue, request, context);
     } catch (ReplyException e) {
       // The subscription is stored, but a partition may not have applied it.
       throw e.code() == ReplyCode.RETRY_REQUEST ? Refusals.storageAway(Outcome.UNKNOWN) : e;
     }
-    return reply;
+    // If the queue has changed in the meantime, some partitions may have applied another version.
+    // Nothing is stored then, and the next put asks the partitions again.
+    var _ =
+        SubscriptionChanges.apply(
+            service,
+            queue.name(),
+            deadlines.ofDefinition(),
+            (record, all) -> {
+              if (record.equals(before)) {
+                all.replaceAll((_, one) -> one.withApplied(true));
+              }
+            });
   }
 
   /// Makes a partition apply the stored definition of its queue. The announcement of a change can

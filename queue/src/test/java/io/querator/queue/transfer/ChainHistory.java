@@ -173,7 +173,8 @@ final class ChainHistory {
     create(DOOMED, LONG, KeepRule.NONE);
     create(PLAIN, expire, KeepRule.NONE);
     Subscription subscription =
-        new Subscription(1, COPIES, COPIES, anchor(COPIES).bits(), List.of("order.*"), null, null);
+        new Subscription(
+            1, COPIES, COPIES, anchor(COPIES).bits(), List.of("order.*"), null, null, false);
     create(KEEPING, expire, new KeepRule(keep, false, List.of(subscription)));
     create(TOPIC, LONG, new KeepRule(keep, true, List.of(subscription)));
   }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param kinds patterns in which `*` matches any text. An empty list matches all items
 /// @param since null to start in each partition when its owner first applies the subscription
 
+/// @param applied whether every partition is known to have stored a cursor and to use these `kinds`
 public record Subscription(
     long id,
     String name,
@@ -20,7 +21,8 @@ public record Subscription(
     long anchor,
     List<String> kinds,
     @Nullable Instant since,
-    @Nullable Instant until) {
+    @Nullable Instant until,
+    boolean applied) {
   public Subscription {
     kinds = List.copyOf(kinds);
   }
@@ -33,7 +35,13 @@ public record Subscription(
   }
 
   public Subscription withKinds(List<String> changed) {
-    return new Subscription(id, name, to, anchor, changed, since, until);
+    return changed.equals(kinds)
+        ? this
+        : new Subscription(id, name, to, anchor, changed, since, until, false);
+  }
+
+  public Subscription withApplied(boolean changed) {
+    return new Subscription(id, name, to, anchor, kinds, since, until, changed);
   }
 
   public boolean matches(String kind) {
