@@ -27,6 +27,7 @@ finder() {
     declined-dropped) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     join-early) echo kill-database,lose-commits --workflows 180 --load 0 ;;
     dead-unkept) echo kill-database,lose-commits --workflows 180 --load 0 ;;
+    replay-gap) echo none --workflows 180 --load 0 ;;
     failover-unnoticed) echo promote-lagging --replicated ;;
     unconfirmed-commit) echo cancel-waits --replicated ;;
     late-worker) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
@@ -48,6 +49,8 @@ by_chaos() {
   esac
   # shellcheck disable=SC2086 # the faults may be followed by options
   "$2/querator" chaos --minutes 2 --seed "${SEED:-1}" --faults $options --report "$2/report" >"$3" 2>&1 || ended=$?
+  # A build that fails also ends with 1.
+  grep 'violations;' "$3" >/dev/null || return 3
   grep -E 'violations;|^[A-Z_]+: ' "$3" | head -n 6
   return "$ended"
 }
@@ -72,7 +75,8 @@ for name in "$@"; do
   echo "== $name: building"
   copy=$work/$name
   mkdir "$copy"
-  (cd "$root" && tar -cf - --exclude=target --exclude=.git --exclude=./data .) | tar -xf - -C "$copy"
+  (cd "$root" && tar -cf - --exclude=target --exclude=.git --exclude=./data --exclude=node_modules --exclude=.venv .) |
+    tar -xf - -C "$copy"
   patch -s -d "$copy" -p1 <"$patch_file"
   status=0
   case $chosen in
