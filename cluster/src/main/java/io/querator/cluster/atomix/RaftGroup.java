@@ -26,6 +26,7 @@ import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.link.ControlPlane;
 import io.querator.cluster.link.PeerLink;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -103,6 +104,7 @@ public final class RaftGroup implements AutoCloseable {
   private final ExecutorService sessions =
       Executors.newSingleThreadExecutor(ControlPlane.threads("raft-session"));
 
+  private volatile boolean started;
   private volatile OwnershipView view = new OwnershipTable().view();
   private volatile boolean atRest;
   private volatile @Nullable Leadership leadership;
@@ -123,7 +125,7 @@ public final class RaftGroup implements AutoCloseable {
         .join();
   }
 
-  /// A seed that answers messages but takes no part yet.
+  /// Creates a seed that refuses all messages until [#start] is called.
   ///
   /// @param follower told of each state of the table, by Raft's thread: it must be quick. After a
   ///   start it is told what the log holds
@@ -156,13 +158,19 @@ public final class RaftGroup implements AutoCloseable {
   ///   seeds must be there
   public CompletableFuture<?> start() {
     server.addRoleChangeListener(role -> later(() -> changed(role)));
-    return server.bootstrap(seeds());
+    CompletableFuture<?> joined = server.bootstrap(seeds());
+    started = true;
+    return joined;
   }
 
   /// Answers a message of another seed.
   ///
   /// @param subject that begins with [#SUBJECTS]
   public CompletableFuture<byte[]> answer(NodeId from, String subject, byte[] message) {
+    if (!started) {
+      // A new seed has no configuration yet, and Atomix would throw instead of answering.
+      return CompletableFuture.failedFuture(new ConnectException("the seed has not started"));
+    }
     forgive(from);
     return messages.answer(subject.substring(SUBJECTS.length()), message);
   }

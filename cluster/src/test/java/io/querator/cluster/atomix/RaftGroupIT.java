@@ -24,6 +24,7 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.TestDirectories;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +81,10 @@ class RaftGroupIT {
   }
 
   private CompletableFuture<?> start(NodeId node) {
+    return create(node).start().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private RaftGroup create(NodeId node) {
     Path directory = directories.get(node);
     if (directory == null) {
       throw new AssertionError("no directory of " + node);
@@ -97,7 +102,7 @@ class RaftGroupIT {
             _ -> {},
             () -> {});
     groups.put(node, group);
-    return group.start().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return group;
   }
 
   /// To those who run, without a network; one who was cut off is refused.
@@ -247,6 +252,24 @@ class RaftGroupIT {
     start(stopped).join();
 
     awaitEverywhere(30);
+  }
+
+  @Test
+  void refusesMessagesUntilItHasStarted() throws IOException {
+    NodeId fresh = follower();
+    close(fresh);
+    directories.put(fresh, TestDirectories.create("raft"));
+    RaftGroup group = create(fresh);
+    NodeId leader = leader();
+    byte[] configure =
+        RAFT.encode(new ConfigureRequest(1, leader.value(), 1, 1, new ArrayList<>()));
+
+    assertThat(group.answer(leader, "raft/ownership-configure", configure))
+        .failsWithin(Duration.ZERO)
+        .withThrowableOfType(ExecutionException.class)
+        .withCauseInstanceOf(ConnectException.class);
+
+    group.start().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   @Test
