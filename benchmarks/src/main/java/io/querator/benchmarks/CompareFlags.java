@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options of `querator bench compare`.
@@ -116,14 +117,7 @@ final class CompareFlags {
       description = "also write the results of all rounds to this file")
   private @Nullable Path json;
 
-  @Option(
-      names = "--directory",
-      paramLabel = "DIR",
-      description = "where to create a temporary directory; default: the system's")
-  private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-  @Option(names = "--jar", paramLabel = "FILE", description = "the packaged node")
-  private Path jar = Options.builtJar();
+  @Mixin private final NodeFlags node = new NodeFlags();
 
   /// @throws UsageException if a value is out of range, or options do not fit together
   Options options() {
@@ -146,8 +140,8 @@ final class CompareFlags {
         database,
         kinds(),
         json,
-        directory,
-        jar,
+        node.directory(),
+        node.jar(Options.builtJar()),
         install,
         flow == null ? null : flowWork(flow),
         jobs);

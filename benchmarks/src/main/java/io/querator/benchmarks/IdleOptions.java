@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// What a node is to keep while it is measured at rest.
@@ -35,8 +36,8 @@ record IdleOptions(
         NumberArgument.parse("--depth", flags.depth, 1, 100_000_000),
         Duration.ofSeconds(NumberArgument.parse("--settle", flags.settle, 0, 3_600)),
         Duration.ofSeconds(NumberArgument.parse("--seconds", flags.seconds, 1, 3_600)),
-        flags.directory,
-        flags.jar);
+        flags.node.directory(),
+        flags.node.jar(Options.builtJar()));
   }
 
   /// The options of `querator bench idle`.
@@ -78,13 +79,6 @@ record IdleOptions(
         description = "how long to measure, 1 to 3600; default 60")
     private String seconds = "60";
 
-    @Option(
-        names = "--directory",
-        paramLabel = "DIR",
-        description = "where to create a temporary directory; default: the system's")
-    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-    @Option(names = "--jar", paramLabel = "FILE", description = "the packaged node")
-    private Path jar = Options.builtJar();
+    @Mixin private final NodeFlags node = new NodeFlags();
   }
 }

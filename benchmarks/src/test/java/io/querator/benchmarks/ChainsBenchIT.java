@@ -4,34 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.benchmarks.chains.ChainsBench;
 import io.querator.benchmarks.chains.ChainsFlags;
-import io.querator.cli.Arguments;
-import io.querator.storage.embedded.TestPrograms;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The benchmark itself checks the result of each join and of each kept item that it reads.
 @Tag("long")
-final class ChainsBenchIT {
+final class ChainsBenchIT extends BenchFixture {
   @Test
-  void measuresEverythingAndLeavesNothing(@TempDir Path directory) throws Exception {
-    TestPrograms.provide();
-    List<String> arguments =
-        List.of(
-            "--rounds=1",
+  void measuresEverythingAndLeavesNothing() throws Exception {
+    ChainsFlags flags =
+        oneRound(
+            new ChainsFlags(),
             "--items=1000",
             "--samples=3",
             "--kept=20000",
             "--parts=50",
             "--splits=4",
-            "--warm-up=0",
-            "--peer-rounds=0",
-            "--directory=" + directory);
+            "--peer-rounds=0");
 
-    List<String> facts =
-        ChainsBench.run(Arguments.parse(new ChainsFlags(), arguments), ComparisonIT.JAR, _ -> {});
+    List<String> facts = ChainsBench.run(flags, ComparisonIT.JAR, _ -> {});
 
     assertThat(String.join("\n", facts))
         .containsPattern("heap after a restart with 20,000 kept items: [1-9]")
@@ -42,6 +34,5 @@ final class ChainsBenchIT {
         .containsPattern("complete to lease of the follow-up: .* of produce to lease")
         .containsPattern("a join of 200 parts: [1-9].* of a join of 50 parts")
         .containsPattern("expiry of 21,100 kept items: [1-9]");
-    assertThat(directory).isEmptyDirectory();
   }
 }

@@ -1,11 +1,13 @@
 package io.querator.benchmarks.outbox;
 
+import io.querator.benchmarks.NodeFlags;
 import io.querator.benchmarks.Storage;
 import io.querator.cli.text.NumberArgument;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options of `querator bench outbox`.
@@ -57,14 +59,7 @@ public final class OutboxFlags {
   @Option(names = "--without-pg-boss", description = "skip the comparison with pg-boss")
   private boolean withoutPgBoss;
 
-  @Option(
-      names = "--directory",
-      paramLabel = "DIR",
-      description = "where to create a temporary directory; default: the system's")
-  private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-  @Option(names = "--jar", paramLabel = "FILE", description = "the packaged node")
-  private @Nullable Path jar;
+  @Mixin private final NodeFlags node = new NodeFlags();
 
   /// The checked values.
   ///
@@ -90,7 +85,7 @@ public final class OutboxFlags {
         NumberArgument.parse("--obstacles", obstacles, 0, 10_000_000),
         Duration.ofSeconds(NumberArgument.parse("--warm-up", warmUp, 0, 3_600)),
         withoutPgBoss ? null : builtJar.resolve("../../../sdk/typescript/bench/run").normalize(),
-        directory,
-        jar == null ? builtJar : jar);
+        node.directory(),
+        node.jar(builtJar));
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.benchmarks.scale;
 
+import io.querator.benchmarks.NodeFlags;
 import io.querator.benchmarks.scale.ScaleOptions.Setup;
 import io.querator.benchmarks.scale.ScaleOptions.Workload;
 import io.querator.cli.bench.Options.Timing;
@@ -8,8 +9,8 @@ import io.querator.cli.text.UsageException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The arguments of `querator bench scale`.
@@ -100,14 +101,7 @@ public final class ScaleFlags {
               + ", with which all nodes are fully compiled after a short warm-up")
   private String nodeJvm = QUICK_WARM_UP;
 
-  @Option(
-      names = "--directory",
-      paramLabel = "DIR",
-      description = "where to create a temporary directory; default: the system's")
-  private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-  @Option(names = "--jar", paramLabel = "FILE", description = "the packaged node")
-  private @Nullable Path jar;
+  @Mixin private final NodeFlags node = new NodeFlags();
 
   /// @param builtJar the packaged node of this checkout
   /// @throws UsageException if a value is out of range
@@ -130,8 +124,8 @@ public final class ScaleFlags {
         together,
         new Setup(
             balance,
-            jar == null ? builtJar : jar.toAbsolutePath(),
+            node.jar(builtJar).toAbsolutePath(),
             Stream.of(nodeJvm.split("\\s+", -1)).filter(word -> !word.isEmpty()).toList(),
-            directory));
+            node.directory()));
   }
 }

@@ -1,11 +1,12 @@
 package io.querator.benchmarks.sqs;
 
+import io.querator.benchmarks.NodeFlags;
 import io.querator.benchmarks.Storage;
 import io.querator.cli.text.NumberArgument;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options of `querator bench sqs`.
@@ -51,14 +52,7 @@ public final class SqsFlags {
   @Option(names = "--without-elasticmq", description = "skip the comparison with ElasticMQ")
   private boolean withoutElasticMq;
 
-  @Option(
-      names = "--directory",
-      paramLabel = "DIR",
-      description = "where to create a temporary directory; default: the system's")
-  private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-  @Option(names = "--jar", paramLabel = "FILE", description = "the packaged node")
-  private @Nullable Path jar;
+  @Mixin private final NodeFlags node = new NodeFlags();
 
   /// The checked values.
   record Options(
@@ -80,7 +74,7 @@ public final class SqsFlags {
         Duration.ofSeconds(NumberArgument.parse("--warm-up", warmUp, 0, 3_600)),
         NumberArgument.parse("--depth", depth, 1_000, 100_000_000),
         !withoutElasticMq,
-        directory,
-        jar == null ? builtJar : jar);
+        node.directory(),
+        node.jar(builtJar));
   }
 }
