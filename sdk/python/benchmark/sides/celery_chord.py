@@ -6,6 +6,7 @@ from load import PAYLOAD, URL
 app = Celery(broker=URL, backend=URL)
 app.conf.update(
     task_acks_late=True,
+    result_backend_thread_safe=True,  # Otherwise, each task's greenlet opens its own connection.
     worker_prefetch_multiplier=64,
     worker_disable_rate_limits=True,
     worker_enable_remote_control=False,
