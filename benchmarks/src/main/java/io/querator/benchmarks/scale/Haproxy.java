@@ -16,11 +16,17 @@ import java.util.stream.Stream;
 ///
 /// @param uri where clients reach it
 record Haproxy(Child process, URI uri) implements AutoCloseable {
+  /// Far more than the load needs. HAProxy stops reusing its connections to the nodes when a fifth
+  /// of its file descriptors are open (`tune.pool-low-fd-ratio`), and it allows for two per client.
+  /// With one limit for all sizes, only large clusters would pay for a connection with each
+  /// request.
+  private static final int CONNECTIONS_PER_NODE = 250;
+
   private static final String CONFIGURATION =
       """
       global
         nbthread 1
-        maxconn 400
+        maxconn %d
       defaults
         mode http
         timeout connect 10s
@@ -52,7 +58,9 @@ record Haproxy(Child process, URI uri) implements AutoCloseable {
       Path program, String balance, List<URI> nodes, Path directory, CleanUp cleanUp)
       throws IOException, InterruptedException {
     int port = ChildNode.freePort();
-    StringBuilder text = new StringBuilder(CONFIGURATION.formatted(port, balance));
+    StringBuilder text =
+        new StringBuilder(
+            CONFIGURATION.formatted(CONNECTIONS_PER_NODE * nodes.size(), port, balance));
     nodes.forEach(
         node -> text.append("  server n%d %s\n".formatted(node.getPort(), node.getAuthority())));
     Path file = Files.writeString(directory.resolve("haproxy.cfg"), text);
