@@ -11,6 +11,8 @@ import java.util.function.BooleanSupplier;
 public final class GatedCatalogue implements Catalogue {
   private final Catalogue catalogue;
   private volatile Runnable beforeReading = () -> {};
+  private volatile Runnable afterReading = () -> {};
+  private volatile Runnable afterVersions = () -> {};
   private volatile Runnable afterCreating = () -> {};
   private volatile Gate gate = (_, change) -> change.getAsBoolean();
 
@@ -32,6 +34,16 @@ public final class GatedCatalogue implements Catalogue {
     beforeReading = happens;
   }
 
+  /// What happens when a queue has been read, before its reader gets it.
+  void afterReading(Runnable happens) {
+    afterReading = happens;
+  }
+
+  /// What happens when the versions of all queues have been read.
+  void afterVersions(Runnable happens) {
+    afterVersions = happens;
+  }
+
   /// What happens when a queue has been written, before its writer hears of that.
   void afterCreating(Runnable happens) {
     afterCreating = happens;
@@ -45,12 +57,16 @@ public final class GatedCatalogue implements Catalogue {
   @Override
   public Optional<QueueRecord> queue(String name) {
     beforeReading.run();
-    return catalogue.queue(name);
+    Optional<QueueRecord> found = catalogue.queue(name);
+    afterReading.run();
+    return found;
   }
 
   @Override
   public Map<String, Long> versions() {
-    return catalogue.versions();
+    Map<String, Long> versions = catalogue.versions();
+    afterVersions.run();
+    return versions;
   }
 
   @Override

@@ -1,9 +1,12 @@
 package io.querator.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.querator.storage.StorageException;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.memory.MemoryCatalogue;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -47,6 +50,37 @@ class LookUpTest {
     assertThat(known).isNotDone();
     goOn.countDown();
     assertThat(known.join()).isTrue();
+  }
+
+  @Test
+  void knowsAChangeThatWasStoredDuringAnEarlierRead() {
+    CompletableFuture<Boolean> read = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    catalogue.afterReading(() -> {
+      read.complete(true);
+      released.join();
+    });
+    QueueRecord first = other.queue(1).record();
+    CompletableFuture<?> earlier = service.node.catchUp();
+    read.join();
+    QueueRecord second = first.with(first.definition());
+    assertThat(shared.replace(second)).isTrue();
+    // A check begins only after the previous one has been evaluated.
+    AtomicInteger checks = new AtomicInteger();
+    catalogue.afterVersions(checks::incrementAndGet);
+
+    CompletableFuture<QueueRecord> known =
+        service.node.catchUp().thenApply(_ -> service.find(first.name()).record());
+    await()
+        .atMost(Duration.ofSeconds(50))
+        .until(() -> {
+          var _ = service.node.catchUp();
+          return checks.get() >= 2;
+        });
+    released.complete(true);
+
+    assertThat(known.join()).isEqualTo(second);
+    earlier.join();
   }
 
   @Test

@@ -27,10 +27,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -79,7 +81,10 @@ public final class CatalogueFollower {
   private boolean checking;
 
   /// The queues that a version check has found outdated, and whose definitions are being read.
-  private final Map<String, CompletableFuture<Followed>> outdated = new HashMap<>();
+  private final Map<String, Reload> outdated = new HashMap<>();
+
+  /// @param version the version that the check has found, or null if the queue was deleted
+  private record Reload(@Nullable Long version, CompletableFuture<Followed> followed) {}
 
   /// The unfinished work, such as opening partitions, that each queue's last change has caused.
   private final Map<String, CompletableFuture<?>> pendingWork = new ConcurrentHashMap<>();
@@ -249,12 +254,12 @@ public final class CatalogueFollower {
     for (ServedQueue queue : List.copyOf(queues.all())) {
       Long version = versions.get(queue.name());
       if (version == null || version != queue.record().version()) {
-        followOutdated(queue.name());
+        followOutdated(queue.name(), version);
       }
     }
     for (String name : versions.keySet()) {
       if (queues.find(name) == null) {
-        followOutdated(name);
+        followOutdated(name, versions.get(name));
       }
     }
   }
@@ -282,19 +287,21 @@ public final class CatalogueFollower {
     });
   }
 
-  /// Reloads a queue unless that is already in progress. A slow read can outlast several checks.
-  private void followOutdated(String name) {
-    if (!outdated.containsKey(name)) {
-      CompletableFuture<Followed> followed = changedElsewhere(name);
-      outdated.put(name, followed);
-      followed.whenComplete((_, _) -> thread.run(() -> outdated.remove(name)));
+  /// Reloads a queue unless that is already in progress for this version. A slow read can outlast
+  /// several checks, but it may miss a version that was stored after it began.
+  private void followOutdated(String name, @Nullable Long version) {
+    Reload running = outdated.get(name);
+    if (running == null || !Objects.equals(running.version(), version)) {
+      Reload reload = new Reload(version, changedElsewhere(name));
+      outdated.put(name, reload);
+      reload.followed().whenComplete((_, _) -> thread.run(() -> outdated.remove(name, reload)));
     }
   }
 
   /// Like [#checkAll], but for calls that name an unknown queue. Many such calls share one check,
   /// so that requests with wrong queue names put almost no load on the database.
   ///
-  /// @return completes when this node knows every queue that existed at the time of the call
+  /// @return completes when this node knows every change that was stored before the call
   public CompletableFuture<?> catchUp() {
     CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
     thread.run(() -> catchUp(List.of(caughtUp)));
@@ -314,7 +321,7 @@ public final class CatalogueFollower {
     // The callback runs on the service thread, right after the check has filled `outdated`.
     checkAll()
         .thenRun(() ->
-            all(List.copyOf(outdated.values()))
+            all(outdated.values().stream().map(Reload::followed).toList())
                 .whenComplete((_, failure) -> {
                   if (failure == null) {
                     asked.forEach(one -> one.complete(true));
