@@ -110,6 +110,10 @@ final class SubscriptionHandlers {
   /// repeated put can then succeed even while a partition is unavailable.
   private void applyEverywhere(
       ServedQueue queue, io.querator.client.message.Subscription request, RequestContext context) {
+    if (!service.catchUp(CATALOGUE_TIMEOUT)) {
+      // This node may not know all partitions.
+      throw Refusals.storageAway(Outcome.UNKNOWN);
+    }
     QueueRecord before = queue.record();
     try {
       owners.changeEach(queue, request, context);

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// @param anchor the key of partition 0 of the queue `to`
 /// @param kinds patterns in which `*` matches any text. An empty list matches all items
 /// @param since null to start in each partition when its owner first applies the subscription
-
 /// @param applied whether every partition is known to have stored a cursor and to use these `kinds`
 public record Subscription(
     long id,
