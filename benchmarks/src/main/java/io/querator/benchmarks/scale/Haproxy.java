@@ -16,10 +16,9 @@ import java.util.stream.Stream;
 ///
 /// @param uri where clients reach it
 record Haproxy(Child process, URI uri) implements AutoCloseable {
-  /// Far more than the load needs. HAProxy stops reusing its connections to the nodes when a fifth
-  /// of its file descriptors are open (`tune.pool-low-fd-ratio`), and it allows for two per client.
-  /// With one limit for all sizes, only large clusters would pay for a connection with each
-  /// request.
+  /// Far more than the load needs. HAProxy reserves two file descriptors per client, and stops
+  /// reusing its connections to the nodes when a fifth of them are open (`tune.pool-low-fd-ratio`).
+  /// With a fixed `maxconn`, only large clusters would pay for a new connection with each request.
   private static final int CONNECTIONS_PER_NODE = 250;
 
   private static final String CONFIGURATION =

@@ -18,7 +18,7 @@ public record ScaleReport(String database, List<Row> rows) {
 
   private static final String HEAD =
       """
-      | Nodes | Calls | Batch | CPU µs | Commits | Thread switches | Forwarded calls | Heartbeats | Other calls | Both per node-second | Cost | Efficiency | Marginal cost |
+      | Nodes | Calls | Batch | CPU µs | Commits | Thread switches | Forwarded calls | Heartbeats | Other calls | Not forwarded, per node and second | Cost | Efficiency | Marginal cost |
       |---:|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|
       """;
 
@@ -26,7 +26,7 @@ public record ScaleReport(String database, List<Row> rows) {
       """
       Values are per item. Pairs are: separate nodes / cluster.
       Forwarded calls, heartbeats and other calls are the calls between the cluster's nodes.
-      Both per node-second is the number of heartbeats and other calls that one node sends in a second.
+      The next column is the number of heartbeats and other calls that one node sends in a second.
       Cost is the cluster's CPU time divided by that of the separate nodes, and efficiency is its inverse.
       Marginal cost is that ratio after subtracting the CPU time that the nodes use when they are idle.
       Calls that were answered with 454 and repeated: %d

@@ -28,7 +28,7 @@ final class Polls {
           .thenComparingLong(PollRequest::lastLogIndex)
           .thenComparing(poll -> poll.candidate().id(), Comparator.reverseOrder());
 
-  /// After being held back, a seed is free to poll for so many timeouts, in which Atomix polls at
+  /// After being held back, a seed is free to poll for this many timeouts, in which Atomix polls at
   /// least once. Otherwise, seeds that cannot win could silence the only one that can.
   private static final int FREE_TIMEOUTS = 3;
 
