@@ -17,7 +17,8 @@ import java.util.function.Function;
 
 /// A history by what the rules ask for. Not changed once it is made.
 final class Evidence {
-  /// So long what waited for a fault to end may still arrive.
+  /// How long a request may still take effect after a fault has ended, or after its client has
+  /// stopped waiting for it.
   private static final long AFTER_NANOS = 2_000_000_000L;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -227,9 +228,10 @@ final class Evidence {
   }
 
   /// How many lease calls may have leased something between two moments without anybody knowing.
+  /// This includes calls that were abandoned shortly before, which may not have reached a node yet.
   long unknownLeases(String queue, long from, long to) {
     return unknownLeases.getOrDefault(queue, List.of()).stream()
-        .filter(lease -> lease.span().end() >= from && lease.span().start() <= to)
+        .filter(lease -> overlaps(lease.span(), from, to))
         .count();
   }
 
@@ -238,7 +240,7 @@ final class Evidence {
   boolean mayHideLeases(Entry.Lease lease) {
     long from = lease.span().start() - queue(lease.queue()).leaseMillis() * NANOS_PER_MILLI;
     long to = lease.span().end();
-    return unknownLeases(lease.queue(), from - AFTER_NANOS, to) > 0
+    return unknownLeases(lease.queue(), from, to) > 0
         || disturbed(from, to)
         || lateNexts.stream()
             .anyMatch(

@@ -46,11 +46,23 @@ class CheckerTest extends WrittenHistory {
   @Test
   void passesAnAttemptThatAnUnknownLeaseMayHaveTaken() {
     produce(0, 1, Result.OK, "a").rest("one", List.of("a"));
-    history.add(
-        new Entry.Lease(span(2, 3), 2, "one", 1, 0, List.of(), Result.UNKNOWN, "0 no answer"));
+    history.add(unknownLease(2, 3));
     lease(1_100, 1_200, item("a", 2, 2));
 
     assertThat(broken()).isEmpty();
+  }
+
+  @Test
+  void passesAnAttemptOfALeaseCallThatWasAbandonedJustBeforeTheProduce() {
+    history.add(unknownLease(0, 1));
+    produce(20, 30, Result.OK, "a").lease(1_100, 1_200, item("a", 2, 2)).rest("one", List.of("a"));
+
+    assertThat(broken()).isEmpty();
+  }
+
+  private static Entry unknownLease(long start, long end) {
+    return new Entry.Lease(
+        span(start, end), 2, "one", 1, 0, List.of(), Result.UNKNOWN, "0 no answer");
   }
 
   // Each rule is broken
@@ -133,6 +145,15 @@ class CheckerTest extends WrittenHistory {
   @Test
   void findsAttemptsThatNobodyHasSeen() {
     produce(0, 1, Result.OK, "a").lease(2, 3, item("a", 1, 2)).rest("one", List.of("a"));
+
+    assertThat(broken()).containsExactly(Rule.ATTEMPTS_ARE_COUNTED);
+  }
+
+  @Test
+  void findsAnAttemptThatOnlyALeaseCallOfLongAgoCouldExplain() {
+    history.add(unknownLease(0, 1));
+    produce(2_100, 2_110, Result.OK, "a").lease(3_200, 3_210, item("a", 2, 2));
+    rest("one", List.of("a"));
 
     assertThat(broken()).containsExactly(Rule.ATTEMPTS_ARE_COUNTED);
   }
