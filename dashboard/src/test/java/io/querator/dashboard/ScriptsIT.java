@@ -29,7 +29,7 @@ class ScriptsIT {
       Files.copy(Path.of(name), folder.resolve(name));
     }
     copy(Path.of("src/main"));
-    assumeTrue(run("npm", "ci", "--ignore-scripts") == 0, () -> "no packages: " + output());
+    assertThat(run("npm", "ci", "--ignore-scripts")).as(this::output).isZero();
 
     int status = run("npm", "run", "check");
 

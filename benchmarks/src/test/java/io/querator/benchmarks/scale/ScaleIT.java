@@ -1,10 +1,9 @@
 package io.querator.benchmarks.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.querator.storage.InstalledPrograms;
 import io.querator.storage.embedded.TestPrograms;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +16,7 @@ final class ScaleIT {
   @ValueSource(booleans = {false, true})
   void comparesAClusterWithSeparateNodesAndLeavesNothing(boolean together, @TempDir Path directory)
       throws Exception {
-    assumeTrue(Files.isExecutable(Path.of("/usr/sbin/haproxy")), "HAProxy is not installed");
+    InstalledPrograms.assume("haproxy");
     TestPrograms.provide();
     ScaleOptions options =
         ScaleTest.options(

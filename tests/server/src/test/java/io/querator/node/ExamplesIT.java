@@ -2,8 +2,8 @@ package io.querator.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.querator.storage.InstalledPrograms;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ final class ExamplesIT {
   @BeforeAll
   static void startNode() throws IOException {
     for (String program : List.of("bash", "curl", "jq")) {
-      assumeTrue(isInstalled(program), program + " is missing");
+      InstalledPrograms.assume(program);
     }
     node = NodeProcess.start(NodeProcess.directoryWithDatabase()).awaitReady();
   }
@@ -171,14 +171,5 @@ final class ExamplesIT {
 
   private static String queues() throws IOException, InterruptedException {
     return node.post("/v1/queues.list", "{}").body();
-  }
-
-  static boolean isInstalled(String program) {
-    for (String folder : System.getenv("PATH").split(":", -1)) {
-      if (Files.isExecutable(Path.of(folder, program))) {
-        return true;
-      }
-    }
-    return false;
   }
 }

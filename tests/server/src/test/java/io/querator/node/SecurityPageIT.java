@@ -1,8 +1,8 @@
 package io.querator.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.querator.storage.InstalledPrograms;
 import io.querator.storage.TestPorts;
 import io.querator.storage.TestPostgres;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class SecurityPageIT {
   void givesThreeNodesWithTlsAndTwoTeams(@TempDir Path home)
       throws IOException, InterruptedException {
     for (String program : List.of("bash", "curl", "jq", "openssl")) {
-      assumeTrue(ExamplesIT.isInstalled(program), program + " is missing");
+      InstalledPrograms.assume(program);
     }
     String page = Files.readString(Path.of("../../docs/operations/security.md"));
     String section =

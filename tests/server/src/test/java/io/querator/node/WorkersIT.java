@@ -2,7 +2,6 @@ package io.querator.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueClearRequest;
@@ -11,6 +10,7 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsListRequest;
+import io.querator.storage.InstalledPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -224,7 +224,7 @@ final class WorkersIT {
 
   private void prepare(String name, Language language) throws IOException {
     for (String program : List.of("curl", "jq", language.program)) {
-      assumeTrue(ExamplesIT.isInstalled(program), program + " is missing");
+      InstalledPrograms.assume(program);
     }
     queue = name + "-" + language;
     folder = Files.createDirectory(directory.resolve(queue));

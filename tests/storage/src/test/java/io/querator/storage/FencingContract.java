@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,9 +41,9 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class FencingContract {
   protected final RandomGenerator random = RandomGenerator.getDefault();
-  protected CutProxy proxy;
-  protected PartitionStore older;
-  protected PartitionStore newer;
+  @AutoClose protected CutProxy proxy;
+  @AutoClose protected PartitionStore older;
+  @AutoClose protected PartitionStore newer;
   protected PartitionKey key;
   protected Opened old;
 
@@ -61,13 +61,6 @@ public abstract class FencingContract {
     proxy = CutProxy.before(url());
     older = open(proxy.through(url()));
     newer = open(url());
-  }
-
-  @AfterAll
-  void stop() throws IOException {
-    older.close();
-    newer.close();
-    proxy.close();
   }
 
   @BeforeEach

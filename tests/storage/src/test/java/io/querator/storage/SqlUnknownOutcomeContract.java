@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// [UnknownOutcomeContract] of stores on SQL databases, with a session that holds rows.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
-  protected CutProxy proxy;
-  protected PartitionStore store;
+  @AutoClose protected CutProxy proxy;
+  @AutoClose protected PartitionStore store;
 
   /// The URL of a fresh database, the same during a test, whose traffic a proxy can read.
   protected abstract String url();
@@ -65,12 +65,6 @@ public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
   void start() throws IOException {
     proxy = CutProxy.before(url());
     store = open(proxy.through(url()));
-  }
-
-  @AfterAll
-  void stop() throws IOException {
-    store.close();
-    proxy.close();
   }
 
   @Test

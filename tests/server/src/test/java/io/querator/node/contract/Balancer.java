@@ -2,6 +2,7 @@ package io.querator.node.contract;
 
 import static org.awaitility.Awaitility.await;
 
+import io.querator.storage.InstalledPrograms;
 import io.querator.storage.TestDirectories;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -145,12 +145,7 @@ final class Balancer implements AutoCloseable {
   }
 
   private static Optional<String> program(String name) {
-    String folders = System.getenv("PATH") + ":/usr/sbin:/usr/local/sbin";
-    return Arrays.stream(folders.split(":"))
-        .map(folder -> Path.of(folder, name))
-        .filter(Files::isExecutable)
-        .map(Path::toString)
-        .findFirst();
+    return InstalledPrograms.find(name).map(Path::toString);
   }
 
   URI uri() {

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.microsoft.playwright.BrowserType.LaunchOptions;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
-import java.io.File;
-import java.nio.file.Files;
+import io.querator.storage.InstalledPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,14 +56,8 @@ final class Browser implements AutoCloseable {
   /// Empty if there is no Chromium.
   static Optional<Path> program() {
     return Stream.of("chromium", "chromium-browser", "google-chrome")
-        .flatMap(Browser::programs)
+        .flatMap(name -> InstalledPrograms.find(name).stream())
         .findFirst();
-  }
-
-  private static Stream<Path> programs(String name) {
-    return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-        .map(folder -> Path.of(folder, name))
-        .filter(Files::isExecutable);
   }
 
   /// A tab that shares nothing with others, for the caller to close.

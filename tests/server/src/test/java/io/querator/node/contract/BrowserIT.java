@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,7 +47,7 @@ class BrowserIT {
   private static final String SQS_IMAGE =
       "src => new Promise(onerror => Object.assign(new Image(), {onerror, src})).then(() => 0)";
 
-  private static @Nullable Browser browser;
+  @AutoClose private static @Nullable Browser browser;
 
   @AutoClose private final Page tab;
   private final TestServer server;
@@ -61,13 +60,6 @@ class BrowserIT {
   @BeforeAll
   static void startBrowser() {
     browser = Browser.start();
-  }
-
-  @AfterAll
-  static void closeBrowser() {
-    if (browser != null) {
-      browser.close();
-    }
   }
 
   private int info(String queue) {

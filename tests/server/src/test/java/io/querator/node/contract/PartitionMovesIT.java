@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -44,7 +44,7 @@ final class PartitionMovesIT {
   private static final List<String> STORAGES =
       List.of("default", "storage-1", "storage-2", "storage-3");
 
-  private TestServer server;
+  @AutoClose private TestServer server;
 
   @BeforeAll
   void start() {
@@ -60,11 +60,6 @@ final class PartitionMovesIT {
 
   private static List<String> storage(int index, TestMysql.Database database) {
     return TestServer.storage(index, database.url(), database.user(), database.password());
-  }
-
-  @AfterAll
-  void stop() {
-    server.close();
   }
 
   private void move(TestQueue queue, int partition, String storage) {

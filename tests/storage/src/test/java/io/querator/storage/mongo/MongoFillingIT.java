@@ -32,7 +32,7 @@ import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ final class MongoFillingIT {
 
   private final Random random = new Random();
   private MongoSettings settings;
-  private MongoPartitionStore store;
+  @AutoClose private MongoPartitionStore store;
   private PartitionKey key;
   private Documents raw;
   private long version;
@@ -57,11 +57,6 @@ final class MongoFillingIT {
   void start() {
     settings = TestMongo.settings();
     store = MongoPartitionStore.open(settings, null);
-  }
-
-  @AfterAll
-  void stop() {
-    store.close();
   }
 
   @BeforeEach

@@ -54,7 +54,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonDocument;
 import org.bson.conversions.Bson;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,7 @@ final class MongoLogIT {
 
   private final Random random = new Random();
   private MongoSettings settings;
-  private MongoPartitionStore store;
+  @AutoClose private MongoPartitionStore store;
   private PartitionKey key;
   private Opened opened;
   private Documents raw;
@@ -83,11 +83,6 @@ final class MongoLogIT {
   void start() {
     settings = TestMongo.settings();
     store = MongoPartitionStore.open(settings, null);
-  }
-
-  @AfterAll
-  void stop() {
-    store.close();
   }
 
   @BeforeEach

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.querator.storage.StorageException;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -25,7 +26,7 @@ final class MongoRaceIT {
   private static final int PATIENCE = 3_000;
 
   private final Logger log = (Logger) LoggerFactory.getLogger(getClass().getPackageName());
-  private Race race;
+  @AutoClose private Race race;
 
   /// Thousands of faults are told otherwise.
   @BeforeEach
@@ -35,9 +36,8 @@ final class MongoRaceIT {
   }
 
   @AfterEach
-  void disconnect() {
+  void restoreLogLevel() {
     log.setLevel(null);
-    race.close();
   }
 
   private static long firstSeed() {

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.bson.Document;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A server that asks for a password: the rights that the page for operators names are enough.
 @OnServer
 final class MongoRightsIT {
-  private static TestMongoServer server;
+  @AutoClose private static TestMongoServer server;
 
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
@@ -60,11 +60,6 @@ final class MongoRightsIT {
         """
         {createUser: 'simple', pwd: 'a/b?c', roles: [{role: 'readWrite', db: 'querator'}]}\
         """);
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
   }
 
   private static void run(String url, String... commands) {

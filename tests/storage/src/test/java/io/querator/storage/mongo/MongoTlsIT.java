@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A server that speaks TLS only, reached by URLs as users write them.
 @OnServer
 final class MongoTlsIT {
-  private static TestMongoServer server;
+  @AutoClose private static TestMongoServer server;
   private static Path trusted;
   private static Path untrusted;
 
@@ -44,11 +44,6 @@ final class MongoTlsIT {
         .atMost(Duration.ofMinutes(1))
         .ignoreException(StorageException.Unavailable.class)
         .untilAsserted(() -> open("sslmode=require"));
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
   }
 
   private static void open(String options) {

@@ -41,7 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -59,20 +59,14 @@ final class MongoUnknownOutcomeIT extends UnknownOutcomeContract {
   private static final String TURN = "takeover";
 
   private MongoSettings settings;
-  private CutProxy proxy;
-  private MongoPartitionStore store;
+  @AutoClose private CutProxy proxy;
+  @AutoClose private MongoPartitionStore store;
 
   @BeforeAll
   void start() throws IOException {
     settings = TestMongo.settings(TestMongo.url(), COMMIT_TIMEOUT);
     proxy = TestMongo.proxy();
     store = MongoPartitionStore.open(TestMongo.through(proxy, settings), null);
-  }
-
-  @AfterAll
-  void stop() throws IOException {
-    store.close();
-    proxy.close();
   }
 
   @Override

@@ -14,7 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MysqlAccessLogSuite extends AccessLogContract {
   private final Kind kind;
-  private MysqlPartitionStore store;
+  @AutoClose private MysqlPartitionStore store;
 
   MysqlAccessLogSuite(Kind kind) {
     this.kind = kind;
@@ -32,11 +32,6 @@ abstract class MysqlAccessLogSuite extends AccessLogContract {
   @BeforeAll
   void open() {
     store = MysqlPartitionStore.open(MysqlStores.settings(TestMysql.database(kind)), null);
-  }
-
-  @AfterAll
-  void close() {
-    store.close();
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.querator.storage.CatalogueContract;
 import io.querator.storage.TestMysql;
 import io.querator.storage.TestMysql.Kind;
 import io.querator.storage.catalog.Catalogue;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MysqlCatalogueSuite extends CatalogueContract {
   private final Kind kind;
-  private MysqlPartitionStore store;
+  @AutoClose private MysqlPartitionStore store;
 
   MysqlCatalogueSuite(Kind kind) {
     this.kind = kind;
@@ -21,11 +21,6 @@ abstract class MysqlCatalogueSuite extends CatalogueContract {
   @BeforeAll
   void open() {
     store = MysqlPartitionStore.open(MysqlStores.settings(TestMysql.database(kind)), null);
-  }
-
-  @AfterAll
-  void close() {
-    store.close();
   }
 
   @Override

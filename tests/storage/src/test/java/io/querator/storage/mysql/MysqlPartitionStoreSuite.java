@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -38,8 +38,8 @@ import org.junit.jupiter.api.TestInstance;
 abstract class MysqlPartitionStoreSuite extends PartitionStoreContract {
   private final Kind kind;
   private TestMysql.Database database;
-  private MysqlPartitionStore store;
-  private MysqlPartitionStore another;
+  @AutoClose private MysqlPartitionStore store;
+  @AutoClose private MysqlPartitionStore another;
 
   MysqlPartitionStoreSuite(Kind kind) {
     this.kind = kind;
@@ -50,12 +50,6 @@ abstract class MysqlPartitionStoreSuite extends PartitionStoreContract {
     database = TestMysql.database(kind);
     store = MysqlPartitionStore.open(MysqlStores.settings(database), null);
     another = MysqlPartitionStore.open(MysqlStores.settings(database), null);
-  }
-
-  @AfterAll
-  void close() {
-    store.close();
-    another.close();
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MysqlTlsSuite {
   private final Kind kind;
-  private TestMysqlServer server;
+  @AutoClose private TestMysqlServer server;
   private TestMysql.Database database;
   private Path trusted;
   private Path untrusted;
@@ -46,11 +46,6 @@ abstract class MysqlTlsSuite {
             "--ssl-cert=" + trusted,
             "--ssl-key=" + identity.key());
     database = server.createDatabase();
-  }
-
-  @AfterAll
-  void stop() {
-    server.close();
   }
 
   @Test

@@ -9,21 +9,16 @@ import io.querator.storage.TestPostgres;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("who is ended must not come back sooner than the one who ends it goes on")
 final class PgBouncerFencingIT extends FencingContract {
   private final TestPostgres.Database database = TestPostgres.database();
-  private final TestPgBouncer pooler;
+  @AutoClose private final TestPgBouncer pooler;
 
   PgBouncerFencingIT() throws IOException {
     pooler = new TestPgBouncer(database, Mode.TRANSACTION);
-  }
-
-  @AfterAll
-  void close() {
-    pooler.close();
   }
 
   @Override

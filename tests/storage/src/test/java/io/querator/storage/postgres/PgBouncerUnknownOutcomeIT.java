@@ -8,20 +8,15 @@ import io.querator.storage.TestPgBouncer.Mode;
 import io.querator.storage.TestPostgres;
 import java.io.IOException;
 import java.sql.SQLException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 
 /// The same where every turn may reach another session, or wait for one.
 final class PgBouncerUnknownOutcomeIT extends SqlUnknownOutcomeContract {
   private final TestPostgres.Database database = TestPostgres.database();
-  private final TestPgBouncer pooler;
+  @AutoClose private final TestPgBouncer pooler;
 
   PgBouncerUnknownOutcomeIT() throws IOException {
     pooler = new TestPgBouncer(database, Mode.TRANSACTION);
-  }
-
-  @AfterAll
-  void close() {
-    pooler.close();
   }
 
   @Override
