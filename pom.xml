@@ -39,7 +39,13 @@
   <properties>
     <!-- Most of them wait for processes, elections and leases most of the time. -->
     <integration-test.processes>3</integration-test.processes>
-    <excludedGroups>long</excludedGroups>
+    <!-- Which tests run, by their JUnit tags. CONTRIBUTING.md describes the tags, and the profiles that change these two. -->
+    <integration-test.tags>basic</integration-test.tags>
+    <excludedGroups>long,measurement,packages</excludedGroups>
+    <!-- Which random histories the model tests run; see Seeds.histories. -->
+    <querator.seeds>first</querator.seeds>
+    <!-- Tests cause faults on purpose, so what they log goes to target/*-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <java.version>25</java.version>
@@ -101,7 +107,7 @@
     <wire.version>5.4.0</wire.version>
     <xz.version>1.13</xz.version>
 
-    <test.jvm.arguments>-Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED</test.jvm.arguments>
+    <test.jvm.arguments>-Xmx2g -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED</test.jvm.arguments>
     <!-- Most tests start much and repeat little: the optimizing compiler would take as much of the processors as all else.
          Without that compiler a JVM has 48 MB for compiled code, which it would have to clear again and again. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC</test.jvm.compiler>
@@ -569,7 +575,11 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <argLine>${test.jvm.arguments} ${test.jvm.compiler}</argLine>
+            <argLine>${test.jvm.arguments} ${test.jvm.compiler} -Dquerator.seeds=${querator.seeds}</argLine>
+            <!-- Prints only each module's failures and totals, instead of two lines for each class. -->
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
           </configuration>
         </plugin>
         <plugin>
@@ -578,6 +588,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${integration-test.processes}</forkCount>
+            <groups>${integration-test.tags}</groups>
             <argLine>${test.jvm.arguments} ${test.jvm.compiler}</argLine>
           </configuration>
           <executions>
@@ -614,6 +625,7 @@
           </execution>
         </executions>
       </plugin>
+      <!-- It is not marked as thread-safe. .mvn/jvm.config turns off the warning that Maven would print for each module. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -690,6 +702,7 @@
                   <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                   <!-- A compiler that runs for seconds spends more on being optimized than it gains. -->
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -735,11 +748,50 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Also the tests that run benchmarks, or measure while databases are away. -->
+    <!-- The integration tests and random histories that mvn verify leaves out, except for the long tests. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <integration-test.tags>!basic</integration-test.tags>
+        <querator.seeds>rest</querator.seeds>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/*ModelTest.java</include>
+                <include>**/*SimulationTest.java</include>
+              </includes>
+              <groups>histories</groups>
+              <reportNameSuffix>extended</reportNameSuffix>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- A class that is named with -Dit.test runs whether it is basic or extended, and prints its output. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <integration-test.tags>any() | none()</integration-test.tags>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
+    </profile>
+    <!-- All tests that need no Docker, including the slow ones and the measurements. -->
     <profile>
       <id>long</id>
       <properties>
-        <excludedGroups>nothing</excludedGroups>
+        <integration-test.tags>any() | none()</integration-test.tags>
+        <excludedGroups>packages</excludedGroups>
+        <querator.seeds>all</querator.seeds>
       </properties>
     </profile>
     <!-- google-java-format needs Maven itself to run on JDK 21 or newer. -->

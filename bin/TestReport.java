@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -16,8 +17,10 @@ import org.xml.sax.SAXException;
 
 /// Prints the slowest test classes, and then every failed test, from Maven's XML reports.
 ///
-/// Run it in the project's directory as `java bin/TestReport.java SINCE SLOWEST`. It reads the
-/// reports that were written since the Unix time SINCE, and lists SLOWEST classes.
+/// Run it in the project's directory as `java bin/TestReport.java SINCE SLOWEST [SKIPS]`. It reads
+/// the reports that were written since the Unix time SINCE, and lists SLOWEST classes. With SKIPS,
+/// a skipped test counts as failed unless that file lists it. The exit status is 1 if a test
+/// failed.
 final class TestReport {
   /// A CI system keeps only the end of the output, so all failures share this many lines.
   private static final int FAILURE_LINES = 50;
@@ -31,12 +34,18 @@ final class TestReport {
 
   private final List<TestClass> classes = new ArrayList<>();
   private final List<Failure> failures = new ArrayList<>();
+  private final Predicate<String> maySkip;
   private int tests;
   private int skipped;
 
+  private TestReport(Predicate<String> maySkip) {
+    this.maySkip = maySkip;
+  }
+
   public static void main(String[] arguments) throws IOException, ParserConfigurationException {
     Instant since = Instant.ofEpochSecond(Long.parseLong(arguments[0]));
-    TestReport report = new TestReport();
+    TestReport report =
+        new TestReport(arguments.length > 2 ? listed(Path.of(arguments[2]))::contains : _ -> true);
     try (Stream<Path> files =
         Files.find(
             Path.of(""),
@@ -50,6 +59,15 @@ final class TestReport {
     }
     report.printSlowest(Integer.parseInt(arguments[1]));
     report.printFailures();
+    System.exit(report.failures.isEmpty() ? 0 : 1);
+  }
+
+  /// Returns the names on the lines that also give a reason.
+  private static List<String> listed(Path skips) throws IOException {
+    return Files.readAllLines(skips).stream()
+        .filter(line -> line.matches("\\w+(#\\w+)?: \\S.*"))
+        .map(line -> line.substring(0, line.indexOf(':')))
+        .toList();
   }
 
   private void read(Path file) throws IOException, ParserConfigurationException {
@@ -70,13 +88,25 @@ final class TestReport {
         new TestClass(name, module, Double.parseDouble(suite.getAttribute("time").replace(",", ""))));
     for (Element test : children(suite, "testcase")) {
       tests++;
-      skipped += children(test, "skipped").size();
       // The name is empty if the class failed outside its tests, such as in @BeforeAll.
       String method = test.getAttribute("name");
       String title = module + " " + name + (method.isEmpty() ? "" : "#" + method);
       Stream.concat(children(test, "failure").stream(), children(test, "error").stream())
           .forEach(failure -> failures.add(new Failure(title, describe(failure))));
+      for (Element skip : children(test, "skipped")) {
+        skipped++;
+        if (!maySkip.test(bare(name)) && !maySkip.test(bare(name) + "#" + bare(method))) {
+          String reason = (skip.getAttribute("message") + "\n" + skip.getTextContent()).strip();
+          failures.add(
+              new Failure(title, List.of("must not be skipped: " + reason.split("\n", 2)[0])));
+        }
+      }
     }
+  }
+
+  /// Removes parameters and the report's suffix from the name of a class or method.
+  private static String bare(String name) {
+    return name.split("\\W", 2)[0];
   }
 
   private static List<String> describe(Element failure) {

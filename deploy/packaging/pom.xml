@@ -13,7 +13,6 @@
   <name>Querator :: packaging</name>
 
   <properties>
-    <excludedGroups>long,packages</excludedGroups>
     <integration-test.processes>1</integration-test.processes>
   </properties>
 
@@ -53,9 +52,6 @@
   <profiles>
     <profile>
       <id>long</id>
-      <properties>
-        <excludedGroups>packages</excludedGroups>
-      </properties>
       <dependencies>
         <dependency>
           <groupId>org.kill-bill.testing</groupId>
@@ -68,7 +64,7 @@
     <profile>
       <id>packages</id>
       <properties>
-        <excludedGroups>long</excludedGroups>
+        <excludedGroups>long,measurement</excludedGroups>
       </properties>
     </profile>
   </profiles>

@@ -94,7 +94,7 @@
             </goals>
             <configuration>
               <forkCount>1</forkCount>
-              <groups>timed</groups>
+              <groups>timed &amp; (${integration-test.tags})</groups>
             </configuration>
           </execution>
         </executions>

@@ -2,6 +2,7 @@ package io.querator.cluster;
 
 import io.querator.storage.Seeds;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of a whole cluster. `-Dseed=N` repeats one, `-Dquerator.simulations=100000`
@@ -12,8 +13,9 @@ class OwnershipSimulationTest {
   private static final int STEPS_MAX = 150;
 
   @Test
+  @Tag("histories")
   void keepsItsPromisesWhateverHappens() {
-    Seeds.run(Integer.getInteger("querator.simulations", HISTORIES), OwnershipSimulationTest::run);
+    Seeds.histories("querator.simulations", HISTORIES, OwnershipSimulationTest::run);
   }
 
   private static void run(long seed) {

@@ -9,6 +9,7 @@ import io.querator.storage.Seeds;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,31 +36,31 @@ final class ModelTest {
   }
 
   @Test
+  @Tag("histories")
   void holdsTheInvariantsInRandomHistories() {
-    Seeds.run(
-        Integer.getInteger("querator.histories", HISTORIES),
+    Seeds.histories(
+        "querator.histories",
+        HISTORIES,
         seed -> new History(seed, seed % 2 == 0 ? 0 : Math.floorMod(seed, 300)).run(STEPS));
   }
 
   @Test
+  @Tag("histories")
   void holdsTheRulesOfFlowControlInRandomHistories() {
-    Seeds.run(
-        Integer.getInteger("querator.flow.histories", 100),
-        seed -> new FlowHistory(seed).run(STEPS));
+    Seeds.histories("querator.flow.histories", 100, seed -> new FlowHistory(seed).run(STEPS));
   }
 
   @Test
+  @Tag("histories")
   void deduplicatesByUniqueKeysInRandomHistories() {
-    Seeds.run(
-        Integer.getInteger("querator.flow.histories", 50),
-        seed -> new FlowHistory(seed, true).run(STEPS));
+    Seeds.histories("querator.flow.histories", 50, seed -> new FlowHistory(seed, true).run(STEPS));
   }
 
   @Test
+  @Tag("histories")
   void holdsTheRulesOfExactLeasesInRandomHistories() {
-    Seeds.run(
-        Integer.getInteger("querator.exact.histories", 100),
-        seed -> new ExactLeaseHistory(seed).run(STEPS));
+    Seeds.histories(
+        "querator.exact.histories", 100, seed -> new ExactLeaseHistory(seed).run(STEPS));
   }
 
   @Test
@@ -78,9 +79,11 @@ final class ModelTest {
   }
 
   @Test
+  @Tag("histories")
   void exceedsNoLimitOverSeveralPartitions() {
-    Seeds.run(
-        Integer.getInteger("querator.limit.histories", 200),
+    Seeds.histories(
+        "querator.limit.histories",
+        200,
         seed -> new LimitHistory(seed, LimitHistory.Defect.NONE).run(STEPS));
   }
 

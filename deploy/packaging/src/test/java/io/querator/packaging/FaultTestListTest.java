@@ -7,49 +7,71 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/// Maven ignores a test name that matches nothing, so a renamed test would silently drop out of
-/// `.ci/fault-tests.txt`.
+/// Compares `.ci/fault-tests.txt` with the sources. CI would never run a long test that is missing
+/// there, and Maven ignores a name that matches no test.
 final class FaultTestListTest {
-  private static final List<String> MODULES =
-      List.of("tests/storage", "tests/server", "chaos-tests");
+  private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
+  private static final Pattern LONG = Pattern.compile("@Tag\\(\"long\"\\)");
 
-  static Stream<String> entries() throws IOException {
-    return Files.readAllLines(Shell.ROOT.resolve(".ci/fault-tests.txt")).stream()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-        .flatMap(line -> Stream.of(line.split(",", -1)));
-  }
+  private record TestClass(String name, String source) {
+    boolean isAbstract() {
+      return source.contains("abstract class " + name + " ");
+    }
 
-  @ParameterizedTest
-  @MethodSource("entries")
-  void namesTestsThatExist(String entry) throws IOException {
-    List<String> names = List.of(entry.split("[#+]", -1));
+    boolean hasLongTests(List<TestClass> all) {
+      return LONG.matcher(source).find()
+          || superclass()
+              .flatMap(parent -> all.stream().filter(other -> other.name.equals(parent)))
+              .anyMatch(parent -> parent.hasLongTests(all));
+    }
 
-    String source = sourceWithSuperclass(names.getFirst());
-
-    assertThat(source).as(entry).contains("@Tag(\"long\")");
-    for (String method : names.subList(1, names.size())) {
-      assertThat(source.contains("void " + method + "(")).as(method).isTrue();
+    private Stream<String> superclass() {
+      return Pattern.compile("class " + name + "\\s+extends (\\w+)")
+          .matcher(source)
+          .results()
+          .map(match -> match.group(1));
     }
   }
 
-  /// The text of all test classes with this simple name, and of their superclasses.
-  private static String sourceWithSuperclass(String name) throws IOException {
-    List<String> sources = new ArrayList<>();
-    for (String module : MODULES) {
-      try (Stream<Path> files = Files.walk(Shell.ROOT.resolve(module).resolve("src/test/java"))) {
-        for (Path file : files.filter(path -> path.endsWith(name + ".java")).toList()) {
-          String source = Files.readString(file);
-          Matcher parent = Pattern.compile("class " + name + " extends (\\w+)").matcher(source);
-          sources.add(parent.find() ? source + sourceWithSuperclass(parent.group(1)) : source);
+  @Test
+  void everyClassWithLongTestsIsInExactlyOneShare() throws IOException {
+    List<TestClass> all = testClasses();
+
+    List<String> withLongTests =
+        all.stream()
+            .filter(one -> !one.isAbstract() && one.hasLongTests(all))
+            .map(TestClass::name)
+            .distinct()
+            .toList();
+
+    assertThat(listed())
+        .as("the classes in .ci/fault-tests.txt")
+        .containsExactlyInAnyOrderElementsOf(withLongTests);
+  }
+
+  private static List<String> listed() throws IOException {
+    return Files.readAllLines(Shell.ROOT.resolve(".ci/fault-tests.txt")).stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .flatMap(line -> Stream.of(line.split(",", -1)))
+        .toList();
+  }
+
+  private static List<TestClass> testClasses() throws IOException {
+    List<TestClass> classes = new ArrayList<>();
+    String pom = Files.readString(Shell.ROOT.resolve("pom.xml"));
+    for (MatchResult module : MODULE.matcher(pom).results().toList()) {
+      try (Stream<Path> files = Files.walk(Shell.ROOT.resolve(module.group(1), "src/test/java"))) {
+        for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+          String name = file.getFileName().toString().replace(".java", "");
+          classes.add(new TestClass(name, Files.readString(file)));
         }
       }
     }
-    return String.join("\n", sources);
+    return classes;
   }
 }

@@ -9,6 +9,7 @@ import io.querator.storage.Seeds;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,9 +33,11 @@ final class TransferModelTest {
   }
 
   @Test
+  @Tag("histories")
   void deliversEveryItemOnceAndInOrder() {
-    Seeds.run(
-        Integer.getInteger("querator.transfer.histories", 50),
+    Seeds.histories(
+        "querator.transfer.histories",
+        50,
         seed -> new TransferHistory(seed, TransferHistory.Defect.NONE).run(STEPS));
   }
 

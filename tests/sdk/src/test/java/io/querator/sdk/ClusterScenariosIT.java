@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -70,15 +70,12 @@ final class ClusterScenariosIT {
 
   /// With every fifth node the workers are killed, too. Some jobs take longer than their lease.
   @TestFactory
-  @EnabledIfSystemProperty(
-      named = KILLS,
-      matches = "\\d+",
-      disabledReason = "takes long: -D" + KILLS + "=30")
+  @Tag("long")
   Stream<DynamicTest> losesNothingWhileNodesAreKilled() throws Exception {
     begin(Duration.ofSeconds(25));
     Instant began = Instant.now();
 
-    for (int kill = 1; kill <= Integer.getInteger(KILLS); kill++) {
+    for (int kill = 1; kill <= Integer.getInteger(KILLS, 5); kill++) {
       String node = Nodes.NAMES.get(kill % Nodes.NAMES.size());
       cluster.kill(node);
       awaitPartitions(partition -> !partition.getNode().equals(node));

@@ -13,6 +13,7 @@ import io.querator.client.message.StorageItem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Complete and retry.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class CompleteRetryIT {
   private final TestServer server;
 

@@ -11,11 +11,13 @@ import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueuePauseRequest;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The `lease_timeout` and `no_wait` of a lease, the `exact` of an extend, and `follow`.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 final class ExactLeasesIT {
   private final TestServer server;
   private final ApiClient api;

@@ -20,11 +20,13 @@ import io.querator.client.message.QueueTenant;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Why nothing is delivered, from a queue that is brought into each state.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class ExplainIT {
   private final TestServer server;
 

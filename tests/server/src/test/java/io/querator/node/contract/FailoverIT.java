@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /// partitions in time, nothing acknowledged is lost and nothing completed comes back; and operators
 /// see it.
 @Tag("timed")
+@Tag("basic")
 class FailoverIT {
   private static final int PARTITIONS = 6;
   private static final int PAIRS = 3;

@@ -15,11 +15,13 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Items with tenants and groups, through the calls that bring and show them.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class GroupsIT {
   private final TestServer server;
 

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Health and metrics.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class HealthIT {
   private final TestServer server;
 

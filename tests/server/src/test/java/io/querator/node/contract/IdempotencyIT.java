@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Produce with an idempotency key: a repeat adds nothing.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class IdempotencyIT {
   private final TestServer server;
   private final ApiClient api;

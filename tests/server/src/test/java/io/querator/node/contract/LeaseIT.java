@@ -35,11 +35,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Produce, lease, the order of items, and how calls wait.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class LeaseIT {
   private final TestServer server;
   private final ApiClient api;

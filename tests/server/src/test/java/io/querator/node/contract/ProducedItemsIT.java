@@ -8,6 +8,7 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.Reply;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the answer of a produce says of its items, to those who ask for it.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class ProducedItemsIT {
   private final TestServer server;
 

@@ -8,6 +8,7 @@ import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.QueuesInfoRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The limits and tenants of a queue, on one node.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class QueueFlowIT {
   private final TestServer server;
 

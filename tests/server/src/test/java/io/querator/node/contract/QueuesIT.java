@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Create, update, delete, list and info.
 @ExtendWith(SharedServer.class)
+@Tag("basic")
 class QueuesIT {
   private final TestServer server;
   private final ApiClient api;

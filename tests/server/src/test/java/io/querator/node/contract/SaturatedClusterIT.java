@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// The clients pause only while new JVMs boot, which saturates the processors by itself and would
 /// otherwise take most of the run. The nodes warm up, join and get partitions under full load.
-@Tag("long")
+@Tag("measurement")
 @Tag("timed")
 class SaturatedClusterIT {
   private static final int KILLS = Integer.getInteger("querator.kills", 20);

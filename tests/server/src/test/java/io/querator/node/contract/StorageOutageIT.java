@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// One queue on several databases of several kinds, of which one hangs or dies under load: the
 /// partitions of the others go on at no less than [#LEAST] of their own rate.
@@ -62,9 +61,7 @@ class StorageOutageIT {
     }
   }
 
-  /// Takes two minutes, which `verify` has not: by `-Dquerator.outages=all`.
   @Test
-  @EnabledIfSystemProperty(named = "querator.outages", matches = "all")
   void theOthersAreServedWithoutTheFirstAndItsCatalogue() {
     try (TestPostgresServer postgres = TestPostgres.ownServer()) {
       List<String> flags = new ArrayList<>(storage(0, postgres.database()));

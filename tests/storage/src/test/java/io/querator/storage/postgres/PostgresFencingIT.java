@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("who is ended must not come back sooner than the one who ends it goes on")
+@Tag("basic")
 final class PostgresFencingIT extends FencingContract {
   private final TestPostgres.Database database = TestPostgres.database();
 

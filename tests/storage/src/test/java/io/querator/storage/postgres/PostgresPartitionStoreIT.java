@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("basic")
 final class PostgresPartitionStoreIT extends PartitionStoreContract {
   private final TestPostgres.Database database = TestPostgres.database();
   private PostgresPartitionStore store;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs the spawners as process 1 of a new PID namespace, as in a container.
-final class OrphansTest {
+final class OrphansIT {
   private static final String UNSHARE = "unshare --map-root-user --pid --fork --mount-proc";
 
   @Test
@@ -34,7 +34,7 @@ final class OrphansTest {
                 "-XX:-UsePerfData",
                 "-cp",
                 System.getProperty("java.class.path"),
-                OrphansTest.class.getName())
+                OrphansIT.class.getName())
             .redirectErrorStream(true)
             .start();
     try {

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class NamespaceTest {
+final class NamespaceIT {
   private static final int LOST_MILLIS = 200;
   private static final int PATIENCE_MILLIS = 30_000;
 

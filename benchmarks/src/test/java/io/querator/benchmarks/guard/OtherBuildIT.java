@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// In a checkout whose launcher makes a jar that tells the commit.
-final class OtherBuildTest {
+final class OtherBuildIT {
   private static final String LAUNCHER =
       "#!/bin/sh\ncd \"$(dirname \"$0\")\"\nmkdir -p node/target\necho %s >node/target/querator.jar\n";
 

@@ -1,0 +1,58 @@
+package io.querator.packaging;
+
+import io.querator.storage.TestPorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs the printed benchmarks and chaos runs, each page in a fresh clone. Together they take more
+/// than an hour.
+@Tag("measurement")
+final class MeasurementPagesIT {
+  private static final String TRACING = "docs/guides/tracing.md";
+
+  @TempDir private Path directory;
+
+  static List<String> pages() throws IOException {
+    return Claim.pages(MeasurementPagesIT.class).stream()
+        .filter(page -> !page.equals(TRACING))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("pages")
+  void theCommandsSucceed(String page) throws IOException {
+    try (Walkthrough reader = new Walkthrough(MeasurementPagesIT.class, page, directory)) {
+      Shell shell = reader.shell();
+      shell.assumeInstalled("micromamba");
+      if (page.endsWith("performance.md")) {
+        shell.assumeInstalled("rabbitmq-server", "redis-server");
+      }
+      String mongod = System.getenv().getOrDefault("QUERATOR_TEST_MONGOD", "");
+      if (page.endsWith("mongodb.md")) {
+        shell.assumeInstalled(mongod.isEmpty() ? "mongod" : mongod);
+        shell.run("export QUERATOR_TEST_MONGOD='" + mongod + "'");
+      }
+      reader.enterClone().replace("~/.cache/", directory + "/").replace("/opt/", directory + "/");
+      reader.typeRest();
+    }
+  }
+
+  @Test
+  void measuresTheCostOfTracing() throws IOException {
+    try (Walkthrough reader = new Walkthrough(MeasurementPagesIT.class, TRACING, directory)) {
+      reader.startNode("./querator --traces-endpoint=http://localhost:" + TestPorts.reserve());
+      reader
+          .shell()
+          .run(
+              "NODE_PID=" + reader.nodePid(),
+              "DATABASE_PID=$(head -n 1 data/postgres/cluster/postmaster.pid)");
+      reader.enterClone().typeRest();
+    }
+  }
+}
