@@ -90,7 +90,7 @@ final class InstalledIT {
         "sh",
         "-ec",
         """
-        cd ..
+        cd ../..
         mkdir "$COPY/checkout"
         tar cf - .mvn pom.xml */pom.xml tests/*/pom.xml deploy/*/pom.xml client/src/main | tar xf - -C "$COPY/checkout"
         cp -R examples/spring-boot "$COPY/signup"
