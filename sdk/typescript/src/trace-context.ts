@@ -4,6 +4,7 @@ import type { SpanContext } from "@opentelemetry/api";
 /** The context of a span as headers. */
 export type Carrier = Readonly<Record<string, string>>;
 
+/** @internal The declarations must not import OpenTelemetry, which users need not install. */
 export function writeContext({ traceId, spanId, traceFlags, traceState }: SpanContext): Carrier {
   const tracestate = traceState?.serialize();
   return {
@@ -12,6 +13,7 @@ export function writeContext({ traceId, spanId, traceFlags, traceState }: SpanCo
   };
 }
 
+/** @internal */
 export function readContext(traceparent = ""): SpanContext | undefined {
   const [, traceId, spanId, flags] = /^00-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})$/.exec(traceparent) ?? [];
   return traceId && spanId && flags ? { traceId, spanId, traceFlags: parseInt(flags, 16), isRemote: true } : undefined;
