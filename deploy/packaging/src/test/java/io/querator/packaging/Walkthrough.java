@@ -155,10 +155,10 @@ final class Walkthrough implements AutoCloseable {
   void typeNext() {
     String output = replaced(remaining.getFirst().output());
     String command = take();
-    if (command.contains("curl ")) {
-      // Unless the page shows the response, an error response must make curl fail.
-      shell.run(output.isEmpty() ? "export CURL_HOME='" + directory + "'" : "unset CURL_HOME");
-    }
+    // Unless the page shows the response, an error response must make a printed curl fail. Scripts
+    // that call curl handle the responses themselves.
+    boolean strictCurl = command.contains("curl ") && output.isEmpty();
+    shell.run(strictCurl ? "export CURL_HOME='" + directory + "'" : "unset CURL_HOME");
     if (NODE.matcher(command).matches()) {
       stopNodes();
       startNode(command);
