@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Users have these keys in files, variables and flags: they keep their names, types and defaults.
-/// A new setting need not be here.
+/// The list has all settings of version 0.3.0. A new setting need not be here.
 class RecordedSettingsTest {
   private static final String RECORDED =
       """
@@ -21,7 +21,12 @@ class RecordedSettingsTest {
       data Path ./data
       start-timeout Duration 5m0s
       shutdown-timeout Duration 30s
+      access.mode AccessMode -
+      access.admin-key Secret -
+      access.admin-key-file Path -
       access.hosts HostNames -
+      access.metrics-need-key boolean false
+      access.scoped-keys-reach-system boolean false
       http.produce-body-max ByteSize 5MB
       http.body-memory ByteSize -
       http.connections-max int 10000
@@ -29,6 +34,9 @@ class RecordedSettingsTest {
       http.request-timeout Duration 30s
       http.write-timeout Duration 30s
       http.idle-timeout Duration 1h5m0s
+      tls.certificate Path -
+      tls.key Path -
+      tls.client-authority Path -
       queue.queues-max int 10000
       queue.partitions-max int 20000
       queue.partitions-per-queue-max int 1000
@@ -59,18 +67,40 @@ class RecordedSettingsTest {
       storages.0.lanes int 4
       storages.0.commit-timeout Duration 10s
       storages.0.prepared-statements boolean true
+      storages.0.durable-without-fsync boolean false
+      outboxes.0.name String default
+      outboxes.0.url DatabaseUrl -
+      outboxes.0.user String -
+      outboxes.0.password Secret -
+      outboxes.0.password-file Path -
+      outboxes.0.table String querator_outbox
+      outboxes.0.namespace String _system
+      outboxes.0.queues String *
+      outboxes.0.interval Duration 50ms
+      push.allow String public
+      push.tls-authority Path -
+      push.requests-max int 2000
+      push.memory ByteSize -
       log.format LogFormat text
       log.level LogLevel info
       metrics.partitions-max int 1000
       metrics.queues-max int 1000
+      traces.endpoint String -
       health.interval Duration 1s
       health.timeout Duration 2s
+      dashboard.hide-payloads boolean false
+      sqs.enabled boolean true
+      sqs.url String -
+      sqs.account String 000000000000
       cluster.seeds Seeds -
       cluster.listen HostPort -
       cluster.address HostPort -
       cluster.api-address HostPort -
       cluster.secret Secret -
       cluster.secret-file Path -
+      cluster.tls-certificate Path -
+      cluster.tls-key Path -
+      cluster.tls-authority Path -
       cluster.lease Duration 1.5s
       cluster.election-timeout Duration 500ms
       cluster.drain-delay Duration 0s

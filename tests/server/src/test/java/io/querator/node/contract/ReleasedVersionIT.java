@@ -13,6 +13,8 @@ import io.querator.client.message.QueueNextRequest;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.Schedule;
 import io.querator.node.NodeProcess;
+import io.querator.node.recorded.ChainQueues;
+import io.querator.node.recorded.ConnectorQueues;
 import io.querator.node.recorded.FeatureQueues;
 import io.querator.node.recorded.Release;
 import io.querator.storage.Epoch;
@@ -94,6 +96,31 @@ final class ReleasedVersionIT {
           });
 
       features.finish();
+    }
+  }
+
+  @Test
+  void version030IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
+    try (TestCluster cluster =
+        cluster(Release.V0_3_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
+      TestQueue queue = cluster.queue(PARTITIONS);
+      FeatureQueues features = new FeatureQueues(cluster.api("a"));
+      ChainQueues chains = new ChainQueues(cluster.api("a"));
+      ConnectorQueues connectors = new ConnectorQueues(cluster.api("a"));
+      features.fill();
+      chains.fill();
+      connectors.fill();
+
+      upgradeUnderLoad(
+          cluster,
+          queue,
+          name ->
+              assertThat(cluster.api(name).get("/metrics").text())
+                  .containsPattern("queue_build_info.version=\"(?!0\\.3\\.0)"));
+
+      features.finish();
+      chains.finish();
+      connectors.finish();
     }
   }
 

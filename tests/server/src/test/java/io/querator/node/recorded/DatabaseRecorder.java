@@ -1,5 +1,7 @@
 package io.querator.node.recorded;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.querator.cli.process.ChildNode;
 import io.querator.node.contract.ApiClient;
 import io.querator.storage.TestDirectories;
@@ -24,6 +26,10 @@ final class DatabaseRecorder {
   void records(TextDatabase.Kind kind) throws IOException, InterruptedException {
     TextDatabase database = kind.fresh();
     database.watch();
+    if (release.hasChainsAndConnectors()) {
+      database.createOutbox(outboxDdl(kind));
+      database.blockOutbox();
+    }
     ChildNode node = start(database);
     List<Exchange> exchanges;
     try (ApiClient api = new ApiClient(node::uri)) {
@@ -31,11 +37,30 @@ final class DatabaseRecorder {
       if (release.hasFlowControl()) {
         new FeatureQueues(api).fill();
       }
+      if (release.hasChainsAndConnectors()) {
+        new ChainQueues(api).fill();
+        new ConnectorQueues(api).fill();
+        new OpenOutboxBatch(api, database).fill();
+      }
       exchanges = EarlierQueues.fill(api);
     } finally {
       node.stop(PATIENCE);
     }
+    if (release.hasChainsAndConnectors()) {
+      database.unblockOutbox();
+    }
     new Recording(database.lines(), exchanges).write(release, kind);
+  }
+
+  private String outboxDdl(TextDatabase.Kind kind) throws IOException, InterruptedException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    Process command =
+        new ProcessBuilder(java, "-jar", release.jar().toString(), "outbox", "ddl", kind.file())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String ddl = command.inputReader().readAllAsString();
+    assertThat(command.waitFor()).isZero();
+    return ddl;
   }
 
   private ChildNode start(TextDatabase database) throws IOException, InterruptedException {
@@ -43,7 +68,7 @@ final class DatabaseRecorder {
     Map<String, String> settings = new HashMap<>();
     settings.put(ChildNode.variable("data"), directory.toString());
     settings.put(ChildNode.variable("listen"), "127.0.0.1:0");
-    for (String flag : database.flags()) {
+    for (String flag : release.flags(database)) {
       int equals = flag.indexOf('=');
       settings.put(
           ChildNode.variable(flag.substring("--".length(), equals)), flag.substring(equals + 1));
@@ -52,7 +77,7 @@ final class DatabaseRecorder {
         directory,
         List.of(),
         List.of("-jar", release.jar().toString()),
-        List.of("-Xmx256m"),
+        List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
         settings,
         _ -> {});
   }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -51,8 +52,13 @@ record Exchange(String path, JsonNode request, JsonNode answer) {
     return new Exchange(json.get("path").textValue(), json.get("request"), json.get("answer"));
   }
 
-  List<Instant> leaseDeadlines() {
-    return answer.findValuesAsText(LEASE_DEADLINE).stream().map(Instant::parse).toList();
+  /// @param shift is added for leased items. An imported item only carries the value it was given
+  List<Instant> leaseDeadlines(Duration shift) {
+    return answer.findParents(LEASE_DEADLINE).stream()
+        .map(item ->
+            Instant.parse(item.get(LEASE_DEADLINE).asText())
+                .plus(item.path("is_leased").asBoolean() ? shift : Duration.ZERO))
+        .toList();
   }
 
   Exchange withoutLeaseDeadlines() {

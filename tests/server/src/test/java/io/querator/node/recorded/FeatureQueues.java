@@ -1,16 +1,10 @@
 package io.querator.node.recorded;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.node.contract.ApiClient;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,14 +13,12 @@ import java.util.stream.Stream;
 /// way. A released node stores them with [#fill], and this build continues with [#finish].
 ///
 /// In between, the items do not change, however much time passes.
-public final class FeatureQueues {
+public final class FeatureQueues extends QueueCalls {
   private static final int GROUPS = 6;
   private static final int PARTITIONS = 3;
 
-  private final ApiClient api;
-
   public FeatureQueues(ApiClient api) {
-    this.api = api;
+    super(api);
   }
 
   public void fill() {
@@ -114,8 +106,7 @@ public final class FeatureQueues {
       create(queue, 1, ",'dead_queue':'failed'");
       produce(queue, "{'utf8':'%s 1'}".formatted(queue), "{'utf8':'%s 2'}".formatted(queue));
       for (String payload : lease(queue)) {
-        String item = "{'id':'%s','dead':true,'error':'boom'}".formatted(id(queue, payload));
-        call("queue.retry", queue, ",'items':[%s]".formatted(item));
+        reject(queue, payload);
         await().until(() -> payloads("failed", 0).contains(payload));
       }
     }
@@ -170,64 +161,7 @@ public final class FeatureQueues {
     call("schedules.run", "cron", ",'name':'nightly'");
     assertThat(lease("cron")).containsExactly("report");
 
-    Instant lastRun = Instant.parse(schedules.get(1).path("last_at").asText());
-    assumeTrue(Instant.now().isAfter(lastRun), "the clock is behind the time of the recording");
     complete("cron", "tick");
-    await().untilAsserted(() -> assertThat(payloads("cron", 0)).containsExactly("report", "tick"));
-  }
-
-  /// @param more further fields of the request, each after a comma
-  private JsonNode call(String name, String queue, String more) {
-    String request = "{'queue_name':'%s'%s}".formatted(queue, more);
-    return Exchange.withAllFields(api, "/v1/" + name, request).answer();
-  }
-
-  private void create(String queue, int partitions, String more) {
-    call(
-        "queues.create",
-        queue,
-        ",'requested_partitions':%d,%s%s".formatted(partitions, EarlierQueues.TIMES, more));
-  }
-
-  private void produce(String queue, String... items) {
-    call(
-        "queue.produce",
-        queue,
-        ",'request_timeout':'1m','items':[%s]".formatted(String.join(",", items)));
-  }
-
-  /// Leases all that is available, and returns the payloads.
-  private List<String> lease(String queue) {
-    JsonNode answer =
-        call("queue.lease", queue, ",'batch_size':100,'client_id':'worker','request_timeout':'1m'");
-    return answer.findValuesAsText("bytes").stream().map(FeatureQueues::decoded).toList();
-  }
-
-  private void complete(String queue, String... payloads) {
-    String ids = Stream.of(payloads).map(one -> "'" + id(queue, one) + "'").collect(joining(","));
-    call("queue.complete", queue, ",'request_timeout':'1m','ids':[%s]".formatted(ids));
-  }
-
-  private String id(String queue, String payload) {
-    for (JsonNode item : items(queue, 0)) {
-      if (decoded(item.path("payload").asText()).equals(payload)) {
-        return item.path("id").asText();
-      }
-    }
-    throw new AssertionError("the queue " + queue + " has no item " + payload);
-  }
-
-  private List<String> payloads(String queue, int partition) {
-    List<String> payloads = new ArrayList<>();
-    items(queue, partition).forEach(item -> payloads.add(decoded(item.path("payload").asText())));
-    return payloads;
-  }
-
-  private JsonNode items(String queue, int partition) {
-    return call("storage/items.list", queue, ",'partition':" + partition).path("items");
-  }
-
-  private static String decoded(String base64) {
-    return new String(Base64.getDecoder().decode(base64), UTF_8);
+    awaitPayloads("cron", "report", "tick");
   }
 }

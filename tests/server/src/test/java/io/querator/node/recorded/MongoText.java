@@ -12,14 +12,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.Document;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
+import org.bson.types.ObjectId;
 
-/// A MongoDB database as text: one document on each line, after the name of its collection. Indexes
-/// are left out, since they change no result.
+/// A MongoDB database as text: one document on each line, after the name of its collection. The
+/// storage's indexes are left out, since they change no result. An outbox needs its index, so the
+/// commands that created the outbox come first.
 final class MongoText implements TextDatabase {
   /// Keeps the types of numbers.
   private static final JsonWriterSettings EXACT =
@@ -28,7 +33,14 @@ final class MongoText implements TextDatabase {
   /// The minute within the `_id` of a key, and what follows it.
   private static final int MINUTE_END = 11;
 
+  /// Starts a line that has a command instead of a document.
+  private static final String COMMAND = "$cmd ";
+
+  private static final Pattern DDL_COMMAND = Pattern.compile("(?m)^db\\.runCommand\\((.*)\\);$");
+  private static final String OUTBOX = "querator_outbox";
+
   private final String url = TestMongo.databaseUrl();
+  private List<String> outboxCommands = List.of();
 
   @Override
   public List<String> flags() {
@@ -43,7 +55,7 @@ final class MongoText implements TextDatabase {
   public List<String> lines() {
     try (MongoClient client = MongoClients.create(url)) {
       MongoDatabase database = database(client);
-      List<String> lines = new ArrayList<>();
+      List<String> lines = new ArrayList<>(outboxCommands);
       for (String name : database.listCollectionNames().into(new ArrayList<>())) {
         for (BsonDocument document : database.getCollection(name, BsonDocument.class).find()) {
           lines.add(name + " " + document.toJson(EXACT));
@@ -58,9 +70,14 @@ final class MongoText implements TextDatabase {
     try (MongoClient client = MongoClients.create(url)) {
       for (String line : lines) {
         int space = line.indexOf(' ');
-        database(client)
-            .getCollection(line.substring(0, space), BsonDocument.class)
-            .insertOne(BsonDocument.parse(line.substring(space + 1)));
+        BsonDocument document = BsonDocument.parse(line.substring(space + 1));
+        if (line.startsWith(COMMAND)) {
+          database(client).runCommand(document);
+        } else {
+          database(client)
+              .getCollection(line.substring(0, space), BsonDocument.class)
+              .insertOne(document);
+        }
       }
     }
   }
@@ -83,6 +100,45 @@ final class MongoText implements TextDatabase {
       key.put("_id", new BsonString("k%010d%s".formatted(now, rest)));
       key.put("minute", new BsonInt32(now));
       collection.insertOne(key);
+    }
+  }
+
+  @Override
+  public void createOutbox(String ddl) {
+    outboxCommands = DDL_COMMAND.matcher(ddl).results().map(one -> COMMAND + one.group(1)).toList();
+    fill(outboxCommands);
+  }
+
+  @Override
+  public void blockOutbox() {
+    fill(List.of(COMMAND + "{collMod: 'querator_outbox_state', validator: {number: {$lt: 2}}}"));
+  }
+
+  /// On MongoDB, a node deletes the rows before it changes the state, so they are put back.
+  @Override
+  public void unblockOutbox() {
+    fill(List.of(COMMAND + "{collMod: 'querator_outbox_state', validator: {}}"));
+    insertOutboxRows(1, OpenOutboxBatch.ROWS);
+  }
+
+  @Override
+  public void insertOutboxRows(int first, int last) {
+    List<Document> rows =
+        IntStream.rangeClosed(first, last)
+            .mapToObj(id ->
+                new Document("_id", new ObjectId("%024x".formatted(id)))
+                    .append("queue", OpenOutboxBatch.QUEUE)
+                    .append("payload", "row " + id))
+            .toList();
+    try (MongoClient client = MongoClients.create(url)) {
+      database(client).getCollection(OUTBOX).insertMany(rows);
+    }
+  }
+
+  @Override
+  public long countOutboxRows() {
+    try (MongoClient client = MongoClients.create(url)) {
+      return database(client).getCollection(OUTBOX).countDocuments();
     }
   }
 }

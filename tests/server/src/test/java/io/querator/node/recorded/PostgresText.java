@@ -49,7 +49,7 @@ final class PostgresText extends SqlText {
   List<String> tables(Connection connection) throws SQLException {
     return strings(
         connection,
-        "SELECT format('%I.%I', schemaname, tablename) FROM pg_tables WHERE schemaname = 'querator' ORDER BY 1");
+        "SELECT format('%I.%I', schemaname, tablename) FROM pg_tables WHERE schemaname = 'querator' OR tablename LIKE 'querator_outbox%' ORDER BY 1");
   }
 
   @Override
@@ -69,5 +69,10 @@ final class PostgresText extends SqlText {
   @Override
   String keys() {
     return "querator.key";
+  }
+
+  @Override
+  String insert(String table, String columns) {
+    return "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE VALUES ".formatted(table, columns);
   }
 }

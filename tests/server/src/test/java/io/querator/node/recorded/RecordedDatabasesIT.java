@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
@@ -23,7 +24,11 @@ import io.querator.node.contract.Answer;
 import io.querator.node.contract.ApiClient;
 import io.querator.node.contract.Encoding;
 import io.querator.node.contract.TestServer;
+import io.querator.storage.TestDirectories;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -31,12 +36,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Today's node on databases that the released versions have written.
+///
+/// The node's clock is set to an hour after the recording, so kept items and SQS messages have not
+/// expired, whatever today's date is.
+@Isolated("sets a system property that every starting node reads")
 final class RecordedDatabasesIT {
+  private static final String CLOCK_OFFSET_FILE = "querator.clock-offset-file";
+
   static Stream<Arguments> recordings() {
     return Stream.of(Release.values())
         .flatMap(release ->
@@ -51,10 +63,14 @@ final class RecordedDatabasesIT {
     TextDatabase database = kind.fresh();
     database.fill(recording.rows());
     database.renewKeys();
+    if (release.hasChainsAndConnectors()) {
+      assertThat(database.countOutboxRows()).isEqualTo(OpenOutboxBatch.ROWS);
+    }
+    Duration offset = Duration.between(Instant.now(), recording.madeAt()).plusHours(1);
 
-    try (TestServer server = TestServer.onStorages(database.flags())) {
+    try (TestServer server = start(release.flags(database), offset)) {
       for (Exchange exchange : recording.exchanges()) {
-        assertSame(exchange.again(server.api()), exchange);
+        assertSame(exchange.again(server.api()), exchange, offset);
       }
       finishesItsWork(server.api());
       findsAGrave(server.api());
@@ -62,16 +78,33 @@ final class RecordedDatabasesIT {
       if (release.hasFlowControl()) {
         new FeatureQueues(server.api()).finish();
       }
+      if (release.hasChainsAndConnectors()) {
+        assertAll(
+            new ChainQueues(server.api())::finish,
+            new ConnectorQueues(server.api())::finish,
+            new OpenOutboxBatch(server.api(), database)::finish);
+      }
+    }
+  }
+
+  private static TestServer start(List<String> flags, Duration clockOffset) throws IOException {
+    Path file = TestDirectories.create("clock").resolve("offset");
+    Files.writeString(file, Long.toString(clockOffset.toMillis()));
+    System.setProperty(CLOCK_OFFSET_FILE, file.toString());
+    try {
+      return TestServer.onStorages(flags);
+    } finally {
+      System.clearProperty(CLOCK_OFFSET_FILE);
     }
   }
 
   /// Leases end by the database's clock, which each node knows to some milliseconds. The expiry of
   /// the paused tenant's item in [FeatureQueues] moves, because paused time does not count.
-  private static void assertSame(Exchange now, Exchange then) {
-    List<Instant> deadlines = then.leaseDeadlines();
+  private static void assertSame(Exchange now, Exchange then, Duration clockOffset) {
+    List<Instant> deadlines = then.leaseDeadlines(clockOffset);
     assertThat(now.withoutLeaseDeadlines().withoutExpiryOf("paused"))
         .isEqualTo(then.withoutLeaseDeadlines().withoutExpiryOf("paused"));
-    assertThat(now.leaseDeadlines())
+    assertThat(now.leaseDeadlines(Duration.ZERO))
         .hasSameSizeAs(deadlines)
         .zipSatisfy(
             deadlines,

@@ -9,6 +9,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -29,6 +30,15 @@ record Recording(List<String> rows, List<Exchange> exchanges) {
           reader.lines().toList(),
           Files.readAllLines(answers(release, kind)).stream().map(Exchange::parse).toList());
     }
+  }
+
+  /// When the last item was created, which was shortly before the recording ended.
+  Instant madeAt() {
+    return exchanges.stream()
+        .flatMap(exchange -> exchange.answer().findValuesAsText("created_at").stream())
+        .map(Instant::parse)
+        .max(Instant::compareTo)
+        .orElseThrow();
   }
 
   void write(Release release, TextDatabase.Kind kind) throws IOException {

@@ -3,16 +3,20 @@ package io.querator.node.recorded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.querator.node.contract.TestReceiver;
 import io.querator.storage.TestDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// The released versions, whose data and nodes this build must work with.
 public enum Release {
   V0_1_0,
-  V0_2_0;
+  V0_2_0,
+  V0_3_0;
 
   /// The exit status of `bin/released-jar` in a clone without history.
   private static final int NO_HISTORY = 3;
@@ -25,6 +29,21 @@ public enum Release {
   /// Whether it has the features that [FeatureQueues] uses.
   boolean hasFlowControl() {
     return this != V0_1_0;
+  }
+
+  /// Whether it has the features that [ChainQueues], [ConnectorQueues] and [OpenOutboxBatch] use.
+  boolean hasChainsAndConnectors() {
+    return compareTo(V0_3_0) >= 0;
+  }
+
+  /// The flags of the node that writes this release's recording, and of the node that reads it.
+  List<String> flags(TextDatabase database) {
+    List<String> flags = new ArrayList<>(database.flags());
+    if (hasChainsAndConnectors()) {
+      flags.addAll(OpenOutboxBatch.flags(database));
+      flags.add(TestReceiver.ALLOW);
+    }
+    return flags;
   }
 
   /// The packaged node, which is built on first use. Skips the test in a shallow clone.

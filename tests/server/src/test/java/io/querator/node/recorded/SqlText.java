@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// A database as SQL statements, one a line: those that make the tables, and one for each row.
 abstract class SqlText implements TextDatabase {
@@ -34,6 +35,11 @@ abstract class SqlText implements TextDatabase {
 
   /// The name of the table of idempotency keys.
   abstract String keys();
+
+  /// The start of a statement that inserts rows with given ids, up to the values.
+  String insert(String table, String columns) {
+    return "INSERT INTO %s (%s) VALUES ".formatted(table, columns);
+  }
 
   @Override
   public final List<String> lines() {
@@ -62,8 +68,7 @@ abstract class SqlText implements TextDatabase {
         for (int column = 1; column <= metadata.getColumnCount(); column++) {
           values.add(literal(row, column));
         }
-        rows.add(
-            "INSERT INTO %s (%s) VALUES (%s)".formatted(table, columns, String.join(", ", values)));
+        rows.add(insert(table, columns) + "(" + String.join(", ", values) + ")");
       }
     }
     return rows;
@@ -113,5 +118,38 @@ abstract class SqlText implements TextDatabase {
     fill(
         List.of(
             "UPDATE %s SET minute = %d WHERE minute < %d".formatted(keys(), now, KeyEntry.KEPT)));
+  }
+
+  @Override
+  public final void createOutbox(String ddl) {
+    fill(List.of(ddl.replaceAll("(?m)^--.*", "").strip().split(";", 0)));
+  }
+
+  @Override
+  public final void blockOutbox() {
+    fill(List.of("ALTER TABLE querator_outbox_state ADD CONSTRAINT blocked CHECK (number < 2)"));
+  }
+
+  @Override
+  public final void unblockOutbox() {
+    fill(List.of("ALTER TABLE querator_outbox_state DROP CONSTRAINT blocked"));
+  }
+
+  @Override
+  public final void insertOutboxRows(int first, int last) {
+    String rows =
+        IntStream.rangeClosed(first, last)
+            .mapToObj(id -> "(%d, '%s', 'row %d')".formatted(id, OpenOutboxBatch.QUEUE, id))
+            .collect(joining(", "));
+    fill(List.of(insert("querator_outbox", "id, queue, payload") + rows));
+  }
+
+  @Override
+  public final long countOutboxRows() {
+    try (Connection connection = connect()) {
+      return strings(connection, "SELECT id FROM querator_outbox").size();
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
   }
 }

@@ -56,4 +56,19 @@ interface TextDatabase {
 
   /// Has the idempotency keys been seen just now: they count for some minutes only.
   void renewKeys();
+
+  /// Runs the output of `querator outbox ddl`.
+  void createOutbox(String ddl);
+
+  /// Lets a node claim and send the outbox's first batch, but not close it.
+  void blockOutbox();
+
+  /// Undoes [#blockOutbox] after the node has stopped, and leaves the batch's rows in the table.
+  void unblockOutbox();
+
+  /// Commits rows for [OpenOutboxBatch#QUEUE] together, with these ids and payloads such as `row
+  /// 1`.
+  void insertOutboxRows(int first, int last);
+
+  long countOutboxRows();
 }
