@@ -46,7 +46,13 @@ final class OutboxExamplesIT {
       """;
 
   private static final String READ_ID = "SELECT (id)";
-  private static final String PYTHON = "python3 -m venv venv\n. venv/bin/activate\n";
+  private static final String PYTHON =
+      """
+      python3 -m venv venv
+      . venv/bin/activate
+      export PIP_CONSTRAINT=sdk/python/constraints/outbox.txt
+      export PIP_BUILD_CONSTRAINT=$PIP_CONSTRAINT
+      """;
 
   /// Installs the client of this build under a version of its own, so that the example cannot use
   /// or replace one that the developer has installed.

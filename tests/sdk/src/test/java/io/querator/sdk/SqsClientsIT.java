@@ -21,7 +21,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// Runs the recipes of `docs/guides/sqs.md` with unchanged clients, against a node with API keys.
 final class SqsClientsIT {
   /// Versions that still use the Query protocol.
-  private static final String OLD_BOTO3 = "pip install boto3==1.28.80 botocore==1.31.80";
+  private static final String OLD_BOTO3 =
+      "constraints=sqs-query\npip install boto3==1.28.80 botocore==1.31.80";
 
   private static final String OLD_CELERY =
       OLD_BOTO3 + " 'celery[sqs]==5.3.6' kombu==5.3.4 pycurl==7.49.1";

@@ -32,12 +32,15 @@ record SqsGuide(String name, Path directory, URI endpoint, Map<String, String> c
   private static final String PRINTED_ENDPOINT = "http://localhost:2319";
   private static final String PROMPT = "$ ";
 
-  /// The virtual environment borrows the SDK's pip, which saves installing pip for every test.
+  /// The virtual environment borrows the SDK's pip, which saves installing pip for every test. The
+  /// variable `constraints` names the file that pins all versions.
   private static final String PRELUDE =
       """
+      constraints=sqs
       pip() {
         [ -d "$VENV" ] || python3 -m venv --without-pip "$VENV"
-        "$ROOT/sdk/python/.venv/bin/pip" --python "$VENV" "$@" --no-compile
+        "$ROOT/sdk/python/.venv/bin/pip" --python "$VENV" "$@" --no-compile \\
+          --constraint "$ROOT/sdk/python/constraints/$constraints.txt"
       }
       PATH=$VENV/bin:$JAVA_HOME/bin:$PATH
       """;
