@@ -1,0 +1,76 @@
+"""Compares the declared interfaces of the release with those of this checkout. Additions are allowed."""
+
+import json
+import re
+from pathlib import Path
+
+import griffe
+
+from workspace import CURRENT_JAR, HERE, JAVA, ROOT, TSC, Release, libraries, require_none, run
+
+BUF = "@bufbuild/buf@1.76.0"
+
+# Users generate code from the API's schema. Between nodes, only the encoding matters.
+BUF_RULES = {"client/src/main/proto": "FILE", "node/src/main/proto": "WIRE"}
+
+
+def java_api(release: Release) -> str:
+    run(
+        *(*JAVA, "-cp", release.dependencies("."), "japicmp.JApiCmp"),
+        *("--old", libraries(release.jar, "querator-client")),
+        *("--old-classpath", release.client_class_path(release.jar)),
+        *("--new", libraries(CURRENT_JAR, "querator-client")),
+        *("--new-classpath", release.client_class_path(CURRENT_JAR)),
+        # Each new Protobuf field adds methods to these interfaces, which only generated classes implement.
+        *("--exclude", "io.querator.client.message.*OrBuilder"),
+        "--only-incompatible",
+        "--error-on-binary-incompatibility",
+        "--error-on-source-incompatibility",
+    )
+    return "binary and source compatible"
+
+
+def python_api(release: Release) -> str:
+    old, new = (
+        griffe.load("querator", search_paths=[root / "sdk/python/src"], try_relative_path=False)
+        for root in (release.sources, ROOT)
+    )
+    require_none([breakage.explain() for breakage in griffe.find_breaking_changes(old, new)])
+    return "no breaking change"
+
+
+def typescript_api(release: Release) -> str:
+    package = release.typescript_package()
+    run(TSC, "--emitDeclarationOnly", "--noCheck", "--outDir", "released", cwd=package)
+    old, new = (
+        json.loads((package / name).read_text())["exports"]
+        for name in ("released-package.json", "package.json")
+    )
+    require_none([f"the entry point {entry} was removed" for entry in old.keys() - new.keys()])
+    files = []
+    for entry in old:
+        files += [f"released/{Path(old[entry]['types']).name}", new[entry]["types"]]
+    return run("node", ROOT / "sdk/typescript/tools/compare-declarations.js", *files, cwd=package).strip()
+
+
+def protobuf(release: Release) -> str:
+    for folder, rules in BUF_RULES.items():
+        config = json.dumps({"version": "v1", "breaking": {"use": [rules]}})
+        against = release.sources / folder
+        run("npx", "--yes", BUF, "breaking", ROOT / folder, "--against", against, "--config", config)
+    return "no breaking change in the API or between nodes"
+
+
+def commands(release: Release) -> str:
+    old, new = _describe_commands(release.jar), _describe_commands(CURRENT_JAR)
+    removed = [f"removed or changed: {line}" for line in old - new if " requires " not in line]
+    required = [f"new: {line}" for line in new - old if line.partition(" requires ")[0] in old]
+    require_none(removed + required)
+    return f"{len(old)} commands, flags and arguments"
+
+
+def _describe_commands(jar: Path) -> set[str]:
+    # The server does not use picocli. RecordedSettingsTest covers the flags that stand for settings.
+    server_flags = re.findall(r"--[a-z][a-z0-9-]*", run(*JAVA, "-jar", jar, "--help"))
+    lines = run(*JAVA, "-cp", jar, HERE / "DescribeCommands.java").splitlines()
+    return {*lines, *(f"querator {flag}" for flag in server_flags)}

@@ -1,0 +1,179 @@
+"""Runs the release's SDK tests and examples against the SDKs and the node of this checkout."""
+
+import os
+import re
+import shlex
+import shutil
+import sys
+import tempfile
+import tomllib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from xml.etree import ElementTree
+
+from workspace import (
+    CURRENT_JAR,
+    HERE,
+    JAVA,
+    ROOT,
+    SPRING_EXAMPLES,
+    TSC,
+    WORK,
+    CheckFailed,
+    Release,
+    node_command,
+    require_none,
+    run,
+    running_node,
+)
+
+EXCLUDED: dict[str, dict[str, str]] = tomllib.loads((HERE / "excluded-tests.toml").read_text("utf-8"))
+JAVA_WORKFLOWS = {"Report.java": "/reports/2026.pdf", "Video.java": "holiday: 1000 segments, 0.ts to 999.ts"}
+
+
+def python_tests(release: Release) -> str:
+    """This interpreter has today's SDK installed, and the release's sources are not on its path."""
+    return _pytest(release, sys.executable, "tests")
+
+
+def python_hosts(release: Release) -> str:
+    """Runs the tests with gunicorn, uWSGI and uvicorn, which need an installed copy of the SDK."""
+    venv, constraints = WORK / "hosts", "constraints/dev.txt"
+    run(sys.executable, "-m", "venv", "--without-pip", venv)
+    run(
+        *(sys.executable, "-m", "pip", "--python", venv, "install", "--quiet", "--no-compile"),
+        *(".", "--requirement", "tests/hosts/requirements.txt"),
+        cwd=ROOT / "sdk/python",
+        env={"PIP_CONSTRAINT": constraints, "PIP_BUILD_CONSTRAINT": constraints},
+    )
+    for example in ("django-signup", "fastapi-mail"):
+        shutil.copytree(release.sources / "examples" / example, release.sources / "sdk/python" / example)
+    return _pytest(release, venv / "bin/python", "tests/hosts")
+
+
+def typescript_tests(release: Release) -> str:
+    package, report = release.typescript_package(), WORK / "typescript.xml"
+    for name in EXCLUDED["typescript"]:
+        file, _, title = name.partition("::")
+        # Node.js 20 has no option to leave out a test, so the call that registers it is disabled.
+        _exclude(package / file, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
+    with _node() as env:
+        run(
+            *("node", "--test", "--test-reporter=spec", "--test-reporter-destination=stdout"),
+            *("--test-reporter=junit", f"--test-reporter-destination={report}"),
+            *package.glob("test/*.test.js"),
+            "test/commonjs-example.js",
+            cwd=package,
+            env=env,
+        )
+    return _summary(report)
+
+
+def java_tests(release: Release) -> str:
+    module = release.sources / "client"
+    for name in EXCLUDED["java"]:
+        file, _, method = name.partition("::")
+        # JUnit does not run a method that is private.
+        _exclude(
+            module / "src/test/java/io/querator/client" / file,
+            method and rf"void {method}\(",
+            r"private \g<0>",
+        )
+    return _junit(module, _compile(release, "client", "src/test/java"))
+
+
+def other_examples(release: Release) -> str:
+    """Covers the examples that the SDKs' tests do not run."""
+    examples = release.sources / "examples"
+    with _node() as env:
+        for file, expected in JAVA_WORKFLOWS.items():
+            output = run(
+                *JAVA, "-cp", release.client_class_path(CURRENT_JAR), examples / "workflows" / file, env=env
+            )
+            if expected not in output:
+                raise CheckFailed(f"{file} should print {expected}, but printed:\n{output}")
+    for example in SPRING_EXAMPLES:
+        class_path = _compile(release, example, "src")
+        if (release.sources / example / "src/test").exists():
+            _junit(release.sources / example, class_path)
+    for example in ("outbox/django", "outbox/sqlalchemy"):
+        mypy = [
+            sys.executable,
+            "-m",
+            "mypy",
+            "--config-file=",
+            "--ignore-missing-imports",
+            "--check-untyped-defs",
+        ]
+        run(*mypy, examples / example, env={"MYPYPATH": str(ROOT / "sdk/python/src")})
+    package = release.typescript_package()
+    shutil.copy(examples / "outbox/node-postgres/main.js", package)
+    (package / "pg.d.ts").write_text('declare module "pg";')
+    options = ["--noEmit", "--strict", "--checkJs", "--skipLibCheck", "--module", "nodenext"]
+    run(TSC, *options, "main.js", "pg.d.ts", cwd=package)
+    return "the Java workflows run, and the Spring and outbox examples compile"
+
+
+@contextmanager
+def _node() -> Iterator[dict[str, str]]:
+    """Starts today's node, and yields the variables by which tests and examples find it."""
+    script = Path(tempfile.mkdtemp(dir=WORK), "querator")
+    script.write_text(f'#!/bin/sh\nexec {shlex.join(node_command(CURRENT_JAR))} "$@"\n')
+    script.chmod(0o755)
+    with running_node(CURRENT_JAR, "--storage=memory") as url:
+        yield {"QUERATOR_COMMAND": str(script), "QUERATOR_TEST_URL": url, "QUERATOR_URL": url}
+
+
+def _exclude(file: Path, pattern: str, replacement: str) -> None:
+    """Disables the test that matches `pattern`, or the whole file if the pattern is empty."""
+    if not pattern:
+        file.unlink()
+        return
+    text, count = re.subn(pattern, replacement, file.read_text("utf-8"))
+    if count != 1:
+        raise CheckFailed(f"excluded-tests.toml must name one test, but {pattern} matches {count} in {file}")
+    file.write_text(text, "utf-8")
+
+
+def _compile(release: Release, module: str, sources: str) -> str:
+    """Compiles against today's client and its libraries, and returns the class path for running."""
+    folder = release.sources / module
+    own = ["target/test-classes", "src/test/resources"]
+    class_path = os.pathsep.join(
+        [
+            *own,
+            release.dependencies("."),
+            release.client_class_path(CURRENT_JAR),
+            release.dependencies(module),
+        ]
+    )
+    javac = [*JAVA, "com.sun.tools.javac.Main", "-proc:none", "-parameters"]
+    run(*javac, "-cp", class_path, "-d", own[0], *(folder / sources).rglob("*.java"), cwd=folder)
+    return class_path
+
+
+def _pytest(release: Release, python: str | Path, tests: str) -> str:
+    report = WORK / f"python-{Path(tests).name}.xml"
+    options = [f"--deselect={name}" if "::" in name else f"--ignore={name}" for name in EXCLUDED["python"]]
+    with _node() as env:
+        pytest = ["-m", "pytest", "--quiet", "--tb=short", f"--junitxml={report}"]
+        run(python, *pytest, *options, tests, cwd=release.sources / "sdk/python", env=env)
+    return _summary(report)
+
+
+def _junit(folder: Path, class_path: str) -> str:
+    launcher = [*JAVA, "-ea", "-cp", class_path, "org.junit.platform.console.ConsoleLauncher", "execute"]
+    options = ["--disable-banner", "--details=none", "--reports-dir=target"]
+    run(*launcher, "--scan-class-path=target/test-classes", *options, cwd=folder)
+    return _summary(folder / "target/TEST-junit-jupiter.xml")
+
+
+def _summary(report: Path) -> str:
+    """Fails if a run that succeeded has skipped a test, or has found none."""
+    tests = ElementTree.parse(report)
+    require_none([f"skipped: {test.get('name')}" for test in tests.findall(".//testcase[skipped]")])
+    count = len(tests.findall(".//testcase"))
+    if count == 0:
+        raise CheckFailed(f"{report} has no tests")
+    return f"{count} tests passed"

@@ -1,0 +1,150 @@
+"""Unpacks the release into target/compatibility, and runs programs there."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from threading import Lock
+from zipfile import ZipFile
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+WORK = ROOT / "target/compatibility"
+CURRENT_JAR = ROOT / "node/target/querator.jar"
+TSC = ROOT / "sdk/typescript/node_modules/.bin/tsc"
+JAVA = [
+    f"{os.environ['JAVA_HOME']}/bin/java",
+    "-Xmx1g",
+    "-XX:TieredStopAtLevel=1",
+    "-XX:+UseSerialGC",
+    "--sun-misc-unsafe-memory-access=allow",
+]
+SPRING_EXAMPLES = ["examples/spring-boot", "examples/outbox/spring-jpa"]
+COMMAND_SECONDS_MAX = 900
+
+# The developer's own node must not be used. Without bytecode, each Python process would start slowly.
+ENVIRONMENT = {
+    name: value
+    for name, value in os.environ.items()
+    if not name.startswith(("QUERATOR_", "PYTHONDONTWRITEBYTECODE"))
+}
+
+
+class CheckFailed(Exception):
+    """An incompatibility, or a tool that could not run."""
+
+
+def run(*command: str | Path, cwd: Path = WORK, env: dict[str, str] | None = None) -> str:
+    """Runs a command that must succeed, and returns its standard output."""
+    result = subprocess.run(
+        command,
+        cwd=cwd,
+        env=ENVIRONMENT | (env or {}),
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",
+        timeout=COMMAND_SECONDS_MAX,
+    )
+    if result.returncode != 0:
+        raise CheckFailed(f"{result.stdout}{result.stderr}{command[0]} exited with {result.returncode}")
+    return result.stdout
+
+
+def require_none(problems: list[str]) -> None:
+    if problems:
+        raise CheckFailed("\n".join(sorted(problems)))
+
+
+def libraries(jar: Path, pattern: str) -> str:
+    """The class path of a node's libraries whose names match. Its folder can also hold stale jars."""
+    with ZipFile(jar) as archive:
+        manifest = archive.read("META-INF/MANIFEST.MF").decode().replace("\r\n ", "")
+    return os.pathsep.join(str(jar.parent / name) for name in re.findall(rf"lib/{pattern}\S*\.jar", manifest))
+
+
+def node_command(jar: Path) -> list[str]:
+    cache = jar.with_suffix(".aot")
+    return [*JAVA, *([f"-XX:AOTCache={cache}"] if cache.exists() else []), "-jar", str(jar)]
+
+
+@contextmanager
+def running_node(jar: Path, *flags: str) -> Iterator[str]:
+    """Runs a node on a free port, and yields its URL."""
+    command = [*node_command(jar), "--listen=127.0.0.1:0", *flags]
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        Path(folder, "log").open("w") as log,
+        subprocess.Popen(command, cwd=folder, env=ENVIRONMENT, stdout=log, stderr=log) as node,
+    ):
+        try:
+            deadline = time.monotonic() + COMMAND_SECONDS_MAX
+            while "Node: ready" not in (output := Path(log.name).read_text(errors="replace")):
+                if node.poll() is not None or time.monotonic() > deadline:
+                    raise CheckFailed(f"{jar} did not start:\n{output}")
+                time.sleep(0.1)
+            yield "http://127.0.0.1:" + re.findall(r"Node: listening .*port=(\d+)", output)[0]
+        finally:
+            node.terminate()
+
+
+class Release:
+    """The release's node and sources. Slow preparations happen on first use, from any thread."""
+
+    def __init__(self, commit: str) -> None:
+        if WORK.exists():
+            shutil.rmtree(WORK)
+        self.sources = WORK / "release"
+        self.sources.mkdir(parents=True)
+        self.jar = Path(run(ROOT / "bin/released-jar", commit).strip())
+        run("git", "archive", "--output", WORK / "release.tar", commit, cwd=ROOT)
+        run("tar", "-xf", WORK / "release.tar", cwd=self.sources)
+        self._maven_lock = Lock()
+        self._typescript_lock = Lock()
+
+    def dependencies(self, module: str) -> str:
+        """The test class path of a module in tools.xml, without Querator. The tools are the module `.`."""
+        file = self.sources / module / "dependencies.txt"
+        with self._maven_lock:
+            if not file.exists():
+                for example in SPRING_EXAMPLES:
+                    pom = self.sources / example / "pom.xml"
+                    client = r"(?s)<dependency>\s*<groupId>io\.querator<.*?</dependency>"
+                    pom.write_text(re.sub(client, "", pom.read_text()))
+                shutil.copy(HERE / "tools.xml", self.sources)
+                goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
+                run(
+                    "mvn",
+                    "-B",
+                    "-q",
+                    "-f",
+                    "tools.xml",
+                    goal,
+                    f"-Dmdep.outputFile={file.name}",
+                    cwd=self.sources,
+                )
+        return file.read_text()
+
+    def client_class_path(self, jar: Path) -> str:
+        """The Java client of a node, with the Protobuf runtime that it was generated for."""
+        return libraries(jar, "(?:querator-client|protobuf-java)") + os.pathsep + self.dependencies("client")
+
+    def typescript_package(self) -> Path:
+        """The release's package folder, in which today's build has replaced the release's own."""
+        current, package = ROOT / "sdk/typescript", self.sources / "sdk/typescript"
+        with self._typescript_lock:
+            if not (package / "dist").exists():
+                run(current / "check", "install")
+                shutil.copytree(current / "dist", package / "dist")
+                (package / "node_modules").symlink_to(current / "node_modules")
+                (package / "package.json").rename(package / "released-package.json")
+                # Without scripts, npm cannot build the release's sources when it packs this folder.
+                manifest = json.loads((current / "package.json").read_text()) | {"scripts": {}}
+                (package / "package.json").write_text(json.dumps(manifest))
+        return package
