@@ -16,7 +16,9 @@ final class DeduplicationFailoverIT {
   void recognizesADuplicateAndLosesOnlyTheTrailWhenTheOwnerIsKilled()
       throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster()) {
-      TestQueue queue = cluster.queue(1);
+      TestQueue queue =
+          TestQueue.create(
+              cluster.api(), TestServer.freshName(), info -> info.setRequestedPartitions(1));
       cluster.awaitServing(queue, 1);
       var item = AttributesIT.fifo("a", "key").toBuilder().setUnique("1h");
       Reply first = cluster.api().all(Call.QUEUE_PRODUCE, queue.produceRequest().addItems(item));
