@@ -131,12 +131,12 @@ def test_refuses_a_union_whose_members_look_the_same():
     @dataclass
     class Tagged:
         order: int
-        tag: Literal["t"] = "t"
+        reason: Literal["t"] = "t"
 
     for wanted in (Charge | Cancel, list[Charge | Paid]):
         with pytest.raises(TypeError, match="same fields"):
             Worker("q", typed(wanted, []))
-    verdict = run_item(typed(Refund | Tagged, []), {"order": 1})
+    verdict = run_item(typed(Refund | Tagged, []), Tagged(1))
     assert (verdict.action, "equally well" in verdict.error) == ("retry", True)
 
 

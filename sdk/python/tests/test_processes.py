@@ -193,16 +193,16 @@ def test_the_command_says_what_is_wrong(command, target, message):
         ("FakeQueue()", "sent"),
     ],
 )
-def test_a_transport_with_connections_is_refused_after_a_fork(transport, outcome):
+def test_a_transport_that_may_have_connections_is_refused_after_a_fork(transport, outcome):
     source = f"""
         import httpx
         from querator.testing import FakeQueue
 
-        class Blocking(httpx.HTTPTransport):
+        class Blocking(httpx.BaseTransport):
             def handle_request(self, request):
                 return httpx.Response(200, json=dict())
 
-        class Async(httpx.AsyncHTTPTransport):
+        class Async(httpx.AsyncBaseTransport):
             async def handle_async_request(self, request):
                 return httpx.Response(200, json=dict())
 

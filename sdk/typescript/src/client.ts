@@ -7,7 +7,7 @@ import { checkItem, ITEM_OPTIONS, writeItem, writeNewItem } from "./items.js";
 import type { ItemOptions, NewItem, Produced } from "./items.js";
 import { writeJson } from "./json.js";
 import type * as messages from "./messages.js";
-import { checkOptions, type OptionNames } from "./options.js";
+import { warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { Producer } from "./producing.js";
 import { writePush, type Push } from "./push.js";
 import { readStats, withDefaults, writeQueue, type QueueOptions, type QueueStats } from "./queues.js";
@@ -74,7 +74,7 @@ export class Client {
    * group without one.
    */
   async produceAll<T>(queue: string, items: readonly NewItem<T>[], options: ProduceOptions = {}): Promise<Produced[]> {
-    checkOptions("the options of produceAll", options, PRODUCE_OPTIONS);
+    warnOfUnknownOptions("the options of produceAll", options, PRODUCE_OPTIONS);
     if (items.length > ITEMS_MAX) {
       throw new RangeError(`one produce takes up to ${ITEMS_MAX} items, not ${items.length}`);
     }
@@ -118,7 +118,7 @@ export class Client {
 
   /** Deletes a queue. A queue that has items needs `force`. */
   async deleteQueue(name: string, options: { force?: boolean } = {}): Promise<void> {
-    checkOptions("the options of deleteQueue", options, { force: true });
+    warnOfUnknownOptions("the options of deleteQueue", options, { force: true });
     await this.call("queues.delete", { queue_name: name, force: options.force });
   }
 

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import { readAttributes, writeAttributes, type Attribute } from "./attributes.js";
 import type { QueueLeaseItem, QueueProduceItem } from "./messages.js";
-import { checkOptions, finite, type OptionNames } from "./options.js";
+import { finite, warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { Parts, readValue, type FetchParts } from "./parts.js";
 import { encode } from "./payloads.js";
 import { durationText, optionalDuration } from "./time.js";
@@ -149,15 +149,20 @@ export const ITEM_OPTIONS: OptionNames<ItemOptions> = {
 const NEW_ITEM: OptionNames<NewItem> = { payload: true, ...ITEM_OPTIONS };
 
 /** A leased item may be passed as it is, to forward it to another queue. */
-export function checkItem(what: string, item: object, known: Readonly<Record<string, true>>): void {
+export function checkItem(
+  what: string,
+  item: object,
+  known: Readonly<Record<string, true>>,
+  check = warnOfUnknownOptions,
+): void {
   const { origin, data } = (item ?? {}) as Partial<Item>;
-  if (origin === undefined || !ArrayBuffer.isView(data)) checkOptions(what, item, known);
+  if (origin === undefined || !ArrayBuffer.isView(data)) check(what, item, known);
 }
 
 export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem {
   const { kind, reference, headers, at, priority, tenant, group, replace } = item;
   if (headers && Symbol.iterator in Object(headers)) throw new TypeError("headers must be a plain object");
-  if (at && !(types.isDate(at) && Number.isFinite(at.getTime()))) throw new TypeError("at must be a valid Date");
+  if (at && !isTime(at)) throw new TypeError("at must be a valid Date");
   return {
     kind,
     reference,
@@ -174,6 +179,11 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
     max_delay: optionalDuration("maxDelayMs", item.maxDelayMs),
     ...encode(payload),
   };
+}
+
+/** Also true of the objects of libraries such as Day.js and Moment. */
+function isTime(at: Pick<Date, "toISOString">): boolean {
+  return types.isDate(at) ? Number.isFinite(at.getTime()) : typeof at.toISOString?.() === "string";
 }
 
 export function writeNewItem(item: NewItem): QueueProduceItem {

@@ -1,4 +1,5 @@
 // JavaScript has no compiler to catch a misspelt option, so options are checked when they are passed.
+import { warnOnce } from "./warnings.js";
 
 /** The names of all options of `T`. The compiler checks that none is missing. */
 export type OptionNames<T> = Readonly<Record<keyof T, true>>;
@@ -15,6 +16,20 @@ const SYNONYMS = new Map([
 
 /** Throws a `TypeError` if `options` has a name that is not in `known`. `what` names the options in the message. */
 export function checkOptions(what: string, options: object, known: Readonly<Record<string, true>>): void {
+  findUnknown(what, options, known, (message) => {
+    throw new TypeError(message);
+  });
+}
+
+/**
+ * Like `checkOptions`, but an unknown name is only a warning. It is for the calls that version 0.2.0 had, to which
+ * programs pass objects with properties of their own, and expressions such as `urgent && { priority: 1 }`.
+ */
+export function warnOfUnknownOptions(what: string, options: object, known: Readonly<Record<string, true>>): void {
+  if (options) findUnknown(what, options, known, warnOnce);
+}
+
+function findUnknown(what: string, options: object, known: object, report: (message: string) => void): void {
   if (typeof options !== "object" || options === null || Symbol.iterator in options) {
     throw new TypeError(`${what} must be an object, not ${Object.prototype.toString.call(options)}`);
   }
@@ -23,7 +38,7 @@ export function checkOptions(what: string, options: object, known: Readonly<Reco
     const names = Object.keys(known);
     const similar = similarName(name, names);
     const advice = similar ? `did you mean '${similar}'?` : `the options are ${names.join(", ")}`;
-    throw new TypeError(`unknown option '${name}' in ${what}; ${advice}`);
+    report(`unknown option '${name}' in ${what}; ${advice}`);
   }
 }
 
@@ -36,8 +51,11 @@ function similarName(given: string, names: string[]): string | undefined {
   );
 }
 
-/** JSON would turn NaN into null, which a node reads as "not given". */
+/**
+ * JSON would turn NaN into null, which a node reads as "not given". For a limit of `Infinity`, that is what is meant. An
+ * integer in a string is left to the node, which accepts it.
+ */
 export function finite(name: string, value: number | undefined): number | undefined {
-  if (value !== undefined && !Number.isFinite(value)) throw new RangeError(`${name} must be a number, not ${value}`);
-  return value;
+  if (Number.isNaN(value) || value === -Infinity) throw new RangeError(`${name} must be a number, not ${value}`);
+  return value === Infinity ? undefined : value;
 }

@@ -1,4 +1,5 @@
 import { checkItem, ITEM_OPTIONS, writeItem, type ItemOptions } from "./items.js";
+import { checkOptions } from "./options.js";
 import { traced } from "./producing.js";
 import { currentTrace } from "./telemetry.js";
 
@@ -19,7 +20,7 @@ export interface OutboxRow {
  */
 export function outboxRow<T>(queue: string, payload: T, options: ItemOptions = {}): OutboxRow {
   if (typeof queue !== "string") throw new TypeError(`queue must be a name, not ${typeof queue}`);
-  checkItem("the options of outboxRow", options, ITEM_OPTIONS);
+  checkItem("the options of outboxRow", options, ITEM_OPTIONS, checkOptions);
   const item = writeItem(payload, options);
   const trace = currentTrace();
   const { kind, utf8, ...others } = trace.traceparent ? traced(item, trace) : item;

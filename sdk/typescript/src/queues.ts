@@ -1,6 +1,6 @@
 import { writeFlow, type Flow } from "./flow.js";
 import type { QueueBacklog, QueueInfo } from "./messages.js";
-import { checkOptions, type OptionNames } from "./options.js";
+import { warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { optionalDuration } from "./time.js";
 
 /** The settings of a queue. The defaults apply to a new queue; an existing queue keeps what you leave out. */
@@ -81,8 +81,8 @@ const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
 
 /** Returns only the fields that `options` sets. */
 export function writeQueue(name: string, options: QueueOptions): QueueInfo {
-  checkOptions("the options of a queue", options, QUEUE_OPTIONS);
-  const { maxAttempts } = options;
+  warnOfUnknownOptions("the options of a queue", options, QUEUE_OPTIONS);
+  const maxAttempts = options.maxAttempts === Infinity ? 0 : options.maxAttempts;
   const fields: QueueInfo = {
     queue_name: name,
     dead_queue: options.deadQueue,

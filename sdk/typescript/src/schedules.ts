@@ -1,6 +1,6 @@
 import { writeNewItem, type NewItem } from "./items.js";
 import type { Schedule as Message } from "./messages.js";
-import { checkOptions, type OptionNames } from "./options.js";
+import { warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { optionalDuration, parseDuration } from "./time.js";
 
 /** Adds an item at the times of `cron`, or of `everyMs`. */
@@ -66,7 +66,7 @@ const SCHEDULE: OptionNames<Schedule> = {
 const IGNORED = { next: undefined, lastAt: undefined, lastId: undefined, missed: undefined, skipped: undefined };
 
 export function writeSchedule(queue: string, schedule: Schedule): Message {
-  checkOptions("a schedule", { ...schedule, ...IGNORED }, SCHEDULE);
+  warnOfUnknownOptions("a schedule", { ...schedule, ...IGNORED }, SCHEDULE);
   const { name, cron, overlap, paused, note } = schedule;
   return {
     queue_name: queue,

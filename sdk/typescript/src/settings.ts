@@ -1,4 +1,4 @@
-import { checkOptions, type OptionNames } from "./options.js";
+import { warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { checkedMs } from "./time.js";
 import { checkedTls } from "./tls.js";
 
@@ -44,7 +44,7 @@ export interface Settings extends ClientOptions {
 const CLIENT_OPTIONS: OptionNames<ClientOptions> = { apiKey: true, timeoutMs: true, tls: true, fetch: true };
 
 export function settingsOf(url: string | readonly string[] | undefined, options: ClientOptions): Settings {
-  checkOptions("the options of a client", options, CLIENT_OPTIONS);
+  warnOfUnknownOptions("the options of a client", options, CLIENT_OPTIONS);
   url ??= process.env.QUERATOR_URL || "http://localhost:2319";
   const urls = Array.from(typeof url === "string" ? url.split(",") : url, (each) => each.trim().replace(/\/+$/, ""));
   if (urls.length === 0 || !urls.every((each) => /^https?:\/\/[^@?#]+$/i.test(each) && URL.canParse(each))) {

@@ -15,6 +15,7 @@ const HTTP_AGENT = new http.Agent(POOL);
 const HTTPS_AGENT = new https.Agent(POOL);
 /** Where Node's fetch and each version of the package undici keep what `setGlobalDispatcher` was given. */
 const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+const NODES_FETCH = /internal\/deps\/undici|lazyUndici/;
 const NOT_CONNECTED = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"];
 
 export interface Request {
@@ -42,15 +43,23 @@ export interface Exchange {
 
 export type Transport = (url: string, path: string, request: Request) => Exchange;
 
-/** The program's own fetch comes first, then the `tls` option, then the program's global dispatcher. */
+/** The `fetch` option comes first, then the `tls` option, then what the program has done to the global fetch. */
 export function transportOf(settings: Settings): Transport {
   if (settings.fetch) return fetchTransport(settings.fetch);
   const direct = directTransport(settings);
   if (settings.tls) return direct;
-  const global = fetchTransport((url, request) => fetch(url, request));
+  // Frameworks such as Next.js replace fetch with one that caches GET requests.
+  const global = fetchTransport((url, request) =>
+    fetch(url, { ...request, ...(request.method === "GET" && { cache: "no-store" }) }),
+  );
   // In Deno and Bun, fetch is the native client and node:http is an emulation.
   if (process.versions.deno ?? process.versions.bun) return global;
-  return (url, path, request) => (hasCustomDispatcher() ? global : direct)(url, path, request);
+  return (url, path, request) => (hasReplacedFetch() || hasCustomDispatcher() ? global : direct)(url, path, request);
+}
+
+/** A mock may be installed before this module is loaded, so Node's own fetch is recognised by its source. */
+function hasReplacedFetch(): boolean {
+  return typeof fetch === "function" && !NODES_FETCH.test(Function.prototype.toString.call(fetch));
 }
 
 /** Whether the program has given fetch a proxy, certificates, a mock or the like. When in doubt, it has. */

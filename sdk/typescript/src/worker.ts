@@ -8,7 +8,7 @@ import { CANCELLED, COMPLETED, setFlag, STARTED } from "./loop/flags.js";
 import { launch, type Send } from "./loop/launch.js";
 import type { Command, Failure, Plan, Report, Start } from "./loop/protocol.js";
 import type { QueuePartsResponse } from "./messages.js";
-import { checkOptions, type OptionNames } from "./options.js";
+import { checkOptions, warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { verdictOfReturn, writeOutput, type Output } from "./outputs.js";
 import { onStopSignals } from "./signals.js";
 import { observe, type Operation } from "./telemetry.js";
@@ -34,6 +34,8 @@ export interface WorkerOptions {
   trace?: "parent" | "link";
   /** False leaves SIGTERM and SIGINT to your program, which then calls `stop`. */
   signals?: boolean;
+  /** False leaves the stack trace out of the `error` of a failed item. */
+  stackTraces?: boolean;
   /** Gets the warnings, with `queue`, `id`, `attempt` and `error` where they apply. Default: `console`. */
   logger?: { warn(message: string, values: Record<string, unknown>): void };
 }
@@ -46,6 +48,7 @@ const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   middleware: true,
   trace: true,
   signals: true,
+  stackTraces: true,
   logger: true,
 };
 const QUEUES_MAX = 100;
@@ -176,7 +179,9 @@ export class Worker<T = unknown> {
     const mayRun = !this.#stopping.signal.aborted && !held.cancelled;
     const [verdict, parent, output]: Processed = mayRun ? await this.#process(key, item) : [{ action: "release" }, {}];
     const { cause, ...sendable }: Verdict = { ...verdict, output: undefined };
-    if ("cause" in verdict) sendable.error = withStackTrace(verdict.error ?? "", cause);
+    if ("cause" in verdict && this.#options.stackTraces !== false) {
+      sendable.error = withStackTrace(verdict.error ?? "", cause);
+    }
     const settle = ({ traceparent }: Carrier) => {
       if (verdict.action === "complete" && !output && !traceparent && this.#unstarted > 0) setFlag(flags, COMPLETED);
       else this.#send({ type: "handled", key, result: { verdict: sendable, traceparent, output } });
@@ -238,7 +243,7 @@ function cancel(held: Held | undefined, reason: CancelReason): void {
 }
 
 function planOf(queues: readonly string[], options: WorkerOptions): Plan {
-  checkOptions("the options of a worker", options, WORKER_OPTIONS);
+  warnOfUnknownOptions("the options of a worker", options, WORKER_OPTIONS);
   const { client = new Client(), concurrency = 10, graceMs = 25_000, maxRuntimeMs, trace = "parent" } = options;
   const names = Array.isArray(queues) ? Array.from<unknown>(queues) : [];
   if (names.length === 0 || !names.every((name): name is string => typeof name === "string" && name.trim() !== "")) {

@@ -2,16 +2,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client, Worker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
-import { tapped } from "./support.js";
+import { processWarnings, tapped } from "./support.js";
 
 const item = { payload: 1 };
 
-test("a misspelt option names the right one, and nothing is sent", async () => {
-  const { client, calls } = tapped(() => Response.json({}));
+test("a misspelt option causes one warning, which names the right one", async (t) => {
+  const warnings = processWarnings(t);
+  const { client } = tapped(() => Response.json({}));
   const mistakes = {
     delayMs: () => client.produce("q", 1, { delay: 60_000 }),
     idempotencyKey: () => client.produce("q", 1, { jobId: "a" }),
-    payload: () => client.produceAll("q", [{ data: 1 }]),
+    payload: () => client.produceAll("q", [{ ...item, data: 1 }]),
     timeZone: () => client.putSchedule("q", { name: "n", item, cron: "@daily", timezone: "Asia/Tokyo" }),
     maxDelayMs: () => client.putSchedule("q", { name: "n", item: { ...item, max_delay: 1 } }),
     deadQueue: () => client.createQueue("q", { dead_queue: "d" }),
@@ -19,15 +20,26 @@ test("a misspelt option names the right one, and nothing is sent", async () => {
     force: () => client.deleteQueue("q", { Force: true }),
     groupBatch: () => client.setFlow("q", { group_batch: 1 }),
     maxLeased: () => client.setFlow("q", { tenants: { a: { max_leased: 1 } } }),
-    olderThanMs: () => client.redrive("d", { olderThan: 1 }),
     timeoutMs: async () => new Client(undefined, { timeout: 1 }),
     graceMs: async () => new Worker("q", () => {}, { grace: 1 }),
     attempts: () => runItem(() => {}, 1, { attempt: 2 }),
   };
   for (const [right, mistake] of Object.entries(mistakes)) {
-    await assert.rejects(mistake, { name: "TypeError", message: new RegExp(`did you mean '${right}'`) });
+    await mistake();
+    await mistake();
+    assert.match(warnings.pop(), new RegExp(`did you mean '${right}'`));
+    assert.deepEqual(warnings, []);
   }
-  await assert.rejects(client.produceAll("q", [item], { delayMs: 1 }), /the options are idempotencyKey/);
+  await client.produceAll("q", [item], { delayMs: 1 });
+  assert.match(warnings.pop(), /the options are idempotencyKey/);
+});
+
+test("a redrive with a misspelt filter is refused, because it would move all items", async () => {
+  const { client, calls } = tapped(() => Response.json({}));
+  await assert.rejects(client.redrive("d", { olderThan: 1 }), {
+    name: "TypeError",
+    message: /did you mean 'olderThanMs'/,
+  });
   assert.deepEqual(calls, []);
 });
 
@@ -52,9 +64,13 @@ test("a leased item can be forwarded as it is", async () => {
   );
 });
 
-test("an item can be the options of its own payload", async () => {
+test("an item can be the options of its own payload", async (t) => {
+  const warnings = processWarnings(t);
   const [fake, mail] = [new FakeQueue(), { payload: 7, kind: "k" }];
   await fake.client.produce("q", mail.payload, mail);
   assert.deepEqual(fake.items("q")[0].kind, "k");
-  await assert.rejects(fake.client.produce("q", 8, mail), /unknown option 'payload'/);
+  assert.deepEqual(warnings, []);
+  await fake.client.produce("q", 8, mail);
+  assert.equal(fake.items("q")[1].payload, 8);
+  assert.match(warnings.pop(), /unknown option 'payload'/);
 });

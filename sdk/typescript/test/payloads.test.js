@@ -23,8 +23,6 @@ test("a value that JSON would change is refused wherever it is", async () => {
     [-Infinity, /-Infinity/],
     [Object(NaN), /NaN/],
     [new Date(NaN), /invalid Date/],
-    [() => 1, /a function/],
-    [Symbol(), /a symbol/],
     [1n, /a bigint/],
     [/x/, /instance of RegExp/],
     [new Error("x"), /instance of Error/],
@@ -32,7 +30,6 @@ test("a value that JSON would change is refused wherever it is", async () => {
     [new ArrayBuffer(1), /instance of ArrayBuffer/],
     [new URLSearchParams("a=1"), /instance of URLSearchParams/],
     [new Money(), /instance of Money/],
-    [[undefined], /undefined in an array/],
     [{ toJSON: () => new Set() }, /instance of Set/],
   ];
   for (const [value, message] of values) {

@@ -99,3 +99,10 @@ export function runNode(t, cwd, ...args) {
     hasEnded: () => child.exitCode !== null,
   };
 }
+
+/** Collects the process warnings for the length of a test. */
+export function processWarnings(t) {
+  const messages = [];
+  t.mock.method(process, "emitWarning", (message) => messages.push(message));
+  return messages;
+}

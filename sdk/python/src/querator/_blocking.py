@@ -47,9 +47,19 @@ def _blocking_transport(settings: Settings) -> BlockingTransport | HttpxTranspor
     given = settings.transport
     if given is None:
         return BlockingTransport(settings.tls)
-    # httpx.MockTransport has both interfaces, but an async handler works only with the async one.
     if not isinstance(given, httpx.BaseTransport) or (
-        isinstance(given, httpx.MockTransport) and inspect.iscoroutinefunction(given.handler)
+        isinstance(given, httpx.AsyncBaseTransport) and _may_suspend(given)
     ):
         return BridgedHttpxTransport(given)
     return HttpxTransport(given)
+
+
+def _may_suspend(transport: httpx.AsyncBaseTransport) -> bool:
+    """Whether the user has added async code to a transport that has both interfaces, such as `FakeQueue`."""
+    if isinstance(transport, httpx.MockTransport):
+        handler = transport.handler
+        if inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(type(handler).__call__):
+            return True
+    methods = {"handle_request", "handle_async_request"}
+    latest = next(vars(each) for each in type(transport).__mro__ if methods & vars(each).keys())
+    return "handle_request" not in latest

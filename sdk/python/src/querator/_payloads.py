@@ -20,7 +20,7 @@ class AmbiguousPayloadError(LookupError):
 
 
 def _as_json(value: Any) -> object:
-    if isinstance(value, type):
+    if isinstance(value, type) and not _has_only_defaults(value):
         raise TypeError(f"a payload is an instance, not the class {value.__name__}")
     if hasattr(value, "model_dump"):
         return _pydantic.dump(value)
@@ -34,6 +34,13 @@ def _as_json(value: Any) -> object:
         return str(value)
     raise TypeError(
         f"a payload is bytes, JSON, a dataclass or a pydantic model; found {type(value).__name__}"
+    )
+
+
+def _has_only_defaults(record: type) -> bool:
+    """Such a dataclass is written like an instance with those defaults."""
+    return dataclasses.is_dataclass(record) and all(
+        field.default is not dataclasses.MISSING for field in dataclasses.fields(record)
     )
 
 
@@ -147,7 +154,8 @@ def _best_fitting(value: Any, options: tuple[Any, ...], path: str) -> Any:
     if len(fits) == 1:
         return fits[0]
     best, second, *_ = sorted(fits, key=lambda each: _distance(value, each))
-    if best != second and _distance(value, best) == _distance(value, second):
+    # A record is written with all its fields, so only an exact match can have been produced as the second.
+    if _distance(value, second) == 0 and best != second:
         names = f"{type(best).__name__} and {type(second).__name__}"
         raise AmbiguousPayloadError(
             f"{path} fits {names} equally well; give each a field with its own Literal"
@@ -175,7 +183,7 @@ def _distance(value: Any, converted: Any) -> int:
     if _pydantic.is_model(converted):
         converted = converted.model_dump(by_alias=True)
     elif dataclasses.is_dataclass(converted):
-        converted = _fields_of(converted)
+        converted = {each.name: getattr(converted, each.name, None) for each in dataclasses.fields(converted)}
     if isinstance(value, list) and isinstance(converted, list):
         return sum(map(_distance, value, converted))
     if not (isinstance(value, dict) and isinstance(converted, dict)):

@@ -56,8 +56,8 @@ class Configured:
           Proxy variables are ignored; for a forward proxy, give `httpx.HTTPTransport(proxy=...)`.
           `AsyncClient` and `Worker` need an async transport, such as `httpx.AsyncHTTPTransport`, and each
           needs its own instance. `Client` accepts an async transport, too, and runs it in a thread.
-          Connections cannot be shared across a `fork`, so a transport raises `RuntimeError` in any process
-          but the one that first used it. `FakeQueue` and `httpx.MockTransport` work in any process.
+          `FakeQueue` and the transports of httpx also work after a `fork`. Any other transport raises
+          `RuntimeError` outside the process that first used it, because connections cannot be shared.
         """
         if url is None:
             url = os.environ.get("QUERATOR_URL") or "http://localhost:2319"

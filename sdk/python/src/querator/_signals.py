@@ -18,6 +18,8 @@ _SAME_SIGNAL_SECONDS = 1.0
 
 _workers: dict[Stop, float | None] = {}
 """When each worker got its first signal. Owned by the main thread."""
+_exclusive: set[Stop] = set()
+"""The workers that keep signals from the program, and count every signal. Owned by the main thread."""
 _forking = threading.local()
 
 
@@ -33,8 +35,10 @@ class _Handler:
             if first is None:
                 _workers[stop] = now
                 stop(None)
-            elif now - first >= _SAME_SIGNAL_SECONDS:
+            elif stop in _exclusive or now - first >= _SAME_SIGNAL_SECONDS:
                 stop(0)
+        if _exclusive:
+            return
         previous = self.previous
         if callable(previous) and not (_workers and _is_pythons_own(previous)):
             previous(number, frame)
@@ -51,18 +55,21 @@ def _is_pythons_own(handler: object) -> bool:
 
 
 @contextmanager
-def stopped_by_signals(stop: Stop) -> Iterator[None]:
+def stopped_by_signals(stop: Stop, exclusive: bool = False) -> Iterator[None]:
     """Does nothing outside the main thread, where Python cannot install signal handlers."""
     if threading.current_thread() is not threading.main_thread() or stop in _workers:
         yield
         return
     _workers[stop] = None
+    if exclusive:
+        _exclusive.add(stop)
     try:
         for number in _SIGNALS:
             if not isinstance(signal.getsignal(number), _Handler):
                 signal.signal(number, _Handler(number))
         yield
     finally:
+        _exclusive.discard(stop)
         _workers.pop(stop, None)
         if not _workers:
             _restore()
@@ -70,7 +77,7 @@ def stopped_by_signals(stop: Stop) -> Iterator[None]:
 
 def repeat_seconds_left(stop: Stop) -> float:
     """How long a stopped worker must keep its handlers, so that a repeated signal cannot kill the program."""
-    first = _workers.get(stop)
+    first = None if stop in _exclusive else _workers.get(stop)
     return 0 if first is None else max(0, first + _SAME_SIGNAL_SECONDS - time.monotonic())
 
 
@@ -95,6 +102,7 @@ def _after_fork() -> None:
 def _after_fork_in_child() -> None:
     if _workers:
         _workers.clear()
+        _exclusive.clear()
         _restore()
     _after_fork()
 

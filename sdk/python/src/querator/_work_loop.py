@@ -4,7 +4,7 @@ import asyncio
 import time
 from collections import Counter, deque
 from collections.abc import Collection, Coroutine, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ._connection import AsyncConnection
@@ -32,6 +32,7 @@ class Plan:
     concurrency: int
     grace: float
     max_runtime: float | None
+    stack_traces: bool
 
 
 class WorkLoop:
@@ -242,6 +243,8 @@ class WorkLoop:
             warn_of(item, "item rejected", error=result.verdict.error)
         elif result and result.verdict.cause:
             warn_of(item, "handler failed", result.verdict.cause)
+            if not self._plan.stack_traces:
+                result.verdict = replace(result.verdict, cause=None)
         try:
             if result and (action := await _report(source, lease, result)):
                 fate = action

@@ -43,6 +43,7 @@ class Worker:
         max_runtime: Duration | None = None,
         middleware: Sequence[Middleware] = (),
         trace: TraceMode = "parent",
+        stack_traces: bool = True,
     ) -> None:
         """Starts nothing yet.
 
@@ -58,6 +59,7 @@ class Worker:
         - `middleware`: functions that take the item and return a context manager to run the handler in,
           the outermost first.
         - `trace`: `parent` continues the producer's trace; `link` starts a new one that links to it.
+        - `stack_traces`: false leaves the traceback out of the `error` of a failed item.
         """
         names = _queue_names(queue)
         if not isinstance(concurrency, int) or not 1 <= concurrency <= ITEMS_MAX:
@@ -68,7 +70,7 @@ class Worker:
         settings.async_transport()
         limit = None if max_runtime is None else positive_seconds("max_runtime", max_runtime)
         queues = [Telemetry(settings.urls[0], name, trace) for name in names]
-        self._plan = Plan(settings, queues, concurrency, seconds("grace", grace), limit)
+        self._plan = Plan(settings, queues, concurrency, seconds("grace", grace), limit, stack_traces)
         self._handlers = Handlers(queues, middleware)
         if handler is not None:
             self._handlers.add_all(handler)
@@ -103,26 +105,27 @@ class Worker:
         name = "*" if callable(kind) else kind
         return register(kind) if callable(kind) else register
 
-    def run(self) -> None:
+    def run(self, *, exclusive_signals: bool = False) -> None:
         """Works until `stop`, SIGTERM or Ctrl-C. A second signal ends the grace period.
 
         A signal that is repeated within a second counts once, so this returns no earlier than a second after
         the first signal. Signal handlers that your program or server has installed are still called. Signals
-        are only handled if this runs in the main thread.
+        are only handled if this runs in the main thread. With `exclusive_signals`, your own signal handlers
+        are not called, every signal counts, and this returns as soon as the worker has stopped.
 
         It waits for nodes that are down and for a queue that does not exist yet. It raises `QueratorError`
         if the API key is refused.
         """
-        with stopped_by_signals(self.stop):
+        with stopped_by_signals(self.stop, exclusive_signals):
             with self:
                 # Python handles a signal that another thread received only when the main thread wakes.
                 while not self._ended.done():
                     wait([self._ended], timeout=0.2)
             time.sleep(repeat_seconds_left(self.stop))
 
-    async def run_async(self) -> None:
+    async def run_async(self, *, exclusive_signals: bool = False) -> None:
         """Like `run`, with async handlers on the caller's event loop. Cancelling it stops the worker."""
-        with stopped_by_signals(self.stop):
+        with stopped_by_signals(self.stop, exclusive_signals):
             async with self:
                 await self._end()
             await asyncio.sleep(repeat_seconds_left(self.stop))

@@ -92,6 +92,8 @@ def test_greenlets_share_calls_and_survive_each_others_timeouts(url, client, que
         hasty.kill()
         print(len({each.get().id for each in others}), asyncio._get_running_loop())
         Client().produce(QUEUE, 2)
+        first = Client(transport=httpx.AsyncHTTPTransport())
+        assert first.call("queues.info", {"queue_name": QUEUE})["queue_name"] == QUEUE
         bridged = Client(transport=httpx.AsyncHTTPTransport())
         for use in (Worker(QUEUE, print).run, lambda: bridged.produce(QUEUE, 3)):
             try:

@@ -185,10 +185,12 @@ final class Hand {
     }
     process.end(thrown instanceof GiveBack || thrown instanceof RetryLater ? null : thrown);
     Ending ending =
-        cancellation
-            .map(this::after)
-            .orElse(thrown == null ? Ending.COMPLETED : Ending.withStackTrace(thrown));
+        cancellation.map(this::after).orElse(thrown == null ? Ending.COMPLETED : endingOf(thrown));
     return () -> handled(held, ending, process.context());
+  }
+
+  private Ending endingOf(Throwable thrown) {
+    return settings.stackTraces() ? Ending.withStackTrace(thrown) : Ending.of(thrown);
   }
 
   private Ending after(Cancellation reason) {

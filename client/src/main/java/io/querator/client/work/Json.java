@@ -38,6 +38,28 @@ final class Json {
 
   private Json() {}
 
+  /// Jackson with its defaults, which is set up only if a program asks for it.
+  static final class Lenient {
+    private static final JsonMapper PLAIN = new JsonMapper();
+
+    private Lenient() {}
+
+    static byte[] encode(Object value) {
+      return PLAIN.writeValueAsBytes(value);
+    }
+
+    static <T> Codec<T> codec(Class<T> type) {
+      ObjectReader reader = PLAIN.readerFor(type);
+      return payload -> {
+        try {
+          return reader.readValue(payload);
+        } catch (InvalidDefinitionException e) {
+          throw new Handlers.UnusableTypeException(type, e);
+        }
+      };
+    }
+  }
+
   static byte[] encode(Object value) {
     return MAPPER.writeValueAsBytes(value);
   }

@@ -197,6 +197,7 @@ public final class Worker implements AutoCloseable {
     private boolean stopWhenEmpty;
     private boolean failWithoutQueue;
     private boolean linkTraces;
+    private boolean stackTraces = true;
     private @Nullable OpenTelemetry openTelemetry;
     private @Nullable ThreadFactory threads;
     private @Nullable BiConsumer<Item<byte[]>, Ending> onSettled;
@@ -308,6 +309,12 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
+    /// Whether the error of a failed item includes the stack trace; true, if not set.
+    public Builder stackTraces(boolean value) {
+      stackTraces = value;
+      return this;
+    }
+
     /// How long a cancelled handler has to end before its item is given back regardless; 2 seconds,
     /// if not set. It keeps its slot until it does end.
     public Builder cancelTimeout(Duration value) {
@@ -401,6 +408,7 @@ public final class Worker implements AutoCloseable {
               new WorkerSettings.Polling(
                   clientId, pollTimeout, maxItems, prefetch, stopWhenEmpty, failWithoutQueue),
               new WorkerSettings.Patience(grace, maxRuntime, cancelTimeout),
+              stackTraces,
               onSettled,
               onStopping),
           threads);

@@ -13,6 +13,7 @@ record WorkerSettings(
     int concurrency,
     Polling polling,
     Patience patience,
+    boolean stackTraces,
     @Nullable BiConsumer<Item<byte[]>, Ending> onSettled,
     Runnable onStopping) {
 

@@ -87,6 +87,15 @@ final class PayloadsTest {
   }
 
   @Test
+  void followsJacksonsDefaultsOnRequest() throws Exception {
+    byte[] empty = NewItem.lenientJson(new Hidden()).message().getBytes().toByteArray();
+
+    assertThat(empty).asString(UTF_8).isEqualTo("{}");
+    assertThat(Codec.lenientJson(Mail.class).decode(empty).to()).isNull();
+    assertThat(Codec.lenientJson(Long.class).decode("19.99".getBytes(UTF_8))).isEqualTo(19);
+  }
+
+  @Test
   void refusesToProduceWhatWouldArriveChanged() {
     assertThatThrownBy(() -> NewItem.json(Map.of("a", new Hidden())))
         .hasMessageContaining("would be written as {}");

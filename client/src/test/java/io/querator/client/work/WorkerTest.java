@@ -160,6 +160,14 @@ final class WorkerTest {
   }
 
   @Test
+  void leavesOutTheStackTraceOnRequest() throws Exception {
+    startWith(worker().stackTraces(false), items("1h", "error"));
+
+    assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getError())
+        .isEqualTo("java.lang.StackOverflowError: deep");
+  }
+
+  @Test
   void tellsTheNodeAndTheListenerHowEachHandlerHasEnded() throws Exception {
     Queue<String> told = new LinkedBlockingQueue<>();
     Worker.Builder telling =
