@@ -47,6 +47,14 @@ public final class ErrorFilter {
     text().ifPresent(isCause() ? search::setCause : search::setError);
   }
 
+  /// The value of `--error`, for a command that compares it with the whole error.
+  public String exactText() {
+    if (error == null || cause != null) {
+      throw new UsageException("--exact needs --error, and does not go with --cause");
+    }
+    return error;
+  }
+
   public void addTo(QueueRedriveRequest.Builder redrive) {
     text()
         .ifPresent(text -> redrive.setError(text).setErrorMatch(isCause() ? "cause" : "contains"));

@@ -77,6 +77,11 @@ public final class RedriveCommand extends NodeCommand {
   @Mixin private final ErrorFilter errors = new ErrorFilter();
 
   @Option(
+      names = "--exact",
+      description = "--error must equal the whole error; it is not a failure if no item matches")
+  private boolean exact;
+
+  @Option(
       names = "--older-than",
       paramLabel = "TIME",
       description = "only items that were dead-lettered at least this long ago")
@@ -134,7 +139,7 @@ public final class RedriveCommand extends NodeCommand {
             && !redrive.getStopped()
             && redrive.getMoved() == 0
             && !redrive.hasKept();
-    if (nothing && reportNoMatch() && errors.text().isPresent()) {
+    if (nothing && reportNoMatch() && errors.text().isPresent() && !exact) {
       return ExitStatus.FAILED;
     }
     boolean all =
@@ -152,10 +157,14 @@ public final class RedriveCommand extends NodeCommand {
             .setMax(max)
             .setRate(rate)
             .setDryRun(dryRun)
-            .setByCause(dryRun && !output().isJson());
+            .setByCause(dryRun && !exact && !output().isJson());
     Optional.ofNullable(kind).ifPresent(request::setKind);
     Optional.ofNullable(reference).ifPresent(request::setReference);
-    errors.addTo(request);
+    if (exact) {
+      request.setError(errors.exactText());
+    } else {
+      errors.addTo(request);
+    }
     Optional.ofNullable(olderThan).map(GoDuration::format).ifPresent(request::setOlderThan);
     if (!ids.isEmpty()) {
       addIds(request);
@@ -250,7 +259,7 @@ public final class RedriveCommand extends NodeCommand {
         List.of(
             Column.number("ITEMS", RedriveCount::getCount),
             Column.text("KIND", RedriveCount::getKind),
-            Column.text("CAUSE", RedriveCount::getError));
+            Column.text(exact ? "ERROR" : "CAUSE", RedriveCount::getError));
     new Listing<>(output(), columns, Json::of).add(answer.getCountsList()).end();
     output()
         .note(

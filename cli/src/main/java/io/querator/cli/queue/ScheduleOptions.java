@@ -48,8 +48,9 @@ final class ScheduleOptions {
 
   @Option(
       names = "--paused",
-      description = "pause the schedule; without this option, an existing pause is kept")
-  private boolean paused;
+      description =
+          "pause the schedule; --paused=false resumes it; default: keep an existing pause")
+  private @Nullable Boolean paused;
 
   @Option(names = "--note", paramLabel = "TEXT", description = "a note for people")
   private String note = "";
@@ -67,7 +68,7 @@ final class ScheduleOptions {
             .setCatchUp(text(catchUp))
             .setJitter(text(jitter))
             .setNote(note);
-    return paused ? schedule.setPaused(true) : schedule;
+    return paused == null ? schedule : schedule.setPaused(paused);
   }
 
   private static String text(@Nullable Duration time) {

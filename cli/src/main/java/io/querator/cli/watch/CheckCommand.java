@@ -128,6 +128,9 @@ public final class CheckCommand extends NodeCommand {
       description = "the minimum number of consumers")
   private List<Long> consumers = new ArrayList<>();
 
+  @Option(names = "--ignore-retrying", description = "do not warn about items that are retrying")
+  private boolean ignoreRetrying;
+
   @Option(
       names = "--format",
       paramLabel = "NAME",
@@ -145,7 +148,8 @@ public final class CheckCommand extends NodeCommand {
 
   @Override
   public Integer call() {
-    QueueOverview figures = QueueList.explained(client(), queue).getFigures();
+    QueueOverview figures =
+        withoutIgnoredNotices(QueueList.explained(client(), queue).getFigures());
     List<Measure> measures =
         List.of(
             new Measure(
@@ -173,6 +177,14 @@ public final class CheckCommand extends NodeCommand {
     return style == Style.NAGIOS
         ? severity.ordinal()
         : Math.min(severity.ordinal(), ExitStatus.FAILED);
+  }
+
+  private QueueOverview withoutIgnoredNotices(QueueOverview figures) {
+    List<String> notices = new ArrayList<>(figures.getNoticesList());
+    if (ignoreRetrying) {
+      notices.remove("retrying");
+    }
+    return figures.toBuilder().clearNotices().addAllNotices(notices).build();
   }
 
   private void print(Severity severity, List<String> problems, List<Measure> measures) {

@@ -539,6 +539,43 @@ final class CommandsIT {
   }
 
   @Test
+  void redrivesByTheExactErrorOnRequest() {
+    user.ok("queues create exact");
+    user.ok("produce exact 1 12");
+    user.run("work exact -n 2 -o json -- sh -c", "cat >&2; exit 65").with(3);
+    await().atMost(User.PATIENCE).until(() -> user.items("exact-dead", "id").size() == 2);
+
+    assertThat(user.run("redrive exact-dead --exact").with(2).err()).contains("needs --error");
+    assertThat(user.ok("redrive exact-dead --exact --error status").out()).startsWith("moved 0");
+    user.ok("redrive exact-dead --exact --error", "exit status 65: 1");
+
+    assertThat(user.items("exact-dead", "utf8")).containsExactly("12");
+  }
+
+  @Test
+  void resumesAScheduleThatIsSavedAsNotPaused() {
+    user.ok("queues create resumed");
+    user.ok("schedules put resumed daily --every 24h --paused hello");
+    assertThat(user.ok("schedules ls resumed").out()).contains("paused");
+
+    user.ok("schedules put resumed daily hello --every 24h --paused=false");
+
+    assertThat(user.ok("schedules ls resumed").out()).contains("daily").doesNotContain("paused");
+  }
+
+  @Test
+  void checksWithoutTheNoticeAboutRetriesOnRequest() {
+    user.ok("queues create backing-off --retry-delay 240h --retry-delay-max 240h");
+    user.ok("produce backing-off a");
+    user.run("work backing-off -n 1 -o json -- false");
+    await()
+        .atMost(User.PATIENCE)
+        .untilAsserted(() -> assertThat(user.run("check backing-off").out()).contains("retrying"));
+
+    assertThat(user.ok("check backing-off --ignore-retrying").out()).isEqualTo("OK backing-off\n");
+  }
+
+  @Test
   void redrivesByIdAndByErrorAndSaysWhenNothingMatches() {
     user.ok("queues create causes");
     user.pipe(lines(6), "produce causes").with(0);
