@@ -148,6 +148,9 @@ autoscaling:
   minReplicas: 3
   maxReplicas: 9
   targetCPUUtilizationPercentage: 80
+  # Leaves replicas out of the StatefulSet, for tools that use helm template, such as Argo CD.
+  # Do not turn it on after replicas has been applied: Kubernetes would scale down to one pod.
+  omitReplicas: false
 
 # A volume for each node. It holds no items, only the table of who owns what, which a node else learns from the others.
 persistence:

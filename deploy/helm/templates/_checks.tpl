@@ -32,10 +32,15 @@
 {{- fail "with tls.existingSecret, the Gateway must verify the nodes: set httpRoute.backendTLS.caCertificateRefs or httpRoute.backendTLS.wellKnownCACertificates" }}
 {{- end }}
 {{- end }}
+{{- end }}
 
+{{/* Renders a line for each value that works, but can take the cluster down later. */}}
+{{- define "querator.warnings" -}}
+{{- $seeds := int .Values.cluster.seeds }}
+{{- $most := .Values.autoscaling.enabled | ternary .Values.autoscaling.maxReplicas .Values.replicaCount | int }}
 {{- range .Values.extraEnv }}
 {{- if has .name (list "QUERATOR_NAME" "QUERATOR_CLUSTER_SEEDS") }}
-{{- fail (printf "extraEnv must not set %s, because restarted pods would leave the cluster; use cluster.seeds" .name) }}
+WARNING: extraEnv sets {{ .name }}, so restarted pods may leave the cluster; use cluster.seeds
 {{- end }}
 {{- end }}
 
@@ -48,7 +53,7 @@
 {{- $evicted = div (add (mul $evicted $most) 99) 100 }}
 {{- end }}
 {{- if gt $evicted (include "querator.tolerated" . | int) }}
-{{- fail (printf "podDisruptionBudget.maxUnavailable allows %d evictions at once, which can stop a majority of the %d seed nodes; set it to %s" $evicted $seeds (include "querator.tolerated" .)) }}
+WARNING: podDisruptionBudget.maxUnavailable allows {{ $evicted }} evictions at once, which can stop a majority of the {{ $seeds }} seed nodes; set it to {{ include "querator.tolerated" . }}
 {{- end }}
 {{- end }}
 
@@ -59,7 +64,7 @@
 {{- end }}
 {{- end }}
 {{- if not $waits }}
-{{- fail "startupProbe or readinessProbe must check /health/ready; otherwise an update stops the next seed node before the previous one has rejoined" }}
+WARNING: startupProbe or readinessProbe must check /health/ready; otherwise an update stops the next seed node before the previous one has rejoined
 {{- end }}
 {{- end }}
 {{- end }}

@@ -10,10 +10,14 @@
 {{- $annotations := dict "querator/cluster" (include "querator.agreed" .) "querator/pod-template" $checksum -}}
 apiVersion: apps/v1
 kind: StatefulSet
+{{- /* helm template does not print NOTES.txt. */}}
+{{- include "querator.warnings" . | replace "\n" "\n# " }}
 {{ include "querator.metadata" (dict "root" . "annotations" $annotations) }}
 spec:
-  {{- /* Always set: if an upgrade removed this field, Kubernetes would scale down to one pod. */}}
+  {{- /* If an upgrade removes this field, Kubernetes scales down to one pod. So it stays if the chart sees a running cluster. */}}
+  {{- if or $live (not (and .Values.autoscaling.enabled .Values.autoscaling.omitReplicas)) }}
   replicas: {{ .Values.autoscaling.enabled | ternary (max .Values.autoscaling.minReplicas $liveReplicas) .Values.replicaCount }}
+  {{- end }}
   serviceName: {{ include "querator.fullname" . }}-nodes
   {{- /* No seed is ready before most of them run. */}}
   podManagementPolicy: Parallel

@@ -73,15 +73,32 @@ final class ChartIT {
     "httpRoute.enabled=true, needs httpRoute.parentRefs",
     "'httpRoute.enabled=true,httpRoute.parentRefs[0].name=a,tls.existingSecret=a', backendTLS",
     "'autoscaling.enabled=true,autoscaling.minReplicas=2', must be cluster.seeds (3) or more",
-    "'autoscaling.enabled=true,autoscaling.maxReplicas=2', autoscaling.minReplicas (3) or more",
+    "'autoscaling.enabled=true,autoscaling.maxReplicas=2', autoscaling.minReplicas (3) or more"
+  })
+  void refusesWrongValues(String value, String message) {
+    assertThat(shell.refused(Release.TEMPLATE + "--set '" + value + "'")).contains(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "podDisruptionBudget.maxUnavailable=2, allows 2 evictions",
     "podDisruptionBudget.maxUnavailable=34%, allows 2 evictions",
     "'podDisruptionBudget.maxUnavailable=33%,autoscaling.enabled=true', allows 3 evictions",
     "'startupProbe=null,readinessProbe.httpGet.path=/health/live', must check /health/ready",
     "extraEnv[0].name=QUERATOR_CLUSTER_SEEDS, use cluster.seeds"
   })
-  void refusesWrongValues(String value, String message) {
-    assertThat(shell.refused(Release.TEMPLATE + "--set '" + value + "'")).contains(message);
+  void warnsOfRiskyValues(String value, String message) {
+    assertThat(shell.run(Release.TEMPLATE + "--set '" + value + "'").lines())
+        .anyMatch(line -> line.startsWith("# WARNING: ") && line.contains(message));
+  }
+
+  @Test
+  void leavesTheReplicasToTheAutoscalerOnRequest() {
+    String omit = "--set autoscaling.omitReplicas=true,autoscaling.enabled=";
+
+    assertThat(Release.render(shell, omit + true).manifests().texts("replicas")).isEmpty();
+    assertThat(Release.render(shell, omit + false).manifests().texts("replicas"))
+        .containsExactly("3");
   }
 
   @Test
