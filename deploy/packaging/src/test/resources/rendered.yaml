@@ -175,7 +175,7 @@ metadata:
     helm.sh/chart: querator-0.4.0-SNAPSHOT
   annotations:
     querator/cluster: 3 seeds without TLS
-    querator/pod-template: 05b1aa3eae1cbae2d21a80fd349ac808c63b0260014acedd780f8bea808060ed
+    querator/pod-template: 8676a19db7ab74d6200284ca5c97883c39b4c71e46ea0ca110135c5abee6fc2e
 spec:
   replicas: 3
   serviceName: querator-nodes
