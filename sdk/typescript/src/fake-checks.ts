@@ -1,6 +1,7 @@
-// The checks that a node makes on produces and schedules, with a node's messages, for `FakeQueue`.
+// The checks that a node makes on items and schedules, with a node's messages, for the test helpers.
 import { Buffer } from "node:buffer";
 import type { QueueProduceItem, QueueProduceRequest, Schedule } from "./messages.js";
+import type { Output } from "./outputs.js";
 import { parseDuration } from "./time.js";
 
 const NAME_CHARACTERS_MAX = 500;
@@ -9,6 +10,10 @@ const KEY_BYTES_MAX = 256;
 const BODY_BYTES_MAX = 5_000_000;
 const UNIQUE_MS_MAX = 24 * 3_600_000;
 const CRON_FIELDS = 5;
+const TOO_LARGE =
+  "request body exceeds 5.0MB limit; " +
+  "JSON carries binary payloads as base64, which adds a third to their size; store large files " +
+  "elsewhere and send their address, or raise the node's setting http.produce-body-max";
 
 /** A node would respond with 400 and this message. */
 export class Refused extends Error {}
@@ -18,8 +23,23 @@ export function demand(condition: unknown, message: string): void {
 }
 
 export function checkRequest(name: string, body: string): void {
-  demand(Buffer.byteLength(body) <= BODY_BYTES_MAX, "request body exceeds 5.0MB limit");
-  checkNoNul("queue name", name);
+  demand(Buffer.byteLength(body) <= BODY_BYTES_MAX, TOO_LARGE);
+  checkQueueName(name);
+}
+
+/** Checks the follow-ups or parts of a handler, but not whether their queues exist. */
+export function checkOutput(output: Output): void {
+  demand(Buffer.byteLength(JSON.stringify(output)) <= BODY_BYTES_MAX, TOO_LARGE);
+  const { parts = [], then: items = parts, timeout = "1s" } = output;
+  for (const { queue_name } of items) if (queue_name) checkQueueName(queue_name);
+  checkProduce({ queue_name: "", items });
+  const unique = parts.flatMap((part) => [part.unique, part.unique_key, part.replace]).some(Boolean);
+  demand(!unique, "parts is invalid; a part cannot be unique");
+  demand(parseDuration(timeout) >= 1000, "timeout is invalid; cannot be less than '1s'");
+}
+
+function checkQueueName(name: string): void {
+  checkText("queue name", name);
   demand(name.trim(), "queue name is invalid; queue name cannot be empty");
   demand(!name.includes("~"), `queue name is invalid; '${name}' cannot contain '~' character`);
   demand(!/\s/.test(name), `queue name is invalid; '${name}' cannot contain whitespace`);
@@ -61,7 +81,7 @@ export function checkSchedule({ name, cron = "", every, catch_up, overlap = "ski
 
 function checkItem({ kind, reference, tenant, group, unique_key, priority = 3, headers }: QueueProduceItem): void {
   for (const [field, text] of Object.entries({ kind, reference, tenant, group, unique_key }))
-    checkNoNul(field, text ?? "");
+    checkText(field, text ?? "");
   demand([1, 2, 3, 4, 5].includes(priority), "priority is invalid; must be between 1 and 5");
   for (const [field, text] of Object.entries({ tenant, group, unique_key })) {
     demand(
@@ -73,7 +93,7 @@ function checkItem({ kind, reference, tenant, group, unique_key, priority = 3, h
   for (const [name, value] of entries) {
     const message = `headers is invalid; names have 1 to 64 characters of a-z, 0-9 and '-', not '${name}'`;
     demand(/^[a-z0-9-]{1,64}$/.test(name), message);
-    checkNoNul("headers", value);
+    checkText("headers", value);
   }
   const bytes = Buffer.byteLength(entries.flat().join(""));
   demand(bytes <= HEADERS_BYTES_MAX, "headers is invalid; cannot be greater than '4096' bytes");
@@ -92,7 +112,8 @@ function checkUnique({ group, unique_key, unique = "", replace, max_delay }: Que
   demand(periodMs > 0 && periodMs <= UNIQUE_MS_MAX, "unique is invalid; a time must be between '1ms' and '24h'");
 }
 
-function checkNoNul(field: string, text: unknown): void {
+function checkText(field: string, text: unknown): void {
   demand(typeof text === "string", `${field} is invalid; expected a string`);
   demand(!String(text).includes("\0"), `${field} is invalid; cannot contain a NUL character`);
+  demand(!/\p{Surrogate}/u.test(String(text)), `${field} is invalid; cannot contain half of a surrogate pair`);
 }

@@ -4,9 +4,9 @@ import { readAttributes } from "./attributes.js";
 import { Client } from "./client.js";
 import { checkProduce, checkRequest, checkSchedule, demand, Refused } from "./fake-checks.js";
 import type { NewItem } from "./items.js";
-import { writeJson } from "./json.js";
 import type * as messages from "./messages.js";
 import type { QueueProduceItem } from "./messages.js";
+import { writeValue } from "./outputs.js";
 import { decode } from "./payloads.js";
 import type { Schedule } from "./schedules.js";
 import { parseDuration } from "./time.js";
@@ -28,7 +28,7 @@ export class FakeQueue {
   readonly #queues = new Map<string, Fields>();
   #schedules: messages.Schedule[] = [];
   #subscriptions: Fields[] = [];
-  readonly #results = new Map<string, string>();
+  readonly #results = new Map<string, string | undefined>();
   readonly #calls = new Map<string, (fields: Fields) => object>([
     ["queue.produce", (fields) => this.#produce(fields)],
     ["queues.create", () => ({})],
@@ -53,7 +53,7 @@ export class FakeQueue {
 
   /** Makes `client.result` return this for every item of the queue. Without it, the items are `Gone`. */
   setResult(queue: string, result: unknown): void {
-    this.#results.set(queue, writeJson(result, "a result is JSON"));
+    this.#results.set(queue, writeValue("result", result));
   }
 
   /** What was produced, in order, with payloads as parsed JSON or bytes. */

@@ -1,11 +1,15 @@
+import { Buffer } from "node:buffer";
 import { writeNewItem, type NewItem } from "./items.js";
 import { writeJson } from "./json.js";
-import type { QueueDone, QueueSplitRequest } from "./messages.js";
+import type { QueueDone, QueueProduceItem, QueueSplitRequest } from "./messages.js";
 import { checkOptions } from "./options.js";
 import { traced } from "./producing.js";
 import { optionalDuration } from "./time.js";
 import type { Carrier } from "./trace-context.js";
 import type { Verdict } from "./verdicts.js";
+
+const KIB_MAX = { result: 64, memo: 4 };
+const ITEMS_MAX = 10_000;
 
 /** A follow-up or a part. */
 export interface NextItem extends NewItem {
@@ -55,15 +59,34 @@ export function verdictOfReturn(returned: unknown): Verdict {
   return returned instanceof Split ? { action: "split", output: returned } : { action: "complete" };
 }
 
+/** Throws for what cannot be sent, so that it fails only the attempt of its own item. */
 export function writeOutput(output: Done | Split, trace: Carrier): Output {
-  const json = (value: unknown, rule: string) => (value === undefined ? undefined : writeJson(value, rule));
-  const write = ({ queue, ...item }: NextItem) => {
-    const written = { ...writeNewItem(item), queue_name: queue };
-    return trace.traceparent ? traced(written, trace) : written;
-  };
   if (output instanceof Done) {
-    return { result: json(output.result, "a result is JSON"), then: output.followUps.map(write) };
+    return { result: writeValue("result", output.result), then: writeItems(output.followUps, trace) };
   }
   const timeout = optionalDuration("timeoutMs", output.timeoutMs);
-  return { parts: output.parts.map(write), memo: json(output.memo, "a memo is JSON"), timeout };
+  return { parts: writeItems(output.parts, trace), memo: writeValue("memo", output.memo), timeout };
+}
+
+export function writeValue(name: keyof typeof KIB_MAX, value: unknown): string | undefined {
+  if (value === undefined) return undefined;
+  const text = writeJson(value, `a ${name} is JSON`);
+  const [bytes, bytesMax] = [Buffer.byteLength(text), KIB_MAX[name] * 1024];
+  if (bytes <= bytesMax) return text;
+  throw new RangeError(
+    `${name} is invalid; cannot be greater than '${bytesMax}' bytes: a ${name} is up to ${KIB_MAX[name]} KiB of JSON, ` +
+      `but this one has ${bytes} bytes; store large data elsewhere, and return its address`,
+  );
+}
+
+function writeItems(items: readonly NextItem[], trace: Carrier): QueueProduceItem[] {
+  if (items.length > ITEMS_MAX) {
+    throw new RangeError(`a handler can return up to ${ITEMS_MAX} follow-ups or parts, not ${items.length}`);
+  }
+  const written = items.map(({ queue, ...item }) => {
+    const fields = { ...writeNewItem(item), queue_name: queue };
+    return trace.traceparent ? traced(fields, trace) : fields;
+  });
+  // The copy holds none of the handler's objects, which may be impossible to pass to another thread.
+  return JSON.parse(JSON.stringify(written)) as QueueProduceItem[];
 }

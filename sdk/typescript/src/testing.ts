@@ -1,5 +1,6 @@
 // Tests for your handlers and producers.
 import { randomUUID } from "node:crypto";
+import { checkOutput } from "./fake-checks.js";
 import { dataOf } from "./fake-queue.js";
 import { Router, type Handlers, type Middleware } from "./handlers.js";
 import { checkItem, ITEM_OPTIONS, readItem, writeItem, type ItemOptions } from "./items.js";
@@ -50,12 +51,19 @@ export async function runItem<T>(handler: Handlers<T>, payload: unknown, options
     parts: { total: ended.length, completed: ended.length - failed, failed },
   };
   const leased = { ...written, ...split, id: randomUUID(), lease_left: "1m", attempts };
-  const item = readItem("test", 0, leased, { signal }, { parts: (pivot) => Promise.resolve(ended.slice(pivot)) });
+  const item = readItem(
+    "test",
+    0,
+    leased,
+    { signal },
+    { parts: (pivot) => Promise.resolve(ended.slice(pivot)), progress: String },
+  );
   const router = new Router(handler, middleware);
   router.checkNotEmpty();
   try {
     const verdict = verdictOfReturn(await router.dispatch({ ...item, data: dataOf(written) }));
-    if (verdict.output) writeOutput(verdict.output, {}); // What cannot be encoded fails the attempt, as in a worker.
+    // An output that a node would refuse fails the attempt, as in a worker.
+    if (verdict.output) checkOutput(writeOutput(verdict.output, {}));
     return verdict;
   } catch (thrown) {
     return verdictOf(thrown);

@@ -73,11 +73,16 @@ export function verdictOf(thrown: unknown): Verdict {
 }
 
 function requested(thrown: unknown): Verdict | undefined {
-  if (thrown instanceof RetryLater) return { action: "retry", delayMs: thrown.delayMs, error: String(thrown.message) };
-  if (thrown instanceof GiveBack) return { action: "release", delayMs: thrown.delayMs };
+  if (thrown instanceof RetryLater) return { action: "retry", delayMs: delayOf(thrown), error: String(thrown.message) };
+  if (thrown instanceof GiveBack) return { action: "release", delayMs: delayOf(thrown) };
   if (thrown instanceof Reject) return { action: "reject", error: withNested(String(thrown.message), thrown) };
   const members = membersOf(thrown);
   return members.length === 1 ? requested(members[0]) : undefined;
+}
+
+/** A subclass may have replaced the delay that the constructor has checked. */
+function delayOf({ delayMs }: { delayMs?: number }): number | undefined {
+  return delayMs === undefined ? undefined : checkedMs("delayMs", delayMs);
 }
 
 /** The text of an error, followed by those of its causes and of the members of an `AggregateError`. Never throws. */

@@ -1,5 +1,6 @@
-"""The checks that a node makes on produces and schedules, with a node's messages, for `FakeQueue`."""
+"""The checks that a node makes on items and schedules, with a node's messages, for the test helpers."""
 
+import json
 import re
 
 from ._connection import Json
@@ -11,6 +12,11 @@ _KEY_BYTES_MAX = 256
 _BODY_BYTES_MAX = 5_000_000
 _UNIQUE_SECONDS_MAX = 24 * 3600
 _CRON_FIELDS = 5
+_TOO_LARGE = (
+    "request body exceeds 5.0MB limit; "
+    "JSON carries binary payloads as base64, which adds a third to their size; store large files "
+    "elsewhere and send their address, or raise the node's setting http.produce-body-max"
+)
 
 
 class RefusedError(Exception):
@@ -23,12 +29,29 @@ def require(condition: object, message: str) -> None:
 
 
 def check_request(fields: Json, size: int) -> None:
-    require(size <= _BODY_BYTES_MAX, "request body exceeds 5.0MB limit")
-    name = fields.get("queue_name", "")
+    require(size <= _BODY_BYTES_MAX, _TOO_LARGE)
+    _check_queue_name(fields.get("queue_name", ""))
+
+
+def check_output(fields: Json) -> None:
+    """Checks the follow-ups or parts of a handler, but not whether their queues exist."""
+    size = len(json.dumps(fields, ensure_ascii=False, separators=(",", ":")).encode())
+    require(size <= _BODY_BYTES_MAX, _TOO_LARGE)
+    parts = fields.get("parts", [])
+    items = fields.get("then") or parts
+    for name in (item["queue_name"] for item in items if "queue_name" in item):
+        _check_queue_name(name)
+    check_produce({"items": items})
+    unique = any({"unique", "unique_key", "replace"} & part.keys() for part in parts)
+    require(not unique, "parts is invalid; a part cannot be unique")
+    require(parse(fields.get("timeout", "1s")) >= 1, "timeout is invalid; cannot be less than '1s'")
+
+
+def _check_queue_name(name: str) -> None:
+    _check_no_nul("queue name", name)
     require(name.strip(), "queue name is invalid; queue name cannot be empty")
     require("~" not in name, f"queue name is invalid; '{name}' cannot contain '~' character")
     require(not re.search(r"\s", name), f"queue name is invalid; '{name}' cannot contain whitespace")
-    _check_no_nul("queue name", name)
 
 
 def check_produce(fields: Json) -> None:

@@ -15,7 +15,8 @@ from ._connection import Json
 from ._durations import parse
 from ._fake_checks import RefusedError, check_produce, check_request, check_schedule, require
 from ._items import NewItem
-from ._payloads import decode, to_json
+from ._output_fields import write_value
+from ._payloads import decode
 from ._schedules import Schedule
 
 
@@ -39,7 +40,7 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
 
     def set_result(self, queue: str, result: object) -> None:
         """Makes `Client.result` return this for every item of the queue. Without it, the items are `Gone`."""
-        self._results[queue] = to_json(result)
+        self._results[queue] = write_value("result", result)
 
     def items(self, queue: str) -> list[NewItem]:
         """What was produced, in order, with payloads as parsed JSON or bytes. `run_item` takes these."""

@@ -2,18 +2,17 @@
 
 import functools
 import inspect
-from collections.abc import Awaitable, Callable, Coroutine, Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
-from ._durations import as_text
-from ._items import Item, NewItem, write_item
+from ._items import Item
+from ._output_fields import write_output
 from ._outputs import Done, Split
 from ._payload_types import require_decodable
-from ._payloads import decode, to_json
-from ._producing import traced
+from ._payloads import decode
 from ._telemetry import Carrier, Telemetry
 from ._verdicts import Reject, Verdict, verdict_of
 
@@ -30,24 +29,9 @@ class Result:
 
     def accept(self, returned: object) -> None:
         """Encodes what the handler returned. Anything but `Done` and `Split` is ignored."""
-        if isinstance(returned, Done):
-            self.output = {**_json("result", returned.result), **self._items("then", returned.then)}
-            self.verdict = Verdict("complete", output=returned)
-        elif isinstance(returned, Split):
-            self.output = {**_json("memo", returned.memo), **self._items("parts", returned.parts)}
-            if returned.timeout is not None:
-                self.output["timeout"] = as_text("timeout", returned.timeout)
-            self.verdict = Verdict("split", output=returned)
-
-    def _items(self, name: str, items: Iterable[NewItem]) -> dict[str, Any]:
-        written = [write_item(each) for each in items]
-        for fields in written if self.trace else ():
-            fields["headers"] = traced(fields.get("headers", {}), self.trace)
-        return {name: written} if written else {}
-
-
-def _json(name: str, value: object) -> dict[str, str]:
-    return {} if value is None else {name: to_json(value)}
+        if isinstance(returned, Done | Split):
+            self.output = write_output(returned, self.trace)
+            self.verdict = Verdict("complete" if isinstance(returned, Done) else "split", output=returned)
 
 
 class _Route:
@@ -135,9 +119,8 @@ class Handlers:
             with ExitStack() as stack:
                 returned = self._call(item, stack, result)
                 if returned is not None and inspect.isawaitable(returned):
-                    wait(_awaiting(returned, result))
-                else:
-                    result.accept(returned)
+                    returned = _awaited(returned, wait)
+                result.accept(returned)
         except BaseException as raised:  # Even sys.exit() in a handler only fails its item.
             result.verdict = verdict_of(raised)
         return result
@@ -180,5 +163,18 @@ class Handlers:
         return route.handler(item)
 
 
-async def _awaiting(awaitable: Awaitable[object], result: Result) -> None:
-    result.accept(await awaitable)
+def _awaited(awaitable: Awaitable[object], wait: Callable[[Coroutine[Any, Any, None]], object]) -> object:
+    """Raises in the caller's thread, because `SystemExit` in a task would end the program's event loop."""
+    returned: list[object] = []
+    raised: list[BaseException] = []
+
+    async def run() -> None:
+        try:
+            returned.append(await awaitable)
+        except BaseException as error:
+            raised.append(error)
+
+    wait(run())
+    if raised:
+        raise raised.pop()
+    return returned[0]

@@ -12,6 +12,7 @@ from uuid import UUID
 from . import _pydantic
 from ._payload_types import FROM_TEXT, LISTS, MAPS, UNIONS, field_types, has_decimal, has_fields, is_record
 
+PAYLOAD_RULE = "a payload is bytes, JSON, a dataclass or a pydantic model; "
 _DROPPED_FIELD_COST = 1000
 
 
@@ -32,9 +33,7 @@ def _as_json(value: Any) -> object:
         return value.isoformat()
     if isinstance(value, Decimal | UUID):
         return str(value)
-    raise TypeError(
-        f"a payload is bytes, JSON, a dataclass or a pydantic model; found {type(value).__name__}"
-    )
+    raise TypeError(f"{PAYLOAD_RULE}found {type(value).__name__}")
 
 
 def _has_only_defaults(record: type) -> bool:

@@ -26,7 +26,8 @@ class _Lane(NamedTuple):
     verb: str
     partition: int
     delay: float | None
-    adds: bool = False
+    targets: frozenset[str]
+    """The queues that get follow-ups or parts. A quota or permission there must not affect other items."""
 
 
 class _Settlement(NamedTuple):
@@ -53,15 +54,14 @@ class Settler:
             written = _retry_item(item.id, verdict)
         elif verb == "split" or (verb == "complete" and result.output):
             written = {"id": item.id, **result.output}
-        lane = _Lane(verb, item.partition, verdict.delay if verb == "release" else None)
+        added = result.output.get("then") or result.output.get("parts", ())
+        targets = frozenset(str(each.get("queue_name", "")) for each in added)
+        lane = _Lane(verb, item.partition, verdict.delay if verb == "release" else None, targets)
         with self._telemetry.settle(verb, item, result.trace) as trace:
             answer: asyncio.Future[bool] = asyncio.Future()
             settlement = _Settlement(lease, written, trace.get("traceparent", ""))
             size = len(written if isinstance(written, str) else json.dumps(written)) + 3
-            # A refusal of follow-ups, for example by a quota, must not hold up the other items.
-            lane = lane._replace(adds=verb == "complete" and "then" in result.output)
-            items = 1 + len(result.output.get("then", ()))
-            self._gatherer.add(lane, Entry(settlement, answer, size, items, alone=verb == "split"))
+            self._gatherer.add(lane, Entry(settlement, answer, size, 1 + len(added), alone=verb == "split"))
             return await answer
 
     async def _send(self, lane: _Lane, batch: list[_Settlement]) -> list[bool]:

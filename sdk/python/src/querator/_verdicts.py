@@ -62,6 +62,13 @@ class Counts:
 
 def verdict_of(raised: BaseException) -> Verdict:
     """Never raises. An exception group whose members all ask for the same action gets that action."""
+    try:
+        return _requested(raised)
+    except BaseException:  # Any attribute of an exception can be a property that raises.
+        return Verdict("retry", error=f"{type(raised).__name__}: {safe_str(raised)}", cause=raised)
+
+
+def _requested(raised: BaseException) -> Verdict:
     leaves = _leaves(raised)
     delay = max(_delay(each) for each in leaves)
     if all(isinstance(each, RetryLater) for each in leaves):

@@ -241,7 +241,7 @@ class WorkLoop:
         item, fate, source = lease.item, "lost", self._sources[lease.item.queue]
         if result and result.verdict.action == "reject":
             warn_of(item, "item rejected", error=result.verdict.error)
-        elif result and result.verdict.cause:
+        elif result and result.verdict.cause is not None:
             warn_of(item, "handler failed", result.verdict.cause)
             if not self._plan.stack_traces:
                 result.verdict = replace(result.verdict, cause=None)
@@ -266,7 +266,7 @@ async def _report(source: Source, lease: Lease, result: Result) -> str | None:
         return result.verdict.action if await source.settler.settle(lease, result) else None
     except QueratorError as error:
         refused = error.code in (400, 403, 413, 455) and error.outcome != "unknown"
-        if not (refused and result.verdict.output) or error.reason == "no-queue":
+        if not refused or result.verdict.output is None or error.reason == "no-queue":
             raise
         warn_of(lease.item, "the node refused what the handler returned", error=str(error))
         return await _report(source, lease, Result(Verdict("retry", error=str(error)), result.trace))

@@ -16,8 +16,9 @@ from typing import Any
 
 import httpx
 
+from ._fake_checks import RefusedError, check_output
 from ._fake_queue import FakeQueue, payload_bytes
-from ._handlers import Handler, Handlers, Middleware
+from ._handlers import Handler, Handlers, Middleware, Result
 from ._items import Item, NewItem, read_item, write_item
 from ._parts import Page, Part, Parts, read_value
 from ._payloads import to_json
@@ -53,7 +54,7 @@ def run_item(
     """
     handlers, item = _prepared(handler, middleware, payload, attempts, queue)
     _continue(item, step, memo, parts)
-    return handlers.run(item, asyncio.run).verdict
+    return _checked(handlers.run(item, asyncio.run))
 
 
 async def run_item_async(
@@ -70,7 +71,17 @@ async def run_item_async(
     """`run_item` for async tests."""
     handlers, item = _prepared(handler, middleware, payload, attempts, queue)
     _continue(item, step, memo, parts)
-    return (await handlers.run_async(item)).verdict
+    return _checked(await handlers.run_async(item))
+
+
+def _checked(result: Result) -> Verdict:
+    """An output that a node would refuse fails the attempt, as in a worker."""
+    try:
+        if result.verdict.output is not None:
+            check_output(result.output)
+    except RefusedError as error:
+        return Verdict("retry", error=str(error), cause=error)
+    return result.verdict
 
 
 def _prepared(

@@ -43,8 +43,9 @@ export class Settler {
     const { id } = lease.item;
     const written = verb === "retry" ? retryItem(id, verdict) : output ? { id, ...output } : id;
     const followUps = output?.then?.length ?? 0;
-    // A split takes a call of its own. A refusal of follow-ups, for example by a quota, must not hold up other items.
-    const variant = verb === "release" ? verdict.delayMs : verb === "split" ? id : `${!output} ${followUps > 0}`;
+    // A split takes a call of its own. A quota or permission of a follow-up's queue must not affect other items.
+    const targets = output && JSON.stringify([...new Set(output.then?.map((each) => each.queue_name))]);
+    const variant = verb === "release" ? verdict.delayMs : verb === "split" ? id : targets;
     const lane = `${verb} ${lease.queue} ${lease.partition} ${variant}`;
     const bytes = Buffer.byteLength(JSON.stringify(written));
     return this.#gatherer.add(lane, { lease, verdict, traceparent, output, written, bytes, count: 1 + followUps });

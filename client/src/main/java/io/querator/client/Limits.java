@@ -131,6 +131,11 @@ public final class Limits {
   /// The default: a node may be set to another.
   public static final BodyLimit PRODUCE_BODY = BodyLimit.decimal(5_000_000);
 
+  /// The detail `advice` of the error for a request that exceeds [#PRODUCE_BODY].
+  public static final String PRODUCE_BODY_ADVICE =
+      "JSON carries binary payloads as base64, which adds a third to their size; store large files "
+          + "elsewhere and send their address, or raise the node's setting http.produce-body-max";
+
   public static final BodyLimit IMPORT_BODY = BodyLimit.binary(64_000_000);
   public static final BodyLimit UPDATE_BODY = BodyLimit.binary(512_000);
   public static final BodyLimit OTHER_BODY = BodyLimit.binary(256_000);

@@ -44,6 +44,11 @@ public final class QueratorException extends RuntimeException {
     this(Answer.none(message), outcome, null);
   }
 
+  /// Of a call that a stand-in for a node has refused with these details.
+  public QueratorException(String message, Map<String, String> details) {
+    this(new Answer(NO_ANSWER, message, details, false), Outcome.NOT_EXECUTED, null);
+  }
+
   /// The same failure with the stack of this thread, and the outcome of all calls that led to it.
   public QueratorException(QueratorException cause, Outcome outcome) {
     this(
@@ -75,6 +80,12 @@ public final class QueratorException extends RuntimeException {
   /// The details of the last answer, such as `ids`; most often empty.
   public Map<String, String> details() {
     return details;
+  }
+
+  /// The message, followed by the detail `advice` if there is one. Stack traces show this text.
+  @Override
+  public String getLocalizedMessage() {
+    return getMessage() + (details.containsKey("advice") ? "; " + details.get("advice") : "");
   }
 
   /// Why the last answer refused the call; empty if it names no reason.

@@ -64,7 +64,10 @@ final class Batches {
   /// @throws UsageException if there is any such thing
   static QueueProduceItem checked(QueueProduceItem item) {
     if (item.getSerializedSize() > ITEM_BYTES_MAX) {
-      throw new UsageException("an item must be smaller than " + Limits.PRODUCE_BODY.text());
+      throw new UsageException(
+          "an item must be smaller than "
+              + Limits.PRODUCE_BODY.text()
+              + "; store large files elsewhere and send their address");
     }
     if (item.hasPriority()
         && (item.getPriority() < Limits.PRIORITY_FIRST

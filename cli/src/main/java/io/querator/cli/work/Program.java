@@ -116,7 +116,8 @@ final class Program implements Job {
 
   private Verdict success(ByteArrayOutputStream answer, Item<?> item) {
     if (answer.size() > ANSWER_BYTES_MAX) {
-      return new Verdict.Failed("the program's output is larger than 5 MB");
+      return new Verdict.Failed(
+          "the program's output is larger than 5 MB; store large files elsewhere and print their address");
     }
     try {
       if (stdout.reads(item)) {

@@ -20,9 +20,11 @@ final class FakeChecks {
   /// @throws QueratorException if a node would refuse the items
   static void check(List<NewItem> items, String key) {
     long bytes = items.stream().mapToLong(item -> item.message().getSerializedSize()).sum();
-    require(
-        bytes <= Limits.PRODUCE_BODY.bytes(),
-        "request body exceeds " + Limits.PRODUCE_BODY.text() + " limit");
+    if (bytes > Limits.PRODUCE_BODY.bytes()) {
+      throw new QueratorException(
+          "request body exceeds " + Limits.PRODUCE_BODY.text() + " limit",
+          Map.of("advice", Limits.PRODUCE_BODY_ADVICE));
+    }
     require(
         items.stream().allMatch(item -> item.message().getQueueName().isEmpty()),
         "queue_name is invalid; an item can name its queue only in 'then' and 'parts'");
@@ -31,6 +33,18 @@ final class FakeChecks {
     require(
         Text.utf8Bytes(key) <= Limits.IDEMPOTENCY_KEY_BYTES_MAX,
         "idempotency key is invalid; cannot be greater than '256' bytes");
+  }
+
+  /// Checks the follow-ups or parts of a handler, but not whether their queues exist.
+  static void check(Outputs outputs) {
+    List<QueueProduceItem> items = outputs.added();
+    check(items.stream().map(item -> NewItem.of(item).queue("")).toList(), "");
+    require(
+        !outputs.isSplit()
+            || items.stream()
+                .allMatch(part ->
+                    !part.getReplace() && (part.getUnique() + part.getUniqueKey()).isEmpty()),
+        "parts is invalid; a part cannot be unique");
   }
 
   private static void check(QueueProduceItem item) {

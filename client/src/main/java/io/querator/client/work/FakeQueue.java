@@ -70,6 +70,7 @@ public final class FakeQueue implements Producer {
   private static <T> Ending run(Handler<T> handler, Item<T> item) {
     try {
       handler.handle(item);
+      FakeChecks.check(item.outputs());
       return Ending.COMPLETED;
     } catch (Exception e) {
       return Ending.of(Throwables.normalize(e));
@@ -138,7 +139,6 @@ public final class FakeQueue implements Producer {
       String queue, QueueLeaseItem parent, QueueProduceItem item, QueueLeaseItem.Builder relation) {
     String to = item.getQueueName();
     NewItem plain = NewItem.of(item.toBuilder().clearQueueName().build());
-    FakeChecks.check(List.of(plain), "");
     FakeQueue target = to.isEmpty() || to.equals(queue) ? this : queue(to);
     target.add(plain, relation.setParentQueue(queue).setParent(parent.getOrigin()).build());
   }

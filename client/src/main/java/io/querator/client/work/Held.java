@@ -39,6 +39,9 @@ final class Held {
   /// Whose [#follower] it is.
   @Nullable Held leader;
 
+  /// A call with its outputs and those of other items was refused, so it gets a call of its own.
+  boolean suspected;
+
   /// Nothing more is sent about it.
   boolean settled;
 

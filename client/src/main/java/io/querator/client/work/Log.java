@@ -29,7 +29,11 @@ final class Log {
   }
 
   static void handlerFailed(Item<?> item, Throwable cause) {
-    LOGGER.log(Level.WARNING, "handler failed: " + item, cause);
+    try {
+      LOGGER.log(Level.WARNING, "handler failed: " + item, cause);
+    } catch (RuntimeException | StackOverflowError unprintable) {
+      LOGGER.log(Level.WARNING, "handler failed: " + item + error(Throwables.describe(cause)));
+    }
   }
 
   static void listenerFailed(String queue, Throwable cause) {

@@ -194,7 +194,7 @@ public final class NewItem {
   }
 
   /// UTF-8 has no form for half of a surrogate pair, and Java would silently write `?` instead.
-  private static String encodable(String name, String text) {
+  static String encodable(String name, String text) {
     if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
       throw new IllegalArgumentException(
           name + " contains half of a surrogate pair, as after a substring() inside an emoji");

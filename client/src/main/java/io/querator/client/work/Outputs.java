@@ -11,13 +11,16 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSplitRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What a handler has set on its [Item]: a result and follow-ups, or a split, and its progress.
 /// Thread-safe.
 final class Outputs {
   private final List<QueueProduceItem> items = new ArrayList<>();
+  private final Set<String> targets = new HashSet<>();
   private String result = "";
   private QueueSplitRequest.@Nullable Builder split;
   private int bytes;
@@ -27,7 +30,7 @@ final class Outputs {
 
   synchronized void result(String text) {
     checkNoSplit();
-    result = checked("result", text, Limits.RESULT_BYTES_MAX);
+    result = storable("result", text, Limits.RESULT_BYTES_MAX);
   }
 
   synchronized void then(List<NewItem> followUps) {
@@ -42,7 +45,7 @@ final class Outputs {
           "an item can split only once in an attempt, and not with a result or follow-ups");
     }
     QueueSplitRequest.Builder request =
-        QueueSplitRequest.newBuilder().setMemo(checked("memo", memo, Limits.MEMO_BYTES_MAX));
+        QueueSplitRequest.newBuilder().setMemo(storable("memo", memo, Limits.MEMO_BYTES_MAX));
     if (timeout != null) {
       request.setTimeout(
           GoDuration.format(
@@ -68,14 +71,22 @@ final class Outputs {
     for (NewItem item : more) {
       QueueProduceItem message = TraceHeaders.add(item.message(), Context.current());
       items.add(message);
+      targets.add(message.getQueueName());
       bytes += message.getSerializedSize();
     }
+  }
+
+  private static String storable(String name, String text, int bytesMax) {
+    return checked(name, NewItem.encodable(name, text), bytesMax);
   }
 
   private static String checked(String name, String text, int bytesMax) {
     if (Text.containsNul(text) || Text.utf8Bytes(text) > bytesMax) {
       throw new IllegalArgumentException(
-          name + " can have at most " + bytesMax + " bytes, and no NUL character");
+          name
+              + " can have at most "
+              + bytesMax
+              + " bytes, and no NUL character; store large or binary data elsewhere, and pass its address");
     }
     return text;
   }
@@ -91,6 +102,16 @@ final class Outputs {
 
   synchronized int items() {
     return items.size();
+  }
+
+  /// Returns the follow-ups or parts.
+  synchronized List<QueueProduceItem> added() {
+    return List.copyOf(items);
+  }
+
+  /// Returns the queues that get follow-ups or parts.
+  synchronized Set<String> targets() {
+    return Set.copyOf(targets);
   }
 
   /// Returns about how much of a request these outputs take.

@@ -37,15 +37,15 @@ final class Settlements {
 
   /// What items have in common that may share a call.
   ///
-  /// @param sends whether the items have follow-ups. A quota can hold those up, but not other items
-  /// @param split the item if it splits, which takes a call of its own
+  /// @param targets the queues that get follow-ups. A quota there must not hold up other items
+  /// @param alone the item if it takes a call of its own, as a split does
   private record Lane(
       QueueCalls calls,
       int partition,
       Ending.Kind kind,
       String delay,
-      boolean sends,
-      @Nullable Held split) {
+      Set<String> targets,
+      @Nullable Held alone) {
     static Lane of(QueueCalls calls, Held held) {
       Ending ending = held.decided();
       String delay = ending.kind() == Ending.Kind.RELEASED ? ending.delayText() : "";
@@ -54,8 +54,8 @@ final class Settlements {
           held.item.partition(),
           ending.kind(),
           delay,
-          held.hasOutputs() && held.item.outputs().items() > 0,
-          held.splits() ? held : null);
+          held.hasOutputs() ? held.item.outputs().targets() : Set.of(),
+          held.splits() || held.suspected ? held : null);
     }
 
     int itemsMax() {
@@ -115,7 +115,7 @@ final class Settlements {
   private void send(Lane lane, Batch batch) {
     closedUntil.put(lane, Mailbox.NEVER);
     Optional<Polls.Order> refill =
-        lane.kind() == Ending.Kind.COMPLETED && lane.split() == null
+        lane.kind() == Ending.Kind.COMPLETED && lane.alone() == null
             ? polls.refill(batch.queue(), batch.slotsFreed())
             : Optional.empty();
     if (refill.isPresent()) {
@@ -163,7 +163,8 @@ final class Settlements {
     }
   }
 
-  /// Retries the items whose result, follow-ups or parts the node has refused, with its message.
+  /// Retries the items whose result, follow-ups or parts the node has refused, with its message. If
+  /// the refusal does not say which of several items it is about, each is sent again by itself.
   ///
   /// @return false if the failure is not about those
   private static boolean retryRefused(Batch batch, QueratorException failure) {
@@ -176,10 +177,14 @@ final class Settlements {
             .filter(
                 held -> held.hasOutputs() && (named.isEmpty() || named.contains(held.item.id())))
             .toList();
+    if (named.isEmpty() && refused.size() > 1) {
+      refused.forEach(held -> held.suspected = true);
+      return true;
+    }
     for (Held held : refused) {
       Log.warn(
           "the node refuses what the handler has returned: " + failure.getMessage(), held.item);
-      held.ending = Ending.retried(String.valueOf(failure.getMessage()));
+      held.ending = Ending.retried(failure.getLocalizedMessage());
     }
     return !refused.isEmpty();
   }

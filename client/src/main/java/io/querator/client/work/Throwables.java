@@ -38,7 +38,9 @@ final class Throwables {
       if (inner instanceof Verdict) {
         return inner;
       }
+      // Loggers, tracers and the worker each call other methods of the exception.
       thrown.printStackTrace(new PrintWriter(Writer.nullWriter()));
+      String unused = thrown.getMessage() + stackTrace(thrown, 0);
       return thrown;
     } catch (Throwable unprintable) {
       return new IllegalStateException("an exception cannot be printed: " + describe(thrown));

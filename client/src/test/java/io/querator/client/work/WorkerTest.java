@@ -160,6 +160,32 @@ final class WorkerTest {
   }
 
   @Test
+  void findsTheResultThatARefusalWithoutIdsIsAbout() throws Exception {
+    Worker.Builder echoing =
+        Worker.builder(node.client(), "q")
+            .handle(
+                Codec.text(),
+                item -> {
+                  item.setResultText(item.payload());
+                  begun.release();
+                });
+    Worker worker = startWith(echoing, items("1h", "a", "b", "large", "c", "d"));
+
+    for (int open = 5; open > 0; ) {
+      var complete = node.take(Call.QUEUE_COMPLETE);
+      if (complete.request().getDoneList().stream()
+          .noneMatch(done -> done.getId().equals("large"))) {
+        open -= complete.succeed().getDoneCount();
+      } else if (complete.refuseAsProxy(413).getDoneCount() == 1) {
+        open--;
+      }
+    }
+
+    assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getId()).isEqualTo("large");
+    assertThat(worker.await()).isEqualTo(new Summary(4, 1, 0, 0, 0));
+  }
+
+  @Test
   void leavesOutTheStackTraceOnRequest() throws Exception {
     startWith(worker().stackTraces(false), items("1h", "error"));
 

@@ -16,6 +16,7 @@ import io.querator.client.BodyLimit;
 import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.ReplyCode;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -84,10 +85,19 @@ final class CallRoute<Q extends Message, A extends Message> {
       Encoded body = list == null ? accepted.encode(answers, answer) : list.end();
       return Answer.success(body, wanted, context.placement());
     } catch (ReplyException e) {
-      return Answer.refusal(e, wanted);
+      return Answer.refusal(withAdvice(e), wanted);
     } finally {
       exchange.endWatch();
     }
+  }
+
+  /// Explains the one body limit that a setting can raise.
+  private ReplyException withAdvice(ReplyException refusal) {
+    return call.bodyLimit().equals(Limits.PRODUCE_BODY)
+            && refusal.text().equals(Body.tooLarge(bodyLimit).text())
+        ? new ReplyException(
+            refusal.code(), refusal.text(), Map.of("advice", Limits.PRODUCE_BODY_ADVICE))
+        : refusal;
   }
 
   /// Makes a call that another node has sent as a frame. A list is not streamed.

@@ -19,7 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -63,6 +66,40 @@ final class WorkIT {
 
     assertThat(ended.each("output")).containsExactly("`id` $(id) acme 1\n");
     assertThat(user.items(queue, "id")).isEmpty();
+  }
+
+  @Test
+  void noOutputOfAProgramStopsTheWorkerOrHarmsAnotherItem() {
+    long seed = Long.getLong("seed", 1);
+    Random random = new Random(seed);
+    String next = TestServer.freshName();
+    String followUp =
+        "{\"then\":[{\"queue_name\":\"" + next + "\",\"utf8\":\"a\",\"tenant\":\"%s\"}]}";
+    List<String> answers = new ArrayList<>(Collections.nCopies(10, followUp.formatted("acme")));
+    for (String form :
+        List.of("%s", "{\"result\":\"%s\"}", "{\"split\":[],\"memo\":\"%s\"}", followUp)) {
+      for (String invalid : List.of("\\ud83d", "\\u0000", "x".repeat(70_000))) {
+        answers.add(form.formatted("é".repeat(random.nextInt(200)) + invalid));
+      }
+    }
+    Collections.shuffle(answers, random);
+    user.ok("queues create", next);
+    user.ok("queues edit --max-attempts 1", queue);
+    user.pipe(String.join("\n", answers).getBytes(UTF_8), "produce", queue).with(0);
+
+    user.run(
+            work + "-j 8 -n 22 --answer -- sh -c",
+            "a=$(cat); printf 'progress: %.300s\\n' \"$a\" >&2; printf %s \"$a\"")
+        .with(3);
+
+    await("-Dseed=" + seed)
+        .atMost(User.PATIENCE)
+        .untilAsserted(() -> {
+          assertThat(user.items(next, "tenant")).hasSize(10).containsOnly("acme");
+          assertThat(user.items(queue + "-dead", "error"))
+              .hasSize(12)
+              .anyMatch(error -> error.contains("result can have at most 65536 bytes"));
+        });
   }
 
   @Test
