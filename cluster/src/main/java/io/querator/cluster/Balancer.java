@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Who should own which partition: a pure function.
+/// A pure function that decides which node should own each partition.
 ///
-/// The counts of eligible nodes differ by at most one, and no other plan of that kind moves fewer
-/// partitions. Where that leaves a choice, the partitions of one queue are spread over nodes; where
-/// that leaves one too, the highest score of node and partition decides (rendezvous hashing, Thaler
-/// and Ravishankar 1998), so that equal inputs give equal plans.
+/// The partition counts of the eligible nodes differ by at most one, and no other balanced plan
+/// moves fewer partitions. Where there is a choice, the partitions of a queue are spread over the
+/// nodes. Remaining ties go to the highest score of node and partition (rendezvous hashing, Thaler
+/// and Ravishankar 1998), so equal inputs give equal plans.
 final class Balancer {
   private Balancer() {}
 
@@ -29,16 +29,16 @@ final class Balancer {
   interface Placed {
     PartitionKey key();
 
-    /// Equal for the partitions of one queue.
+    /// Identifies the partition's queue.
     long queue();
 
-    /// Who has it now; null: nobody, or somebody who is not eligible.
+    /// Returns the current owner. The partition needs a new owner if this is null or not eligible.
     @Nullable NodeId home();
   }
 
-  /// The new owners of all partitions that shall not stay where they are.
+  /// Returns the new owner of each partition that should move.
   ///
-  /// @param eligible who may own partitions; if empty, nothing moves
+  /// @param eligible the nodes that may own partitions. If there are none, nothing moves
   static SortedMap<PartitionKey, NodeId> moves(
       SortedSet<NodeId> eligible, Collection<? extends Placed> partitions) {
     if (eligible.isEmpty()) {
@@ -47,13 +47,13 @@ final class Balancer {
     return new Plan(eligible, partitions).moves();
   }
 
-  /// What one node has, and may have.
+  /// A node's partitions and its quota.
   private static final class Share {
     final NodeId node;
     final long hash;
     final List<Placed> kept = new ArrayList<>();
 
-    /// Of those queues that have homeless partitions.
+    /// The node's partition count for each queue that has partitions to be placed.
     final Map<Long, Integer> ofQueue = new HashMap<>();
 
     int quota;
@@ -104,7 +104,7 @@ final class Balancer {
       giveQuotas(partitions.size());
     }
 
-    /// Whoever has most may keep one more: no other way moves fewer.
+    /// Gives the remainder to the nodes that have the most partitions, which minimizes moves.
     private void giveQuotas(int partitions) {
       int each = partitions / shares.size();
       int rest = partitions % shares.size();
@@ -129,8 +129,8 @@ final class Balancer {
       return moves;
     }
 
-    /// Gives up what is over the quota: of the queue that has most partitions here, the one with
-    /// the lowest score.
+    /// Removes partitions until the node meets its quota. Each step takes the lowest-scoring
+    /// partition of the queue that has the most partitions on the node.
     private void giveUp(Share share) {
       if (share.kept.size() <= share.quota) {
         return;

@@ -22,7 +22,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// Commands as bytes: a format version, the kind, the fields.
+/// Encodes a command as a format version, followed by the command's kind and its fields.
 public final class CommandCodec {
   private static final int VERSION = 1;
 

@@ -17,27 +17,28 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What the node that leads writes into the log, for as long as it leads: what it heard in one
-/// tick, at once if somebody has news, else when the next one is due.
+/// Decides what the leader writes to the Raft log, and when. Heartbeats are collected into ticks. A
+/// tick is written at a regular interval, or earlier if a heartbeat reports on a partition.
 ///
-/// Each tick is a write to the disk of every seed. While the table is at rest and all members say
-/// what it knows, one tick stands for seconds; it comes at once when a member falls silent.
+/// Each tick costs a disk write on every seed node. While the table is at rest and the heartbeats
+/// contain nothing new, ticks are therefore seconds apart. A missed heartbeat ends that wait.
 ///
-/// For one thread at a time.
+/// Not thread-safe.
 public final class Controller {
-  /// Every so often time passes in the table.
+  /// The normal interval between ticks, which advance the table's clock.
   public static final long TICK_NANOS = 200_000_000;
 
-  /// Every so often it does at rest.
+  /// The interval between ticks while the table is at rest.
   static final long REST_NANOS = 5_000_000_000L;
 
-  /// The end of a rest may take 300 ms from a lease, which a shorter one cannot spare.
+  /// The shortest membership lease that allows slower ticks. Returning to normal ticks can shorten
+  /// a lease by 300 ms, which is too much for a shorter lease.
   private static final long REST_LEASE_MIN_MILLIS = 1_000;
 
-  /// A member that has not been heard of for so long has missed a renewal.
+  /// A member that has been silent for this long has missed a heartbeat.
   static final long SILENCE_NANOS = 400_000_000;
 
-  /// News wait so long for more of them, so that many nodes cost few commands.
+  /// How long a report waits for others, so that reports from many nodes share one command.
   static final long NEWS_NANOS = 5_000_000;
 
   /// Reports cause a tick at most once in this time per partition, which is 100 ms for 100,000
@@ -45,10 +46,10 @@ public final class Controller {
   /// is sent the changes.
   static final long TICK_GAP_NANOS_PER_PARTITION = 1_000;
 
-  /// A port that refuses so often in a row belongs to no process any more.
+  /// A process is considered dead after its port has refused this many connections in a row.
   static final int REFUSALS = 2;
 
-  /// How many processes' refusals are remembered.
+  /// The maximum number of processes whose refused connections are counted.
   private static final int REFUSING_MAX = 256;
 
   private static final int NANOS_PER_MILLI = 1_000_000;
@@ -63,15 +64,15 @@ public final class Controller {
   private long newsAt = Long.MAX_VALUE;
   private long tickGapNanos;
 
-  /// The table, while it is at rest.
+  /// The latest view if the table is at rest, and null otherwise.
   private @Nullable OwnershipView resting;
 
-  /// Whether all that was heard since the last tick is known to the table at rest.
+  /// Whether the heartbeats since the last tick only repeat what [#resting] already contains.
   private boolean routine = true;
 
-  /// @param id fresh each time that a node begins to lead
-  /// @param leaseMillis for how long a renewal holds
-  /// @param nowNanos of a clock that never goes back, as everywhere here
+  /// @param id a new value each time that a node becomes the leader
+  /// @param leaseMillis how long a heartbeat keeps a node in the cluster
+  /// @param nowNanos the time of a monotonic clock, as in all methods of this class
   public Controller(UUID id, long leaseMillis, long nowNanos) {
     this.id = id;
     this.leaseMillis = leaseMillis;
@@ -79,7 +80,7 @@ public final class Controller {
     tickedAt = nowNanos;
   }
 
-  /// What the table is like now.
+  /// Records the current state of the table.
   ///
   /// @param atRest see [OwnershipTable#isAtRest]
   public void follow(OwnershipView view, boolean atRest) {
@@ -92,7 +93,8 @@ public final class Controller {
     tickGapNanos = view.partitions().size() * TICK_GAP_NANOS_PER_PARTITION;
   }
 
-  /// A renewal has arrived. A later one of the same node replaces it, and repeats what is news.
+  /// Records a heartbeat. It replaces the node's previous heartbeat, which is safe because a node
+  /// repeats its reports until the table shows them.
   public void heard(Renewal renewal, long nowNanos) {
     refusals.remove(renewal.incarnation());
     heard.put(renewal.node(), renewal);
@@ -103,7 +105,7 @@ public final class Controller {
     }
   }
 
-  /// Whether nothing that was heard since the last tick brings the next one nearer.
+  /// Whether the table is at rest and no heartbeat since the last tick requires an earlier tick.
   public boolean rests() {
     return resting != null && routine;
   }
@@ -118,7 +120,7 @@ public final class Controller {
     return heardAt.getOrDefault(node, beganAt);
   }
 
-  /// How long until [#tick] should be called, if nothing more is heard.
+  /// Returns the time until [#tick] should be called, unless another heartbeat arrives first.
   public long waitNanos(long nowNanos) {
     long due = tickedAt + TICK_NANOS - nowNanos;
     if (resting != null && routine) {
@@ -135,10 +137,10 @@ public final class Controller {
     return Math.max(0, Math.min(due, news));
   }
 
-  /// What was heard since the last one.
+  /// Creates a tick from the heartbeats that have arrived since the last tick.
   public Tick tick(long nowNanos) {
     long elapsed = Math.max(0, nowNanos - tickedAt - heldBackNanos(nowNanos)) / NANOS_PER_MILLI;
-    // what is less than a millisecond counts next time
+    // The fraction of a millisecond is carried over to the next tick.
     tickedAt += elapsed * NANOS_PER_MILLI;
     newsAt = Long.MAX_VALUE;
     Tick tick = new Tick(id, elapsed, leaseMillis, List.copyOf(heard.values()));
@@ -147,16 +149,17 @@ public final class Controller {
     return tick;
   }
 
-  /// How much of a rest is left to the next tick. The oldest renewal may be a member's last, whose
-  /// lease must begin as with ticks all the time: on average half a tick after it came.
+  /// Returns how much of the time at rest is carried over to the next tick. The oldest heartbeat
+  /// may be a member's last, and its lease must start when it would with normal ticks: on average,
+  /// half a tick after the heartbeat arrived.
   private long heldBackNanos(long nowNanos) {
     long oldest = heard.keySet().stream().mapToLong(this::heardAt).min().orElse(nowNanos);
     return rests() ? Math.max(0, nowNanos - oldest - TICK_NANOS / 2) : 0;
   }
 
-  /// A node's port refuses connections.
+  /// Records that a node's port has refused a connection.
   ///
-  /// @return what to do once it has refused often enough
+  /// @return the command that evicts the node, after [#REFUSALS] refusals in a row
   public Optional<Evict> refused(NodeId node, UUID incarnation) {
     if (refusals.size() == REFUSING_MAX) {
       refusals.clear();
@@ -168,9 +171,8 @@ public final class Controller {
     return Optional.of(new Evict(node, incarnation));
   }
 
-  /// What makes the table know the partitions that there are.
-  ///
-  /// @return empty if it does
+  /// Returns the command that makes the table's partitions match `partitions`, or empty if they
+  /// already match.
   public static Optional<Define> define(
       OwnershipView view, Collection<PartitionDefinition> partitions) {
     Set<PartitionKey> known = new HashSet<>();

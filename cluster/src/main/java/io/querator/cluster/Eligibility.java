@@ -9,28 +9,29 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Which members of an [OwnershipTable] may own partitions at one moment of its time.
+/// Decides which members of an [OwnershipTable] may own partitions at the table's time `now`.
 record Eligibility(
     Map<NodeId, Member> members,
     Map<NodeId, Failures> failures,
     Predicate<Member> draining,
     long now) {
-  /// A node counts as cut off from the storages if another one has reached them for so long while
-  /// it could not. Nodes notice a storage that goes away, or comes back, at different times.
+  /// A node counts as cut off once it has been unable to reach the databases for this long while
+  /// another node could. The delay is needed because nodes notice the start and the end of a
+  /// database outage at different times.
   static final long CUT_OFF_MILLIS = 1_500;
 
-  /// Who may own partitions: not those whose storage is away while others reach theirs, and not
-  /// those who have failed lately.
+  /// Returns the nodes that may own partitions. This excludes nodes that are draining, are cut off
+  /// from the databases, or have failed recently.
   SortedSet<NodeId> eligible() {
     List<Member> candidates =
         members.values().stream().filter(member -> !draining.test(member)).toList();
     List<Member> reaching = candidates.stream().filter(member -> !isCutOff(member)).toList();
-    // what those who are cut off own stays where it is if there is nobody else
+    // If all candidates are cut off, they keep their partitions.
     return withoutTheWorst(reaching.isEmpty() ? candidates : reaching);
   }
 
-  /// Without those that have failed lately, but for no more than half of all: the rest must not be
-  /// overloaded.
+  /// Excludes the nodes that have failed recently, but at most half of the candidates, so that the
+  /// others are not overloaded.
   private SortedSet<NodeId> withoutTheWorst(List<Member> candidates) {
     SortedSet<NodeId> eligible = new TreeSet<>();
     List<NodeId> failed = new ArrayList<>();

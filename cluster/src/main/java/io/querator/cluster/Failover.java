@@ -4,13 +4,13 @@ import io.querator.storage.PartitionKey;
 import java.util.List;
 import java.util.Set;
 
-/// What became of the partitions of a node that is no member any more, and owned some.
+/// Tracks the recovery of the partitions that a node owned when its membership ended.
 ///
-/// @param index of the command that ended its membership
-/// @param since when it was last heard of, in milliseconds of the table's own time
-/// @param partitions how many it owned
-/// @param waiting those of them that nobody has served since, in the order of their keys
-/// @param until when the last of them was served again; 0 while some wait
+/// @param index the log index of the command that ended the membership
+/// @param since the time of the node's last heartbeat, in milliseconds of the table's clock
+/// @param partitions how many partitions the node owned
+/// @param waiting the partitions that no node has served since then, sorted by key
+/// @param until when the last partition was served again, or 0 while some are waiting
 public record Failover(
     NodeId node,
     Cause cause,
@@ -19,15 +19,15 @@ public record Failover(
     int partitions,
     List<PartitionKey> waiting,
     long until) {
-  /// Why a process is no member any more.
+  /// Why a process is no longer a member.
   public enum Cause {
-    /// It said that it leaves.
+    /// The process announced that it was leaving.
     LEFT,
-    /// It was not heard of.
+    /// The process sent no heartbeat in time.
     SILENT,
-    /// Nobody listens on its port.
+    /// The process's port refused connections.
     REFUSED,
-    /// Another process has its name.
+    /// A new process joined with the same node id.
     RESTARTED
   }
 
@@ -35,7 +35,7 @@ public record Failover(
     waiting = List.copyOf(waiting);
   }
 
-  /// `keys` are served again, or there are no such partitions any more.
+  /// Returns a copy that no longer waits for `keys`, which are served again or have been deleted.
   Failover without(Set<PartitionKey> keys, long now) {
     List<PartitionKey> left = waiting.stream().filter(one -> !keys.contains(one)).toList();
     if (left.size() == waiting.size()) {
@@ -44,7 +44,8 @@ public record Failover(
     return new Failover(node, cause, index, since, partitions, left, left.isEmpty() ? now : 0);
   }
 
-  /// How long a partition of it was not served, at most, in milliseconds; until now if some wait.
+  /// Returns the longest time that any of the partitions was unavailable, counting up to `now` if
+  /// some are still waiting.
   public long durationMillis(long now) {
     return (waiting.isEmpty() ? until : Math.max(now, since)) - since;
   }

@@ -12,17 +12,15 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// How the parts of commands, tables and messages are written, big-endian, and read again.
+/// Reads and writes the fields of commands, tables and messages in big-endian order.
 final class Fields {
   private Fields() {}
 
-  /// Writes one of a list.
   @FunctionalInterface
   interface Writer<T> {
     void write(DataOutputStream out, T value) throws IOException;
   }
 
-  /// Reads one of a list.
   @FunctionalInterface
   interface Reader<T> {
     T read(DataInputStream in) throws IOException;
@@ -45,13 +43,13 @@ final class Fields {
     return list;
   }
 
-  /// Writes all of a message.
+  /// Writes the body of a message.
   @FunctionalInterface
   interface Writing {
     void to(DataOutputStream out) throws IOException;
   }
 
-  /// A message: a byte with the version of its format, then what `writing` writes.
+  /// Encodes a message as one byte for the format version, followed by the output of `writing`.
   static byte[] bytes(int version, Writing writing) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -63,9 +61,9 @@ final class Fields {
     return bytes.toByteArray();
   }
 
-  /// What follows the version of a message.
+  /// Checks a message's format version and returns a stream of its body.
   ///
-  /// @throws IllegalArgumentException if it has another version
+  /// @throws IllegalArgumentException if the message has a different version
   static DataInputStream open(int version, byte[] bytes) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
     int found = in.readUnsignedByte();

@@ -8,37 +8,37 @@ import java.util.SortedSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// When, and how many at a time, an [OwnershipTable] takes partitions from owners that serve them.
+/// Limits when an [OwnershipTable] moves partitions away from live owners, and how many at a time.
 record HandOverPace(
     Map<NodeId, Member> members,
     Collection<Ownership> partitions,
     Predicate<Member> draining,
     long now) {
-  /// How many partitions may be on their way to a node at a time, at least. It opens them together,
-  /// and nobody serves any of them until it has.
+  /// The lowest limit on concurrent moves to one node. Moves are limited because the node opens the
+  /// partitions together, and all of them are unavailable until it has finished.
   static final int MOVES_MIN = 2;
 
-  /// A larger table moves so much of a node's share at a time.
+  /// In a larger table, the limit is a node's share of the partitions divided by this number.
   static final int MOVES_SHARE = 16;
 
-  /// A partition that a node has not opened after this time holds up no others.
+  /// A partition that is still not open after this time no longer counts against the limit.
   static final long OPEN_MAX_MILLIS = 5_000;
 
-  /// A node that has come, or has come back to its storages, so lately takes nothing from one that
-  /// has been there for longer: its program is not warm, and whatever it takes is served by nobody
-  /// while it opens it slowly. What nobody owns it takes at once.
+  /// For this long after a node has joined or regained its databases, it takes no partitions from
+  /// settled nodes. It has not warmed up and would open them slowly, while they are unavailable. It
+  /// still takes unowned partitions immediately.
   static final long SETTLE_MILLIS = 3_000;
 
-  /// While another node has come so lately, a node takes nothing either, but for what a draining
-  /// one gives up: where nodes share processors, one that starts makes the others slow. A node that
-  /// has been there for so long waits for no others.
+  /// A settled node also waits while any other node is settling, because a starting node slows down
+  /// the nodes that share its processors. The wait does not apply to the partitions of a draining
+  /// node, and ends once the waiting node has been available for this long.
   static final long CALM_MAX_MILLIS = 3 * SETTLE_MILLIS;
 
   int movesMax(SortedSet<NodeId> eligible) {
     return Math.max(MOVES_MIN, partitions.size() / Math.max(1, eligible.size()) / MOVES_SHARE);
   }
 
-  /// How many partitions are on their way to each node: not served, or not for long.
+  /// Counts the partitions that are moving to each node: those being released or being opened.
   Map<NodeId, Integer> moving() {
     Map<NodeId, Integer> moving = new HashMap<>();
     for (Ownership partition : partitions) {
@@ -52,7 +52,7 @@ record HandOverPace(
     return moving;
   }
 
-  /// Whether a partition may be taken from the one and given to the other now.
+  /// Whether a partition may start to move between these nodes now.
   boolean mayMove(@Nullable NodeId from, NodeId to) {
     if (!isSettled(from)) {
       return true;
@@ -61,7 +61,7 @@ record HandOverPace(
     return isSettled(to) && ((leaving != null && draining.test(leaving)) || isCalm(to));
   }
 
-  /// Whether nobody else has come lately, or that has held up `node` for long enough.
+  /// Whether all members have settled, or `node` has waited long enough for them.
   private boolean isCalm(NodeId node) {
     return isThereFor(node, CALM_MAX_MILLIS) || members.keySet().stream().allMatch(this::isSettled);
   }

@@ -16,14 +16,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What one process holds, and does when the table says something else: a pure state machine, whose
-/// steps are opening a partition and letting it go.
+/// A pure state machine that tracks the partitions of one process. It compares them with the
+/// ownership table and returns the steps to take: opening or closing a partition.
 ///
-/// A partition is opened by the decision (generation, version) that assigned it, so that the
-/// database refuses one that is not the last. A process goes on with what it holds as long as the
-/// database lets it, whatever it hears or does not hear.
+/// A partition is opened with the decision (generation and version) that assigned it, so that the
+/// database can reject an outdated assignment. A process that loses contact with the cluster keeps
+/// serving its partitions for as long as the database allows.
 ///
-/// For one thread at a time.
+/// Not thread-safe.
 public final class Holdings {
   private final NodeId node;
   private final UUID incarnation;
@@ -36,7 +36,7 @@ public final class Holdings {
   /// The partitions of the last view.
   private OwnershipList followed = OwnershipList.EMPTY;
 
-  /// Of it, what is this process's.
+  /// The entries of the last view that are assigned to this process.
   private final Map<PartitionKey, Ownership> mine = new HashMap<>();
 
   public Holdings(NodeId node, UUID incarnation) {
@@ -60,24 +60,21 @@ public final class Holdings {
     }
   }
 
-  /// One of the table's, by which a partition is opened.
+  /// Identifies the assignment under which a partition is opened.
   public record Decision(long generation, long version) {}
 
-  /// What is to be done.
+  /// An action that the caller must perform.
   public sealed interface Step {
-    /// Open the partition in the database, then answer with [#opened] or [#lost].
+    /// Open the partition in the database, then call [#opened] or [#lost].
     ///
-    /// @param seen the highest epoch that is known of
+    /// @param seen the highest known epoch
     record Open(PartitionKey key, Decision decision, long seen) implements Step {}
 
-    /// End the partition here, then answer with [#closed].
+    /// Close the partition on this node, then call [#closed].
     record Close(PartitionKey key) implements Step {}
   }
 
-  /// Follows the table.
-  ///
-  /// @param view older ones than the last are ignored
-  /// @return what is to be done now
+  /// Applies a view and returns the steps to take. Ignores a view that is not newer than the last.
   public List<Step> follow(OwnershipView view) {
     if (view.generation() < generation
         || (view.generation() == generation && view.index() <= index)) {
@@ -105,8 +102,8 @@ public final class Holdings {
     return keys.stream().flatMap(key -> next(key).stream()).toList();
   }
 
-  /// What is to be done with a partition now. The table, as long as it does not change, says
-  /// nothing again: so this is asked, too, when an answer has come.
+  /// Returns the steps to take for a partition. This is also called when a step has finished,
+  /// because later views do not trigger it again unless the partition's entry changes.
   private List<Step> next(PartitionKey key) {
     List<Step> steps = new ArrayList<>();
     Ownership partition = mine.get(key);
@@ -149,7 +146,7 @@ public final class Holdings {
 
   private void followOpen(Ownership partition, Held has, List<Step> steps) {
     if (!has.decision().equals(new Decision(generation, partition.version()))) {
-      // assigned to us anew: the decision that we opened it by is not the last one
+      // The partition was assigned to this process again, and is open under an outdated decision.
       steps.add(new Step.Close(partition.key()));
     } else if (partition.state() == State.ASSIGNED) {
       report(partition.key(), has.version(), has.epoch(), Fate.OPENED);
@@ -171,8 +168,8 @@ public final class Holdings {
     }
   }
 
-  /// Of `reports`, those that the table does not show yet. Told again, the others would change it
-  /// for nothing.
+  /// Returns the reports that the table does not show yet. Sending the others again would cause
+  /// needless updates of the table.
   public static List<Report> news(List<Report> reports, OwnershipView view) {
     return reports.stream()
         .filter(report -> {
@@ -188,10 +185,9 @@ public final class Holdings {
         && (report.fate() == Fate.RELEASED || now.state() == State.ASSIGNED);
   }
 
-  /// The database let us have the partition.
+  /// Records that the partition was opened in the database, and returns the next steps.
   ///
-  /// @param by of the step that is answered
-  /// @return what is to be done now
+  /// @param by the decision of the [Step.Open]
   public List<Step> opened(PartitionKey key, Decision by, long epoch) {
     Held has = held.get(key);
     if (has == null || has.phase() != Phase.OPENING || !has.decision().equals(by)) {
@@ -202,13 +198,12 @@ public final class Holdings {
     return next(key);
   }
 
-  /// It did not, or somebody else has opened it since; nothing is written to it under this decision
-  /// any more. May come late, when another decision has followed, and while the partition is closed
-  /// anyway.
+  /// Records that the database refused to open the partition, or that another process has opened it
+  /// since, and returns the next steps. Nothing more is written under this decision. The call may
+  /// arrive late, after a newer decision or while the partition is already closing.
   ///
-  /// @param by of the step that is answered
-  /// @param epoch the highest that was heard of, or 0
-  /// @return what is to be done now
+  /// @param by the decision of the [Step.Open]
+  /// @param epoch the highest known epoch, or 0
   public List<Step> lost(PartitionKey key, Decision by, long epoch) {
     Held has = held.get(key);
     if (has == null || !has.decision().equals(by)) {
@@ -222,19 +217,17 @@ public final class Holdings {
     return released(key, has, highest);
   }
 
-  /// The partition has ended here, asked for or not; nothing is written to it any more. Must come
-  /// once for each [Step.Close].
-  ///
-  /// @return what is to be done now
+  /// Records that the partition has closed on this node, whether requested or not, and returns the
+  /// next steps. Nothing more is written to it. Must be called once for each [Step.Close].
   public List<Step> closed(PartitionKey key) {
     Held has = held.get(key);
     return has == null ? List.of() : released(key, has, has.epoch());
   }
 
-  /// Somebody else has the partition: it ends here, and [#closed] follows.
+  /// Marks a partition as closing because another process owns it. A call of [#closed] must follow.
   ///
-  /// @param by what it was open by, or was to be
-  /// @return false if it is not open here by that any more, nor to be
+  /// @param by the decision under which the partition was open or being opened
+  /// @return false if the partition is no longer open or being opened under that decision
   public boolean letGo(PartitionKey key, Decision by) {
     Held has = held.get(key);
     if (has == null || has.phase() == Phase.CLOSING || !has.decision().equals(by)) {
@@ -244,15 +237,15 @@ public final class Holdings {
     return true;
   }
 
-  /// By what a partition is open here, or is to be; empty if it is neither.
+  /// Returns the decision under which a partition is open or being opened, if there is one.
   public Optional<Decision> wantedBy(PartitionKey key) {
     return Optional.ofNullable(held.get(key))
         .filter(has -> has.phase() != Phase.CLOSING)
         .map(Held::decision);
   }
 
-  /// What is being opened by decisions that are not the last ones any more. Nobody has to wait for
-  /// the end of that before they are [#lost].
+  /// Returns the partitions that are being opened under outdated decisions. The caller may report
+  /// them as [#lost] without waiting for the attempts to finish.
   public Map<PartitionKey, Decision> reassigned() {
     Map<PartitionKey, Decision> reassigned = new HashMap<>();
     held.forEach((key, has) -> {
@@ -279,17 +272,17 @@ public final class Holdings {
     }
   }
 
-  /// The highest generation that was heard of.
+  /// Returns the highest generation seen so far.
   public long generation() {
     return generation;
   }
 
-  /// How often [#reports] have got something new to tell.
+  /// Returns a counter that increases whenever an entry of [#reports] is added or changed.
   public long news() {
     return news;
   }
 
-  /// What the controller has not shown to know yet.
+  /// Returns the reports that the table does not show yet.
   public List<Report> reports() {
     return List.copyOf(reports.values());
   }

@@ -2,12 +2,12 @@ package io.querator.cluster;
 
 import java.util.UUID;
 
-/// A node that is alive, as far as the table knows.
+/// A node that the table considers alive. All times are milliseconds of the table's clock.
 ///
-/// @param storageSince when that came to be so, in milliseconds of the table's own time
-/// @param version of its program
-/// @param heardAt when it was last heard of, in milliseconds of the table's own time
-/// @param leaseUntil in milliseconds of the table's own time: not heard of until then, it is dead
+/// @param storageSince when the node joined, or when `storageReachable` last changed
+/// @param version the node's software version
+/// @param heardAt the time of the last heartbeat
+/// @param leaseUntil when the node is considered dead unless it sends another heartbeat
 public record Member(
     NodeId id,
     UUID incarnation,
@@ -38,12 +38,13 @@ public record Member(
         until);
   }
 
-  /// Whether its lease ends no later than one that began now. Not so after the setting was lowered.
+  /// Whether the membership lease ends no later than a lease that starts now. This can be false
+  /// after the configured duration was reduced.
   boolean endsWithin(long now, long leaseMillis) {
     return leaseUntil <= now + leaseMillis;
   }
 
-  /// Whether both are equal apart from their times.
+  /// Whether the members are equal apart from `heardAt` and `leaseUntil`.
   boolean saysTheSameAs(Member other) {
     return untimed().equals(other.untimed());
   }

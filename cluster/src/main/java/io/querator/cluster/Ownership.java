@@ -4,15 +4,15 @@ import io.querator.storage.PartitionKey;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Who owns a partition.
+/// A partition's entry in the ownership table.
 ///
-/// @param queue equal for the partitions of one queue
-/// @param owner null if it is [State#FREE]
-/// @param incarnation of the owner's process
-/// @param version of the decision that made it the owner; rises within a generation
-/// @param epoch the highest that was heard of
-/// @param next who gets it once its owner has let go, if it is [State#RELEASING]
-/// @param since when it came into this state, in milliseconds of the table's own time
+/// @param queue identifies the partition's queue
+/// @param owner null if the partition is [State#FREE]
+/// @param incarnation identifies the owner's process
+/// @param version the version of the assignment, which increases within a generation
+/// @param epoch the highest epoch that was reported
+/// @param next the next owner, if the partition is [State#RELEASING]
+/// @param since when the partition entered this state, in milliseconds of the table's clock
 public record Ownership(
     PartitionKey key,
     long queue,
@@ -24,15 +24,14 @@ public record Ownership(
     @Nullable NodeId next,
     long since)
     implements Balancer.Placed {
-  /// How far an ownership has come.
   public enum State {
-    /// Nobody owns it, and nobody could.
+    /// The partition has no owner, because no node could take it.
     FREE,
-    /// Its owner is to open it.
+    /// The owner must open the partition.
     ASSIGNED,
-    /// Its owner has opened it.
+    /// The owner has opened the partition.
     SERVING,
-    /// Its owner is to let it go.
+    /// The owner must close the partition, so that it can move.
     RELEASING
   }
 
@@ -54,7 +53,7 @@ public record Ownership(
     return new Ownership(key, queue, State.RELEASING, owner, incarnation, version, epoch, to, from);
   }
 
-  /// Its owner says that it serves it.
+  /// Returns the entry after the owner has reported opening the partition with the epoch `at`.
   Ownership opened(long at, long now) {
     boolean begins = state == State.ASSIGNED;
     return new Ownership(
@@ -78,7 +77,7 @@ public record Ownership(
     return node.equals(owner) && process.equals(incarnation);
   }
 
-  /// Who has it, or will have it.
+  /// Returns the next owner while the partition is being released, and otherwise the current owner.
   @Override
   public @Nullable NodeId home() {
     return state == State.RELEASING ? next : owner;

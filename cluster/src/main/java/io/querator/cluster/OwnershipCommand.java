@@ -6,14 +6,14 @@ import io.querator.storage.PartitionKey;
 import java.util.List;
 import java.util.UUID;
 
-/// What the replicated log holds: everything that changes an [OwnershipTable].
+/// An entry of the Raft log. Only these commands change an [OwnershipTable].
 ///
-/// The *controller* is the node that leads the Raft group; it alone sends commands.
+/// The *controller* is the leader of the Raft group, and is the only node that submits commands.
 public sealed interface OwnershipCommand {
-  /// The table counts its decisions in a generation above every one that a database holds. Sent by
-  /// the controller of a table that is new, or that has been outdone by what it did not know of.
+  /// Starts a generation that is higher than any stored in a database. The controller sends this
+  /// when the table is new, or is behind a generation that it did not know about.
   ///
-  /// @param generation from 1
+  /// @param generation at least 1
   record BeginGeneration(long generation) implements OwnershipCommand {
     public BeginGeneration {
       if (generation < 1) {
@@ -22,13 +22,13 @@ public sealed interface OwnershipCommand {
     }
   }
 
-  /// Time passes, and these nodes have been heard of.
+  /// Advances the table's clock and applies the heartbeats that have arrived since the last tick.
   ///
-  /// @param controller who says so, fresh each time that a node begins to lead
-  /// @param elapsedMillis since its last tick; counts as [OwnershipTable#ELAPSED_MAX_MILLIS] at
-  ///   most, so that a controller that was stopped expires nobody; for more only where it renews
-  ///   all members of a table at rest
-  /// @param leaseMillis for how long a renewal holds
+  /// @param controller identifies the leader, with a new value each time that a node becomes leader
+  /// @param elapsedMillis the time since the controller's last tick. It is capped at
+  ///   [OwnershipTable#ELAPSED_MAX_MILLIS], so that a pause of the controller expires no members.
+  ///   The cap is higher only if the table is at rest and the tick renews every member
+  /// @param leaseMillis how long a heartbeat keeps a node in the cluster
   record Tick(UUID controller, long elapsedMillis, long leaseMillis, List<Renewal> renewals)
       implements OwnershipCommand {
     public Tick {
@@ -37,14 +37,14 @@ public sealed interface OwnershipCommand {
     }
   }
 
-  /// A node is to own nothing, or may own partitions again.
+  /// Starts moving all partitions off a node, or lets the node own partitions again.
   record Drain(NodeId node, boolean draining) implements OwnershipCommand {
     public Drain {
       requireNonNull(node, "node");
     }
   }
 
-  /// A process has ended as it should.
+  /// Removes a process that is shutting down gracefully.
   record Leave(NodeId node, UUID incarnation) implements OwnershipCommand {
     public Leave {
       requireNonNull(node, "node");
@@ -52,7 +52,7 @@ public sealed interface OwnershipCommand {
     }
   }
 
-  /// A process is certainly gone.
+  /// Removes a process that is known to be dead.
   record Evict(NodeId node, UUID incarnation) implements OwnershipCommand {
     public Evict {
       requireNonNull(node, "node");
@@ -60,7 +60,7 @@ public sealed interface OwnershipCommand {
     }
   }
 
-  /// Partitions have been made and dropped.
+  /// Adds new partitions to the table and removes deleted ones.
   record Define(List<PartitionDefinition> added, List<PartitionKey> removed)
       implements OwnershipCommand {
     public Define {
@@ -69,9 +69,9 @@ public sealed interface OwnershipCommand {
     }
   }
 
-  /// A partition that somebody should own.
+  /// A partition that needs an owner.
   ///
-  /// @param queue equal for the partitions of one queue, which are spread over nodes
+  /// @param queue identifies the queue, so that its partitions can be spread over the nodes
   record PartitionDefinition(PartitionKey key, long queue) {
     public PartitionDefinition {
       requireNonNull(key, "key");

@@ -26,24 +26,27 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Who owns which partition: the state machine that every seed replicates.
+/// The state machine that assigns partitions to nodes. Every seed node has a replica.
 ///
-/// It decides who *should* own; that nobody else writes is the database's work. Time is its own: it
-/// passes by ticks alone. Every command is accepted, one that does not fit changes nothing; nothing
-/// is thrown, since a replica that throws would differ from the others.
+/// The table decides which node *should* own a partition, and the database prevents other nodes
+/// from writing to it. The table has its own clock, which only ticks advance. A command that does
+/// not apply is ignored instead of causing an exception, because a replica that throws would
+/// diverge from the others.
 ///
-/// For one thread at a time.
+/// Not thread-safe.
 public final class OwnershipTable {
-  /// A tick counts for no more than this, so that a pause of the leader ends nothing.
+  /// The most that a tick advances the clock, so that a pause of the leader expires nothing.
   public static final long ELAPSED_MAX_MILLIS = 300;
 
-  /// For so much if nothing can end in it: the table [#isAtRest], and it renews every member.
+  /// The limit for a tick that cannot expire anything, because the table [#isAtRest] and the tick
+  /// renews every member.
   static final long REST_MAX_MILLIS = 60_000;
 
-  /// An owner that has not let go within this time is passed over; the database fences it.
+  /// A partition that is not released within this time is reassigned anyway. The database fences
+  /// the old owner.
   static final long RELEASE_MAX_MILLIS = 5_000;
 
-  /// How many processes that left lately are remembered: renewals of theirs may be under way.
+  /// How many departed processes are remembered, so that their late heartbeats can be ignored.
   private static final int LEFT_MAX = 64;
 
   /// How many failovers are remembered.
@@ -53,7 +56,7 @@ public final class OwnershipTable {
   private final SortedMap<PartitionKey, Ownership> partitions = new TreeMap<>();
   private final SortedMap<NodeId, Failures> failures = new TreeMap<>();
 
-  /// The processes that are to own nothing. They stay so while they are not heard of.
+  /// The processes that are being drained. An entry survives a temporary loss of heartbeats.
   private final SortedMap<NodeId, UUID> draining = new TreeMap<>();
 
   private final List<UUID> left = new ArrayList<>();
@@ -65,8 +68,8 @@ public final class OwnershipTable {
   private long now;
   private @Nullable UUID controller;
 
-  /// The nodes that the last plan was made for, and whether anything else has changed since. Not
-  /// part of the state: a plan that is made once more changes nothing.
+  /// The eligible nodes of the last plan. Together with `changed`, this shows whether a new plan is
+  /// needed. Neither is part of the replicated state, because planning again has no effect.
   private SortedSet<NodeId> plannedFor = new TreeSet<>();
 
   private boolean changed = true;
@@ -74,7 +77,7 @@ public final class OwnershipTable {
   /// The last plan, while some of its moves are held back. Not part of the state.
   private SortedMap<PartitionKey, NodeId> plan = new TreeMap<>();
 
-  /// Whether the command under way changes more than leases.
+  /// Whether the current command has changed anything besides membership leases.
   private boolean touched;
 
   /// How many of [#partitions] are [State#RELEASING].
@@ -89,9 +92,9 @@ public final class OwnershipTable {
   /// The partitions that have changed since the last view. Not part of the state.
   private final SortedSet<PartitionKey> unlisted = new TreeSet<>();
 
-  /// Follows the log.
+  /// Applies the next command of the Raft log.
   ///
-  /// @param at the command's place in the log, which rises
+  /// @param at the command's log index, which increases with each call
   public void apply(long at, OwnershipCommand command) {
     index = at;
     touched = false;
@@ -137,7 +140,7 @@ public final class OwnershipTable {
     List<Member> dead = members.values().stream().filter(m -> m.leaseUntil() <= now).toList();
     dead.forEach(member -> fail(member.id(), member.incarnation(), Cause.SILENT));
     failures.values().removeIf(failure -> failure.isForgotten(now));
-    // one that does not come back
+    // Forget draining nodes that have not come back.
     draining.keySet().removeIf(node -> !members.containsKey(node) && !failures.containsKey(node));
     if (releasing > 0) {
       List<Ownership> late = partitions.values().stream().filter(this::isLate).toList();
@@ -145,7 +148,7 @@ public final class OwnershipTable {
     }
   }
 
-  /// Whether it gives every member a lease that replaces the one before.
+  /// Whether the tick gives every member a lease that ends no earlier than its current lease.
   private boolean renewsAll(Tick tick) {
     Set<UUID> renewed = new HashSet<>();
     tick.renewals().forEach(renewal -> renewed.add(renewal.incarnation()));
@@ -158,7 +161,7 @@ public final class OwnershipTable {
     return isReleasing(partition) && now - partition.since() >= RELEASE_MAX_MILLIS;
   }
 
-  /// @param served gets the partitions of which it says so
+  /// @param served collects the partitions that the heartbeat reports as opened
   private void renew(Renewal renewal, long until, Set<PartitionKey> served) {
     if (left.contains(renewal.incarnation())) {
       return;
@@ -198,7 +201,8 @@ public final class OwnershipTable {
     }
   }
 
-  /// At once to who comes next, if there is somebody: so that it does not go anywhere else.
+  /// Assigns a released partition directly to its intended owner, if that node is still eligible,
+  /// so that a new plan cannot send it elsewhere.
   private void release(Ownership partition) {
     NodeId next = partition.next();
     Member to = next != null && eligibility().eligible().contains(next) ? members.get(next) : null;
@@ -229,7 +233,7 @@ public final class OwnershipTable {
     }
   }
 
-  /// It may come back, if it was only not heard of.
+  /// Removes a member and counts a failure. The process can rejoin if it is still alive.
   private void fail(NodeId node, UUID incarnation, Cause cause) {
     if (remove(node, incarnation, cause)) {
       failures.merge(node, Failures.NONE.more(now), (before, _) -> before.more(now));
@@ -293,7 +297,7 @@ public final class OwnershipTable {
     serving += (isServing(after) ? 1 : 0) - (isServing(before) ? 1 : 0);
     unlisted.add(key);
     touched = true;
-    // a plan asks where partitions belong, and not how far they have come
+    // A plan depends on where the partitions belong, but not on their states.
     changed |= before == null || after == null || !Objects.equals(before.home(), after.home());
   }
 
@@ -345,7 +349,8 @@ public final class OwnershipTable {
         case RELEASING -> put(partition.releasing(home, now));
         case ASSIGNED, SERVING -> {
           if (eligibility.isCutOff(partition.owner())) {
-            // it could not let go before its database answers, which keeps it from writing
+            // The owner cannot release the partition while its database is unreachable, so do not
+            // wait. The database will fence its writes.
             assign(partition, home);
           } else if (moving.getOrDefault(home, 0) < movesMax
               && pace.mayMove(partition.owner(), home)) {
@@ -370,9 +375,9 @@ public final class OwnershipTable {
     put(partition.assigned(Objects.requireNonNull(members.get(home)), index, now));
   }
 
-  // Keeping
+  // Snapshots
 
-  /// Everything, for a snapshot: tables that have applied the same commands give equal bytes.
+  /// Encodes a snapshot. Tables that have applied the same commands produce equal bytes.
   public byte[] encode() {
     return TableCodec.encode(
         new TableCodec.Contents(
@@ -390,7 +395,7 @@ public final class OwnershipTable {
             List.copyOf(failovers)));
   }
 
-  /// @throws IllegalArgumentException if these are not bytes that [#encode] gave, undamaged
+  /// @throws IllegalArgumentException if the bytes are not an intact result of [#encode]
   public static OwnershipTable decode(byte[] bytes) {
     TableCodec.Contents contents = TableCodec.decode(bytes);
     OwnershipTable table = new OwnershipTable();
@@ -418,8 +423,9 @@ public final class OwnershipTable {
     return listed;
   }
 
-  /// Whether time can change nothing but end leases. How much of it passes then decides nothing, so
-  /// seeds of older versions, for which no tick is longer than [#ELAPSED_MAX_MILLIS], decide alike.
+  /// Whether the passing of time can only expire membership leases. The length of a tick then
+  /// affects no decision, so seed nodes of older versions, which cap every tick at
+  /// [#ELAPSED_MAX_MILLIS], make the same decisions.
   public boolean isAtRest() {
     return generation > 0
         && serving == partitions.size()
@@ -431,7 +437,7 @@ public final class OwnershipTable {
     return member.storageReachable() && now - member.storageSince() >= HandOverPace.CALM_MAX_MILLIS;
   }
 
-  /// Everything, as it is now.
+  /// Returns an immutable view of the current state.
   public OwnershipView view() {
     return new OwnershipView(
         generation,

@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// An [OwnershipTable] at one moment.
+/// The state of an [OwnershipTable] at one moment.
 ///
-/// @param generation 0 if it has none yet: then nobody owns anything
-/// @param index of the last command that it has applied
-/// @param changedAt the last command that changed more than leases
-/// @param now in milliseconds of its own time
-/// @param controller who leads, or null before the first tick
-/// @param members in the order of their names
-/// @param draining nodes that are to own nothing
-/// @param partitions in the order of their keys
-/// @param moves how many partitions were handed from one living node to another
-/// @param failovers the last ones, the oldest first
+/// @param generation 0 until the first generation begins. No partition has an owner before that
+/// @param index the log index of the last applied command
+/// @param changedAt the log index of the last command that changed more than membership leases
+/// @param now the table's clock, in milliseconds
+/// @param controller identifies the leader, or is null before the first tick
+/// @param members sorted by node id
+/// @param draining the nodes that must give up their partitions
+/// @param partitions sorted by key
+/// @param moves how many partitions have been handed over between live nodes
+/// @param failovers the most recent failovers, oldest first
 public record OwnershipView(
     long generation,
     long index,

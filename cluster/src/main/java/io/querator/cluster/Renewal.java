@@ -6,17 +6,19 @@ import io.querator.storage.PartitionKey;
 import java.util.List;
 import java.util.UUID;
 
-/// What a node says of itself, again and again, to go on being a member.
+/// The heartbeat that a node sends regularly to remain a member of the cluster.
 ///
-/// @param incarnation fresh for each start of its process
-/// @param api where clients reach it, `host:port`
-/// @param peer where other nodes reach it, `host:port`
-/// @param storageReachable whether its way to the databases works
-/// @param featureLevel what its program can do; the cluster does what all of its members can
-/// @param version of its program, for people
-/// @param generation the highest that it has heard of, or 0; a table below it has lost its memory
-/// @param reports what has become of partitions since its last renewal that went through; saying it
-///   twice changes nothing
+/// @param incarnation a new value for each start of the process
+/// @param api the `host:port` for clients
+/// @param peer the `host:port` for other nodes
+/// @param storageReachable whether the node can reach the databases
+/// @param featureLevel the features that the node supports. The cluster uses only those that all
+///   members support
+/// @param version the software version, for display
+/// @param generation the highest generation that the node has seen, or 0. A table with a lower
+///   generation has lost its state
+/// @param reports the partitions that were opened or released since the last successful heartbeat.
+///   Repeating a report is harmless
 public record Renewal(
     NodeId node,
     UUID incarnation,
@@ -36,17 +38,17 @@ public record Renewal(
     reports = List.copyOf(reports);
   }
 
-  /// Whether it would change nothing in that table but a lease.
+  /// Whether this heartbeat would only extend a membership lease in `view`.
   boolean isKnownTo(OwnershipView view) {
     return reports.isEmpty()
         && generation <= view.generation()
         && view.members().stream().anyMatch(one -> one.saysTheSameAs(one.renewed(this, 0, 0)));
   }
 
-  /// What has become of a partition.
+  /// Reports that a node has opened or released a partition.
   ///
-  /// @param version of the decision that it is about; a report on an older one is ignored
-  /// @param epoch that the database gave, or 0
+  /// @param version the version of the assignment. A report on an outdated assignment is ignored
+  /// @param epoch the epoch that the database returned, or 0
   public record Report(PartitionKey partition, long version, long epoch, Fate fate) {
     public Report {
       requireNonNull(partition, "partition");
@@ -56,9 +58,9 @@ public record Renewal(
 
   /// What a node did with a partition.
   public enum Fate {
-    /// It serves it.
+    /// The node serves the partition.
     OPENED,
-    /// It does not, and will write nothing to it any more.
+    /// The node does not serve the partition, and will no longer write to it.
     RELEASED
   }
 }

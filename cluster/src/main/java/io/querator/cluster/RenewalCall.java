@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// A renewal on its way to the node that leads, which answers with the table.
+/// A heartbeat request to the leader, which responds with the table.
 ///
-/// @param generation with `index`, the view that the sender has
+/// @param generation together with `index`, identifies the sender's view
 /// @param fingerprint the [OwnershipList#fingerprint] of the partitions that the sender has. It is
 ///   empty if the sender needs the whole table, as versions before 0.3.0 do. It is encoded last,
 ///   where leaders of those versions ignore it
@@ -30,7 +30,7 @@ public record RenewalCall(Renewal renewal, long generation, long index, Optional
     return new RenewalCall(renewal, generation, index, OptionalLong.of(known.fingerprint()));
   }
 
-  /// Whether `view` tells the sender something.
+  /// Whether `view` contains changes that the sender has not seen.
   public boolean isBehind(OwnershipView view) {
     return view.generation() > generation
         || (view.generation() == generation && view.changedAt() > index);
@@ -49,7 +49,7 @@ public record RenewalCall(Renewal renewal, long generation, long index, Optional
         });
   }
 
-  /// @throws IllegalArgumentException if these are not bytes that [#encode] gave
+  /// @throws IllegalArgumentException if the bytes are not a result of [#encode]
   public static RenewalCall decode(byte[] bytes) {
     try (DataInputStream in = Fields.open(VERSION, bytes)) {
       return new RenewalCall(
@@ -62,22 +62,22 @@ public record RenewalCall(Renewal renewal, long generation, long index, Optional
     }
   }
 
-  /// What is answered to a renewal.
+  /// The response to a heartbeat.
   public sealed interface Answer {
     int NOT_LEADER = 0;
     int CURRENT = 1;
     int CHANGED = 2;
     int DELTA = 3;
 
-    /// It does not count here.
+    /// The receiver is not the leader, so the heartbeat must be sent elsewhere.
     ///
-    /// @param leader who leads instead, if that is known
+    /// @param leader the current leader, or null if it is unknown
     record NotLeader(@Nullable NodeId leader) implements Answer {}
 
-    /// It counts, and the sender knows the table.
+    /// The heartbeat was accepted, and the sender's view is up to date.
     record Current() implements Answer {}
 
-    /// It counts, and the table has changed.
+    /// The heartbeat was accepted, and the table has changed.
     record Changed(OwnershipView view) implements Answer {}
 
     default byte[] encode() {

@@ -24,8 +24,8 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A table as bytes: `QOWN`, a format version, the length and CRC-32C of what follows, the fields.
-/// Equal tables give equal bytes.
+/// Encodes a table as `QOWN`, a format version, the length and CRC-32C of the body, and the body.
+/// Equal tables produce equal bytes.
 final class TableCodec {
   private static final int MAGIC = 0x514f574e;
   private static final int VERSION = 1;
@@ -55,7 +55,7 @@ final class TableCodec {
 
   private TableCodec() {}
 
-  /// All that a table remembers.
+  /// The complete replicated state of a table.
   record Contents(
       long generation,
       long index,
@@ -70,7 +70,7 @@ final class TableCodec {
       long moves,
       List<Failover> failovers) {}
 
-  /// What the nodes are told of a table.
+  /// Encodes the part of a table that is sent to the members.
   static byte[] encode(OwnershipView view) {
     return encode(
         new Contents(

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The numbers that stand for an enum's constants in messages and stored tables. A number is its
-/// constant's for ever, whatever their order, for nodes of other versions know it.
+/// Maps an enum's constants to the numbers used in messages and stored tables. A number must never
+/// change, even if the constants are reordered, because nodes of other versions rely on it.
 ///
-/// A new constant of which a replicated table is made may be written only when the feature level
-/// says that all nodes know it; of any other the reader says what it takes an unknown one for.
+/// A new constant that affects a replicated table may be written only once the feature level shows
+/// that all nodes know it. For other enums, the reader supplies a fallback for unknown numbers.
 public final class WireNumbers<E extends Enum<E>> {
   private static final int MAX = 0xFE;
 
@@ -18,8 +18,8 @@ public final class WireNumbers<E extends Enum<E>> {
   private final ToIntFunction<E> numbers;
   private final Map<Integer, E> constants = new HashMap<>();
 
-  /// @param numbers a `switch` without `default`, so that no constant compiles without one; from 0
-  ///   to 254, each for one constant
+  /// @param numbers gives each constant a distinct number from 0 to 254. Use a `switch` without
+  ///   `default`, so that a constant without a number does not compile
   public WireNumbers(Class<E> type, ToIntFunction<E> numbers) {
     this.type = type;
     this.numbers = numbers;
@@ -35,12 +35,12 @@ public final class WireNumbers<E extends Enum<E>> {
     return numbers.applyAsInt(constant);
   }
 
-  /// @param unknown what a constant is taken for that only newer nodes know
+  /// @param unknown the fallback for a number that only newer versions know
   public E constant(int number, E unknown) {
     return constants.getOrDefault(number, unknown);
   }
 
-  /// @throws IOException if only newer nodes know it
+  /// @throws IOException if this version does not know the number
   E known(int number) throws IOException {
     @Nullable E constant = constants.get(number);
     if (constant == null) {

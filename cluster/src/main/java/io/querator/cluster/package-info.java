@@ -1,8 +1,9 @@
-/// Who owns which partition: a replicated state machine decides it, the database enforces it.
+/// Assigns partitions to nodes. A replicated state machine chooses the owners, and the database
+/// enforces its choice.
 ///
-/// [io.querator.cluster.OwnershipTable] is that state machine, [io.querator.cluster.Balancer] its
-/// rule of who gets what. Both are pure: no clock, no chance, no order of hashes, so that every
-/// replica that applies the same commands holds the same state.
+/// [io.querator.cluster.OwnershipTable] is that state machine, and [io.querator.cluster.Balancer]
+/// is its placement rule. Neither depends on the system clock, randomness or hash iteration order,
+/// so all replicas that apply the same commands have the same state.
 @NullMarked
 package io.querator.cluster;
 

@@ -21,14 +21,14 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
-/// Raft's messages as Atomix has them, but that a seed takes nothing for agreed on which its leader
-/// has not compared, and that a leader learns of seeds that may have lost their logs.
+/// Corrects Atomix's Raft protocol, so that a follower commits no entries that were not checked
+/// against the leader's log, and the leader notices followers that may have lost their logs.
 ///
-/// Each append names the entry before those that it brings. A leader that has thrown that one away
-/// gives it term 0, and Atomix compares nothing then. Where entries come, they take the place of
-/// the seed's whole log, after a snapshot of what is before them. Where none come, as in a
-/// heartbeat, all that the seed has up to there would count as committed: also what it wrote while
-/// it led and nobody heard it.
+/// Each append names the entry that precedes its own entries. If the leader has compacted that
+/// entry away, it sends term 0, and Atomix skips the consistency check. That is safe for an append
+/// with entries, which follow a snapshot and replace the follower's whole log. But after an empty
+/// append, such as a heartbeat, the follower would treat its log up to that index as committed,
+/// including entries that it wrote as an isolated leader.
 final class Appends extends RaftServerCommunicator {
   private final Polls polls;
   private final LongSupplier term;
@@ -41,11 +41,11 @@ final class Appends extends RaftServerCommunicator {
   private volatile Function<AppendRequest, CompletableFuture<AppendResponse>> appendHandler =
       _ -> CompletableFuture.failedFuture(new ConnectException("this seed is starting"));
 
-  /// @param term the one that this seed is in
-  /// @param forgetful told of each seed that may have lost its log: one that did not answer an
-  ///   append, or whose log ends earlier than before
-  /// @param answered told of each seed that has answered an append, and when that was sent, in
-  ///   milliseconds since 1970
+  /// @param term returns this seed's current term
+  /// @param forgetful called for each seed that may have lost its log, because it did not answer an
+  ///   append or its log has become shorter
+  /// @param answered called for each seed that has answered an append, with the time at which the
+  ///   append was sent, in milliseconds since 1970
   Appends(
       String group,
       ClusterCommunicationService messages,
@@ -60,9 +60,9 @@ final class Appends extends RaftServerCommunicator {
     this.answered = answered;
   }
 
-  /// Never ends if its term has. A leader counts the appends that are under way from 0 again in
-  /// each term, and sends the next at 0: after a late answer, at -1, that seed would get nothing
-  /// more.
+  /// Returns a future that never completes if the request's term has ended. The leader resets its
+  /// count of appends in flight in each term, and sends the next append when the count is 0. A late
+  /// response would make the count -1, and that follower would receive nothing more.
   @Override
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
     long sentAt = System.currentTimeMillis();
@@ -101,8 +101,9 @@ final class Appends extends RaftServerCommunicator {
     super.registerPollHandler(request -> polls.receive(request, handler));
   }
 
-  /// A new leader's first message is its configuration. Atomix takes the term of that, but not the
-  /// role: who led before would lead on, in the other one's term. A heartbeat makes it follow.
+  /// A new leader's first message is its configuration. Atomix adopts the term of that message
+  /// without changing roles, so the old leader would keep leading in the new term. Handling a
+  /// heartbeat first makes it step down.
   @Override
   public void registerConfigureHandler(
       Function<ConfigureRequest, CompletableFuture<ConfigureResponse>> handler) {
@@ -112,8 +113,8 @@ final class Appends extends RaftServerCommunicator {
             .thenCompose(_ -> handler.apply(request)));
   }
 
-  /// A heartbeat that compares nothing says so: it goes back to the beginning of the log. The
-  /// answer then claims no more, and the leader goes on with a snapshot or entries.
+  /// Makes a heartbeat that would skip the consistency check refer to the start of the log. The
+  /// response then confirms no entries, and the leader continues with a snapshot or with entries.
   private static AppendRequest compared(AppendRequest request) {
     if (request.prevLogTerm() != 0 || !request.entries().isEmpty()) {
       return request;

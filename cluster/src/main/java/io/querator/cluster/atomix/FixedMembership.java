@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The seeds, who never change: that one is away is noticed by Raft's own time-outs, not by a
-/// second detector which would start elections at the same moment everywhere.
+/// The fixed set of seed nodes. Only Raft's own timeouts detect that a seed is down, because a
+/// second failure detector would start elections on all seeds at the same moment.
 final class FixedMembership implements ClusterMembershipService {
-  /// Nobody connects by it.
+  /// A placeholder that is never used for a connection.
   private static final Address NOWHERE = Address.from("127.0.0.1", 1);
 
   private final Member local;
@@ -42,11 +42,11 @@ final class FixedMembership implements ClusterMembershipService {
 
   @Override
   public void addListener(ClusterMembershipEventListener listener) {
-    // nothing ever changes
+    // The membership never changes, so there are no events.
   }
 
   @Override
   public void removeListener(ClusterMembershipEventListener listener) {
-    // nothing was added
+    // Listeners are never registered.
   }
 }

@@ -16,11 +16,11 @@ import io.atomix.protocols.raft.storage.log.entry.QueryEntry;
 import io.atomix.utils.serializer.Namespace;
 import java.util.List;
 
-/// Writes entries of Raft's log as Atomix does, and marks the end of the log behind each.
+/// Writes Raft log entries in Atomix's format, and adds an end-of-log marker after each entry.
 ///
-/// Of the entries that a new leader replaces, Atomix erases only the head of the first. Where a new
-/// entry ends at the same byte as an old one, the next old one is there again, with a checksum that
-/// holds. Readers read ahead: they would apply it, and never find another entry.
+/// When a new leader replaces entries, Atomix erases only the header of the first. If a new entry
+/// ends at the same byte as an old entry, the following old entry reappears with a valid checksum.
+/// Because readers read ahead, they would apply that entry and never find another.
 final class LogEntries extends Serializer<Object> {
   private static final List<Class<?>> KINDS =
       List.of(
@@ -33,7 +33,7 @@ final class LogEntries extends Serializer<Object> {
           OpenSessionEntry.class,
           QueryEntry.class);
 
-  /// In the place of an entry's length.
+  /// The marker, which is written where the next entry's length will be.
   private static final int END = 0;
 
   private final Class<?> kind;
@@ -42,7 +42,7 @@ final class LogEntries extends Serializer<Object> {
     this.kind = kind;
   }
 
-  /// Has the same bytes for everything as [RaftNamespaces#RAFT_STORAGE].
+  /// Returns a namespace whose encoding is identical to that of [RaftNamespaces#RAFT_STORAGE].
   static Namespace namespace() {
     Namespace.Builder all = Namespace.builder().register(RaftNamespaces.RAFT_STORAGE);
     for (Class<?> kind : KINDS) {
@@ -65,7 +65,8 @@ final class LogEntries extends Serializer<Object> {
     return plain(kryo).read(kryo, log, type);
   }
 
-  /// Each Kryo needs one of its own, which is costly to make.
+  /// Returns the default serializer. Each Kryo instance needs its own, which is cached because it
+  /// is expensive to create.
   @SuppressWarnings("unchecked") // Kryo 4 has raw types
   private Serializer<Object> plain(Kryo kryo) {
     if (!kryo.getContext().containsKey(this)) {

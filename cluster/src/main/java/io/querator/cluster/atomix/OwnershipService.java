@@ -21,15 +21,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The one service of the group: bytes in, to the [OwnershipTable], whose state goes into
-/// snapshots.
+/// The Raft group's only service. It applies commands to the [OwnershipTable], and saves and
+/// restores the table's snapshots.
 final class OwnershipService extends AbstractPrimitiveService<Object> {
   static final OperationId APPLY = OperationId.command("apply");
 
   /// In milliseconds since 1970.
   private static final long STARTED_AT = System.currentTimeMillis();
 
-  /// Between two states of a log that is applied again.
+  /// The minimum interval between published views while the log is being replayed.
   private static final long REPLAY_VIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final byte[] NOTHING = {};
@@ -54,7 +54,7 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
     try {
       command = CommandCodec.decode(commit.value());
     } catch (IllegalArgumentException e) {
-      // every replica of this version ignores it
+      // Every replica of this version ignores the command, so they stay consistent.
       log.atError()
           .addKeyValue("index", commit.index())
           .setCause(e)
@@ -69,8 +69,9 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
     return NOTHING;
   }
 
-  /// Nobody needs to see each state that a long log goes through when a node starts. Should the
-  /// clock of the node that wrote a command be behind ours, the next tick is seen instead.
+  /// Whether to publish the state after this command. Most states are skipped while a starting node
+  /// replays its log. A new command may be skipped too if the leader's clock is behind, but the
+  /// next tick then publishes its effect.
   private boolean isDue(Commit<byte[]> commit) {
     return commit.wallClockTime().unixTimestamp() >= STARTED_AT
         || System.nanoTime() - viewedAt >= REPLAY_VIEW_NANOS;
@@ -89,9 +90,9 @@ final class OwnershipService extends AbstractPrimitiveService<Object> {
     follower.accept(table);
   }
 
-  /// What Atomix knows the service by.
+  /// Identifies the service to Atomix.
   ///
-  /// @param follower may read the table while it is called, and not keep it
+  /// @param follower may read the table during the call, but must not keep a reference to it
   record Type(Consumer<OwnershipTable> follower)
       implements PrimitiveType<PrimitiveBuilder, PrimitiveConfig, SyncPrimitive> {
     static final String NAME = "ownership";

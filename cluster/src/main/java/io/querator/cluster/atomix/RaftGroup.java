@@ -45,18 +45,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A seed of the Raft group: follows the table, and, while it leads, changes it. Safe for use by
-/// many threads.
+/// This seed node's part in the Raft group. It replicates the ownership table, and submits commands
+/// while it is the leader. Thread-safe.
 ///
-/// Commands go through a session of the leader with its own server alone: one with another server
-/// hangs for seconds when that one does.
+/// The leader submits commands through a session with its own server only, because a session with
+/// another server blocks for seconds when that server hangs.
 public final class RaftGroup implements AutoCloseable {
-  /// What the subjects of its messages begin with.
+  /// The prefix of the subjects of all Raft messages.
   public static final String SUBJECTS = RaftMessages.PREFIX;
 
   private static final String NAME = "ownership";
 
-  /// As `RaftMessageContext` names them; what else there is stays within a seed.
+  /// The messages that seeds exchange, as named by `RaftMessageContext`. All others are local.
   private static final List<String> MESSAGES =
       List.of(
           "heartbeat",
@@ -79,15 +79,16 @@ public final class RaftGroup implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(250);
 
-  /// Longer than the worst election.
+  /// Longer than the slowest election.
   private static final Duration SESSION_TIMEOUT_MAX = Duration.ofSeconds(10);
 
-  /// With its own server a session takes milliseconds.
+  /// Opening a session with the local server normally takes milliseconds.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /// Between tries to open a session, which is refused while a long log is applied after a start.
+  /// The initial delay between attempts to open a session. The server refuses sessions while it
+  /// replays a long log after a start.
   private static final long SESSION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long SESSION_PAUSE_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(160);
@@ -100,7 +101,7 @@ public final class RaftGroup implements AutoCloseable {
   private final RaftMessages messages;
   private final RaftServer server;
 
-  /// Opens and closes sessions, one after the other: Raft's own threads must not wait.
+  /// Opens and closes sessions one at a time, because Raft's own threads must not block.
   private final ExecutorService sessions =
       Executors.newSingleThreadExecutor(ControlPlane.threads("raft-session"));
 
@@ -112,7 +113,8 @@ public final class RaftGroup implements AutoCloseable {
 
   /// A session with our own server, while it leads.
   private record Leadership(RaftClient client, SessionClient session) {
-    /// Waits until its handlers of messages are gone, which would else take those of the next away.
+    /// Waits until the client has unregistered its message handlers. Otherwise it could unregister
+    /// those of the next session.
     void close() {
       ended(session.close().handle((_, _) -> true).thenCompose(_ -> client.close()));
     }
@@ -127,9 +129,9 @@ public final class RaftGroup implements AutoCloseable {
 
   /// Creates a seed that refuses all messages until [#start] is called.
   ///
-  /// @param follower told of each state of the table, by Raft's thread: it must be quick. After a
-  ///   start it is told what the log holds
-  /// @param elected told each time that [#leads] becomes true; it must be quick
+  /// @param follower called on Raft's thread with each state of the table, including replayed
+  ///   states after a start. It must return quickly
+  /// @param elected called each time that [#leads] becomes true. It must return quickly
   public RaftGroup(
       RaftSettings settings, PeerLink link, Consumer<OwnershipView> follower, Runnable elected) {
     this.settings = settings;
@@ -152,10 +154,10 @@ public final class RaftGroup implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /// Takes part from now on.
+  /// Joins the Raft group.
   ///
-  /// @return completes when the group has a leader and this seed has caught up, for which most
-  ///   seeds must be there
+  /// @return a future that completes when the group has a leader and this seed has caught up, which
+  ///   requires a majority of the seeds
   public CompletableFuture<?> start() {
     server.addRoleChangeListener(role -> later(() -> changed(role)));
     CompletableFuture<?> joined = server.bootstrap(seeds());
@@ -163,9 +165,9 @@ public final class RaftGroup implements AutoCloseable {
     return joined;
   }
 
-  /// Answers a message of another seed.
+  /// Handles a message from another seed.
   ///
-  /// @param subject that begins with [#SUBJECTS]
+  /// @param subject must start with [#SUBJECTS]
   public CompletableFuture<byte[]> answer(NodeId from, String subject, byte[] message) {
     if (!started) {
       // A new seed has no configuration yet, and Atomix would throw instead of answering.
@@ -175,8 +177,8 @@ public final class RaftGroup implements AutoCloseable {
     return messages.answer(subject.substring(SUBJECTS.length()), message);
   }
 
-  /// A leader asks a seed that did not answer ever more seldom, up to once a minute (Atomix's
-  /// `LeaderAppender`). One that is heard of is there again.
+  /// Resets the backoff for a seed that has sent a message and is therefore up again. Atomix's
+  /// `LeaderAppender` contacts an unresponsive seed as rarely as once a minute.
   private void forgive(NodeId from) {
     RaftMemberContext member = state(member(from));
     if (member != null && member.getFailureCount() > 0) {
@@ -184,15 +186,16 @@ public final class RaftGroup implements AutoCloseable {
     }
   }
 
-  /// What a leader knows of another seed.
+  /// Returns the leader's replication state for another seed.
   private @Nullable RaftMemberContext state(MemberId seed) {
     return server.cluster() instanceof RaftClusterContext cluster
         ? cluster.getMemberState(seed)
         : null;
   }
 
-  /// A leader sends its snapshot once to each seed, and then only what follows: one that comes back
-  /// with an empty folder would follow that with an empty table. Who has the snapshot skips it.
+  /// Makes the leader resend its snapshot. Atomix sends it only once, so a seed that restarts with
+  /// an empty directory would apply the later entries to an empty table. A seed that still has the
+  /// snapshot skips it.
   private void sendAllAgain(MemberId forgetful) {
     RaftMemberContext member = state(forgetful);
     if (member != null) {
@@ -200,8 +203,9 @@ public final class RaftGroup implements AutoCloseable {
     }
   }
 
-  /// A leader sends a heartbeat again unless it left in a later millisecond than it was due in:
-  /// nearly each one twice. Only queries need that, and we make none.
+  /// Prevents duplicate Raft heartbeats. Atomix repeats a heartbeat unless it was sent in a later
+  /// millisecond than it was due, which doubles nearly all of them. Only Raft queries need that,
+  /// and Querator makes none.
   private void answered(MemberId seed, long sentAt) {
     RaftMemberContext member = state(seed);
     if (member != null) {
@@ -228,7 +232,8 @@ public final class RaftGroup implements AutoCloseable {
         .withProtocol(
             new Appends(NAME, messages, polls, this::term, this::sendAllAgain, this::answered))
         .withPrimitiveTypes(new OneType(type))
-        // each is compared with the other, or with its default
+        // The builder validates the timeout and the interval against each other's current value, so
+        // the timeout is raised first.
         .withElectionTimeout(RaftSettings.ELECTION_TIMEOUT_MAX)
         .withHeartbeatInterval(settings.heartbeatInterval())
         .withElectionTimeout(settings.electionTimeout())
@@ -266,7 +271,7 @@ public final class RaftGroup implements AutoCloseable {
     return MemberId.from(node.value());
   }
 
-  /// A new leader is told twice that it leads.
+  /// Handles a change of role. Atomix notifies a new leader twice, and the repetition is ignored.
   private void changed(RaftServer.Role role) {
     if (role == RaftServer.Role.LEADER && leadership != null) {
       return;
@@ -287,7 +292,7 @@ public final class RaftGroup implements AutoCloseable {
         leadership = lead();
         elected.run();
       } catch (CompletionException e) {
-        // a new leader refuses sessions until its first entry is committed
+        // A new leader refuses sessions until its first entry is committed.
         log.atDebug().setCause(e).log("leads, but has no session with its own server yet");
         LockSupport.parkNanos(pause);
         pause = Math.min(2 * pause, SESSION_PAUSE_MAX_NANOS);
@@ -340,7 +345,7 @@ public final class RaftGroup implements AutoCloseable {
     }
   }
 
-  /// A session may end although this seed still leads: after a pause, for instance.
+  /// Replaces a session that has ended while this seed may still be the leader, as after a pause.
   private void leadAgain(Leadership ended) {
     if (leadership == ended && !closed) {
       follow(server.getRole());
@@ -362,10 +367,10 @@ public final class RaftGroup implements AutoCloseable {
     return atRest;
   }
 
-  /// Changes the table.
+  /// Submits a command to the Raft log.
   ///
-  /// @return completes when this seed has applied it; exceptionally if it is not known whether it
-  ///   was. Empty if this seed does not lead
+  /// @return empty if this seed is not the leader. Otherwise, a future that completes when this
+  ///   seed has applied the command, and fails if the outcome is unknown
   public Optional<CompletableFuture<Void>> submit(OwnershipCommand command) {
     Leadership leading = leadership;
     if (leading == null) {
@@ -376,7 +381,7 @@ public final class RaftGroup implements AutoCloseable {
     return Optional.of(leading.session().execute(operation).thenApply(_ -> null));
   }
 
-  /// Leaves the others, who count it as dead until it starts again.
+  /// Stops this seed. The others consider it down until it restarts.
   @Override
   public void close() {
     closed = true;

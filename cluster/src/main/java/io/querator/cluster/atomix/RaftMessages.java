@@ -19,13 +19,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Raft's messages over our own links, in the place of Atomix's messaging: every one ends within a
-/// time-out, and a seed's address is what this node's configuration says.
+/// Sends Raft's messages over a [PeerLink] instead of Atomix's messaging, so that every message has
+/// a timeout and the seeds' addresses come from this node's configuration.
 ///
-/// Only what `RaftServer` and `RaftClient` call is there. Messages to ourselves do not leave the
-/// process. Safe for use by many threads.
+/// Only the methods that `RaftServer` and `RaftClient` call are implemented. Messages to this node
+/// stay in the process. Thread-safe.
 final class RaftMessages implements ClusterCommunicationService {
-  /// What Raft's messages begin with.
+  /// The prefix of the subjects of all Raft messages.
   static final String PREFIX = "raft/";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -46,15 +46,15 @@ final class RaftMessages implements ClusterCommunicationService {
     this.link = link;
   }
 
-  /// From now on nothing is sent or answered. A seed that is closed before it has joined, or that
-  /// takes too long to end, would else go on to lead those who know it by its name.
+  /// Stops sending and answering messages. Without this, a seed that is closed before it has
+  /// joined, or is slow to shut down, could keep acting as the leader under this node's id.
   void close() {
     closed = true;
   }
 
-  /// What Raft answers to a message.
+  /// Passes a message to Raft.
   ///
-  /// @return completes exceptionally if this seed is not there yet, or no more
+  /// @return the response, which fails if this seed has not started or has stopped
   CompletableFuture<byte[]> answer(String subject, byte[] message) {
     Function<byte[], CompletableFuture<byte[]>> handler = closed ? null : handlers.get(subject);
     return handler == null
@@ -155,7 +155,7 @@ final class RaftMessages implements ClusterCommunicationService {
     handlers.remove(subject);
   }
 
-  /// Events to sessions: ours are on this node.
+  /// Raft uses this to send events to sessions, which are always on this node.
   @Override
   public <M> CompletableFuture<Void> unicast(
       String subject, M message, Function<M, byte[]> encoder, MemberId to, boolean reliable) {

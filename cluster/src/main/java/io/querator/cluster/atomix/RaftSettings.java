@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 
-/// How a seed of the Raft group is set up.
+/// The Raft settings of a seed node.
 ///
 /// @param node one of `seeds`
-/// @param seeds the same for all, and fixed
-/// @param directory of this seed alone, for its log
-/// @param electionTimeout how long a leader may be silent, in [100 ms, 10 s]
-/// @param heartbeatInterval of the leader, less than a third of the time-out
-/// @param segmentBytes the log is cut into files of this size and kept short by whole files; 1 MiB
-///   or more
+/// @param seeds a fixed set that is the same on all nodes
+/// @param directory where the log is stored. It must not be shared with another seed
+/// @param electionTimeout how long the leader may be silent, from 100 ms to 10 s
+/// @param heartbeatInterval the interval of the leader's heartbeats, less than a third of the
+///   election timeout
+/// @param segmentBytes the size of a log file, at least 1 MiB. Compaction removes whole files
 public record RaftSettings(
     NodeId node,
     Set<NodeId> seeds,
@@ -23,7 +23,7 @@ public record RaftSettings(
     Duration electionTimeout,
     Duration heartbeatInterval,
     int segmentBytes) {
-  /// A new leader is there within 0.6 to 0.9 s.
+  /// With this default, a new leader is elected within 0.6 to 0.9 s.
   public static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 
   public static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(100);

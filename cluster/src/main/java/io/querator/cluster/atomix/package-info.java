@@ -1,9 +1,9 @@
-/// The Raft group that replicates the [io.querator.cluster.OwnershipTable], on Atomix 3.1: the only
-/// package that sees it.
+/// The Raft group that replicates the [io.querator.cluster.OwnershipTable]. This is the only
+/// package that uses Atomix 3.1.
 ///
-/// Of Atomix it uses messaging, the heartbeat membership protocol and one `RaftServer` with one
-/// service. Its facade, its partition groups and its other primitives are not used: their timers
-/// are fixed, and snapshots mix the sessions of several services up.
+/// It runs one `RaftServer` with one service, and supplies its own messaging and membership.
+/// Atomix's facade, partition groups and other primitives are not used, because their timers are
+/// fixed and snapshots mix up the sessions of different services.
 @NullMarked
 package io.querator.cluster.atomix;
 

@@ -19,15 +19,15 @@ public final class PeerException extends RuntimeException {
     return kind;
   }
 
-  /// What is known of the message.
+  /// What is known about the outcome of the call.
   public enum Kind {
-    /// Not executed: nobody listens there.
+    /// Not executed, because the connection was refused.
     REFUSED,
-    /// Not executed: it could not be sent, or the node said so.
+    /// Not executed, because the message could not be sent or the receiver rejected it.
     NOT_EXECUTED,
-    /// Not executed: the node is of a version that has no such messages.
+    /// Not executed, because the receiver's version does not support the message.
     NOT_UNDERSTOOD,
-    /// It may have been executed, or still be.
+    /// The call may have been executed, or may still be executed later.
     UNKNOWN
   }
 }

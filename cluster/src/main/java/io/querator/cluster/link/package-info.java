@@ -1,4 +1,4 @@
-/// The port through which nodes talk to each other.
+/// The interface through which nodes send messages to each other.
 @NullMarked
 package io.querator.cluster.link;
 

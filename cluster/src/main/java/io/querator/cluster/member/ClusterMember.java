@@ -33,12 +33,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This process as a member of the cluster. Safe for use by many threads.
+/// This process's membership in the cluster. Thread-safe.
 ///
-/// A seed keeps the ownership table with the other seeds; every member, seed or not, renews its
-/// lease with the one that leads, and follows the table.
+/// The seed nodes replicate the ownership table. Every member, whether it is a seed or not, sends
+/// heartbeats to the leader and receives the table's changes.
 public final class ClusterMember implements AutoCloseable {
-  /// What the subjects of all messages between members begin with.
   private static final String RENEW = "cluster/renew";
 
   private static final String COMMAND = "cluster/command";
@@ -63,7 +62,7 @@ public final class ClusterMember implements AutoCloseable {
   private final List<Consumer<OwnershipView>> followers = new CopyOnWriteArrayList<>();
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /// A member that answers messages, but takes no part yet.
+  /// Creates a member that answers messages, but does not vote or send heartbeats yet.
   ///
   /// @throws RuntimeException if Raft's log cannot be opened
   public ClusterMember(MemberSettings settings, PeerLink link, OwnershipHost host) {
@@ -81,10 +80,10 @@ public final class ClusterMember implements AutoCloseable {
     }
   }
 
-  /// Votes from now on, if this is a seed, and reads the log, which takes a while where it is long.
+  /// On a seed node, starts voting and replays the Raft log, which is slow if the log is long.
   ///
-  /// @return completes when this seed has caught up with the others, for which most seeds must be
-  ///   there; for others at once
+  /// @return a future that completes when this seed has caught up, which requires a majority of the
+  ///   seeds. On other nodes it is already complete
   public CompletableFuture<?> vote() {
     CompletableFuture<?> started =
         group == null ? CompletableFuture.completedFuture(null) : group.start();
@@ -94,7 +93,7 @@ public final class ClusterMember implements AutoCloseable {
     return started;
   }
 
-  /// Is a member from now on, which may be given partitions. After [#vote].
+  /// Starts sending heartbeats, so that this node can be assigned partitions. Call [#vote] first.
   public void join() {
     renewals.start();
     if (settings.seeds().size() > 1) {
@@ -122,7 +121,8 @@ public final class ClusterMember implements AutoCloseable {
     }
   }
 
-  /// Completes when the table has this process, from which the others learn of it. After [#join].
+  /// Completes when the table lists this process, which is how other nodes learn about it. Call
+  /// [#join] first.
   public CompletableFuture<?> whenAdmitted() {
     CompletableFuture<Boolean> admitted = new CompletableFuture<>();
     Consumer<OwnershipView> look =
@@ -160,7 +160,7 @@ public final class ClusterMember implements AutoCloseable {
     followers.forEach(follower -> follower.accept(view));
   }
 
-  /// Tells `follower` of every newer view from now on, by a thread that must not be kept.
+  /// Registers a listener for every newer view. The listener must not block.
   public void onChange(Consumer<OwnershipView> follower) {
     followers.add(follower);
   }
@@ -230,15 +230,16 @@ public final class ClusterMember implements AutoCloseable {
 
   // Partitions
 
-  /// Tells the node that leads what has become of partitions on this one.
+  /// Reports to the leader which partitions this node has opened or released.
   ///
-  /// @param reports all that it has not shown to know, see [io.querator.cluster.Holdings#reports]
-  /// @param news differs from the last call's if there is something new among them
+  /// @param reports the reports that the table does not show yet, see
+  ///   [io.querator.cluster.Holdings#reports]
+  /// @param news a counter that differs from the previous call's if any report is new
   public void holds(List<Report> reports, long news) {
     renewals.holds(reports, news);
   }
 
-  /// There may be partitions that the table does not know, or some that are gone.
+  /// Signals that partitions may have been created or deleted.
   public void catalogueChanged() {
     Leadership leading = leadership;
     if (leading != null) {
@@ -248,16 +249,16 @@ public final class ClusterMember implements AutoCloseable {
 
   // Commands
 
-  /// Has a node own nothing, or own partitions again.
+  /// Starts moving all partitions off a node, or lets the node own partitions again.
   ///
-  /// @return whether the table says so
+  /// @return whether a leader accepted the command, which does not prove that it was committed
   public boolean drain(NodeId node, boolean draining) {
     return command(new Drain(node, draining));
   }
 
-  /// Tells the others that this process ends as it should.
+  /// Announces that this process is shutting down gracefully.
   ///
-  /// @return whether the table says so
+  /// @return whether a leader accepted the command, which does not prove that it was committed
   public boolean leave() {
     return command(new Leave(settings.node(), settings.incarnation()));
   }
@@ -274,7 +275,7 @@ public final class ClusterMember implements AutoCloseable {
           return true;
         }
       } catch (PeerException e) {
-        // the next one may lead
+        // The next seed may be the leader.
         continue;
       }
     }
@@ -293,12 +294,12 @@ public final class ClusterMember implements AutoCloseable {
     return settings.node();
   }
 
-  /// The table as it was last heard of.
+  /// Returns the latest view that this node has received.
   public OwnershipView view() {
     return renewals.view();
   }
 
-  /// The table's own time, in milliseconds, as far as it can be told between two views.
+  /// Estimates the table's clock, in milliseconds, from the latest view and its age.
   public long now() {
     return renewals.now();
   }
@@ -308,12 +309,12 @@ public final class ClusterMember implements AutoCloseable {
     return renewals.leader();
   }
 
-  /// Whether a node keeps the table with the others.
+  /// Whether a node is a Raft voter, which replicates the table.
   public boolean isSeed(NodeId node) {
     return settings.seeds().contains(node);
   }
 
-  /// How long ago this node's lease was last renewed.
+  /// Returns the time since the leader last acknowledged a heartbeat of this node.
   public Duration silence() {
     return renewals.silence();
   }
@@ -323,17 +324,18 @@ public final class ClusterMember implements AutoCloseable {
     return silence().compareTo(settings.lease()) > 0;
   }
 
-  /// How often the leader was not heard of for half a lease.
+  /// Counts the times that the leader has not responded for half of a membership lease.
   public long lateRenewals() {
     return renewals.late();
   }
 
-  /// How often this node has begun to lead.
+  /// Counts the times that this node has become the leader.
   public long terms() {
     return leadership == null ? 0 : leadership.terms();
   }
 
-  /// Takes no part any more. The others count this process as dead soon, unless it has left.
+  /// Stops the heartbeats and Raft. Unless [#leave] was called, the other nodes will soon treat
+  /// this process as failed.
   @Override
   public void close() {
     closed.countDown();

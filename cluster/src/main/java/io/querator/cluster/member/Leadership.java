@@ -33,15 +33,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// What a seed does while it leads: it hears renewals, writes them into the log, and answers with
-/// the table.
+/// The leader's work: it receives heartbeats, writes them to the Raft log, and responds with the
+/// ownership table.
 ///
-/// One thread leads; renewals come on threads of their own. What they share is guarded by a lock.
+/// One control thread writes the ticks, and heartbeats arrive on their own threads. A lock guards
+/// the shared state.
 final class Leadership implements AutoCloseable {
-  /// How long an answer is withheld when there is nothing to tell.
+  /// How long the response to a heartbeat waits for the table to change.
   private static final long PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  /// Ticks may follow each other at once, and a port may refuse for a moment.
+  /// The minimum delay before a port that refused is probed again. Ticks can follow each other
+  /// immediately, and a brief refusal must not count twice.
   private static final long REFUSALS_APART_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long COMMIT_MILLIS = 2_000;
@@ -64,13 +66,12 @@ final class Leadership implements AutoCloseable {
   /// Whether the catalogue has changed since the last step. Guarded by the lock.
   private boolean catalogueChanged;
 
-  /// Whether the catalogue may have partitions that the table lacks, or the other way round. The
-  /// leading thread's.
+  /// Whether the partitions of the catalogue and the table may differ. Owned by the control thread.
   private boolean defining;
 
   private volatile boolean closed;
 
-  /// @param refuses asks a node's port, blocking: whether nobody listens there
+  /// @param refuses a blocking check of whether a node's port refuses connections
   Leadership(
       MemberSettings settings, OwnershipHost host, RaftGroup group, Predicate<NodeId> refuses) {
     this.settings = settings;
@@ -83,12 +84,12 @@ final class Leadership implements AutoCloseable {
     ControlPlane.start("cluster-control", this::run);
   }
 
-  /// How often this node has begun to lead.
+  /// Counts the times that this node has become the leader.
   long terms() {
     return terms.get();
   }
 
-  /// Hears a renewal, and answers when there is something to tell, or after a while.
+  /// Records a heartbeat, and waits up to [#PARK_NANOS] for a view that its sender has not seen.
   Answer hear(RenewalCall call) {
     long deadline = System.nanoTime() + PARK_NANOS;
     lock.lock();
@@ -121,18 +122,18 @@ final class Leadership implements AutoCloseable {
     return group.leads();
   }
 
-  /// The table has changed: whoever waits for that is told.
+  /// Wakes the threads that wait for the table to change.
   void changed() {
     lock.lock();
     try {
       changed.signalAll();
-      heard.signal(); // a rest may be over
+      heard.signal(); // The table may no longer be at rest.
     } finally {
       lock.unlock();
     }
   }
 
-  /// There may be partitions that the table does not know.
+  /// Signals that partitions may have been created or deleted.
   void catalogueChanged() {
     lock.lock();
     try {
@@ -143,7 +144,7 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  /// This node may have begun to lead.
+  /// Signals that this node may have become the leader.
   void elected() {
     lock.lock();
     try {
@@ -159,7 +160,7 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  /// @return false if this node will not lead any more
+  /// Waits until this node is the leader. Returns false if it was closed.
   private boolean awaitLeading() {
     lock.lock();
     try {
@@ -234,7 +235,7 @@ final class Leadership implements AutoCloseable {
       Controller leading = leading();
       long wait = waitNanos(leading);
       while (wait > 0 && !catalogueChanged && !closed && group.leads()) {
-        // whoever is heard may have news, which are due earlier
+        // A heartbeat with reports can bring the next tick forward.
         heard.awaitNanos(wait);
         wait = waitNanos(leading);
       }
@@ -249,7 +250,7 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  /// For the leading thread, under the lock.
+  /// Must be called by the control thread while it holds the lock.
   private Controller leading() {
     return Objects.requireNonNull(controller, "controller");
   }
@@ -259,13 +260,16 @@ final class Leadership implements AutoCloseable {
     return leading.waitNanos(System.nanoTime());
   }
 
-  /// A table that is new counts its decisions above every one that a database holds.
+  /// Gives a new table a generation that is higher than any stored in a database.
   private boolean beginGeneration() {
     var highest = host.highestGeneration();
     return highest.isEmpty() || submit(new BeginGeneration(highest.getAsLong() + 1));
   }
 
-  /// @return whether it is in the table
+  /// Submits a command and waits up to [#COMMIT_MILLIS] for it to be applied.
+  ///
+  /// @return true if the command was applied, or if its outcome is unknown but this node is still
+  ///   the leader
   boolean submit(OwnershipCommand command) {
     Optional<CompletableFuture<Void>> done = group.submit(command);
     if (done.isEmpty()) {
@@ -276,7 +280,7 @@ final class Leadership implements AutoCloseable {
       return true;
     } catch (ExecutionException | TimeoutException e) {
       boolean leads = !closed && group.leads();
-      // whoever stops leading, or stops, loses what is under way
+      // Losing a pending command is expected when the node steps down or shuts down.
       log.atLevel(leads ? Level.WARN : Level.DEBUG)
           .addKeyValue("reason", String.valueOf(e))
           .log("a command did not go through");
@@ -287,7 +291,7 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  /// Asks of each member that is silent whether its port refuses.
+  /// Checks in the background whether the ports of silent members refuse connections.
   private void probe(OwnershipView view) {
     lock.lock();
     try {

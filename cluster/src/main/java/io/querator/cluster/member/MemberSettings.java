@@ -9,17 +9,17 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 
-/// How a process takes part.
+/// The settings of a cluster member.
 ///
-/// @param incarnation fresh for each start of the process
-/// @param api where clients reach it, `host:port`
-/// @param peer where other nodes reach it, `host:port`
-/// @param seeds the nodes that keep the table, the same for all; this one may be none of them
-/// @param directory for Raft's log, where this node is a seed
-/// @param lease for how long a renewal holds, in [500 ms, 1 min]
-/// @param electionTimeout see [RaftSettings]; of no meaning where there is one seed
-/// @param featureLevel what this program can do, rising with its versions
-/// @param version of this program, for people
+/// @param incarnation a new value for each start of the process
+/// @param api the `host:port` for clients
+/// @param peer the `host:port` for other nodes
+/// @param seeds the Raft voters, which are the same on all nodes and need not include this node
+/// @param directory where a seed node stores the Raft log
+/// @param lease how long a heartbeat keeps a node in the cluster, from 500 ms to 1 minute
+/// @param electionTimeout see [RaftSettings]. It is ignored if there is only one seed
+/// @param featureLevel the features that this build supports. Later versions have higher levels
+/// @param version the software version, for display
 public record MemberSettings(
     NodeId node,
     UUID incarnation,
@@ -31,13 +31,13 @@ public record MemberSettings(
     Duration electionTimeout,
     int featureLevel,
     String version) {
-  /// Twice the worst pause of a quiet machine.
+  /// The default membership lease, which is twice the longest pause on a lightly loaded machine.
   public static final Duration LEASE = Duration.ofMillis(1_500);
 
   private static final Duration LEASE_MIN = Duration.ofMillis(500);
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 
-  /// Of the election time-out.
+  /// Raft's heartbeat interval as a percentage of the election timeout.
   private static final int HEARTBEAT_PERCENT = 32;
 
   public MemberSettings {
@@ -62,7 +62,7 @@ public record MemberSettings(
   }
 
   RaftSettings raft() {
-    // the only seed has nobody whose silence could mean something
+    // A single seed has no other leader to wait for, so it uses the shortest timeout.
     Duration silence = seeds.size() == 1 ? RaftSettings.ELECTION_TIMEOUT_MIN : electionTimeout;
     Duration heartbeat = silence.multipliedBy(HEARTBEAT_PERCENT).dividedBy(100);
     return new RaftSettings(node, seeds, directory, silence, heartbeat, RaftSettings.SEGMENT_BYTES);

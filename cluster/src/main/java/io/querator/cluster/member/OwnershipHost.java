@@ -7,27 +7,27 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/// What opens and closes partitions on this node, and knows which ones there are. Called by many
-/// threads.
+/// The part of a node that opens and closes partitions and knows which partitions exist.
+/// Implementations must be thread-safe.
 public interface OwnershipHost {
-  /// The table has changed. Called in the order of the views; must be quick, and follow it later:
-  /// it tells what it holds then by [ClusterMember#holds].
+  /// Receives each new view, in order. It must return quickly, apply the view asynchronously, and
+  /// report the result through [ClusterMember#holds].
   void follow(OwnershipView view);
 
-  /// Whether this node's way to the databases works.
+  /// Whether this node can reach the databases.
   boolean storageReachable();
 
-  /// The highest generation that a database has shown to hold, 0 if none was seen. Does not ask.
+  /// Returns the highest generation seen in a database so far, or 0. Does not query the databases.
   long seenGeneration();
 
-  /// The highest generation that any database holds. Blocks.
+  /// Queries all databases for the highest stored generation. Blocks.
   ///
-  /// @return empty if one cannot be asked
+  /// @return empty if any database is unavailable
   OptionalLong highestGeneration();
 
-  /// Reads the catalogue again.
+  /// Reloads the catalogue.
   ///
-  /// @return completes when [#partitions] tells what was in it at some time after this call
+  /// @return a future that completes when [#partitions] reflects a read made after this call
   CompletableFuture<?> refreshCatalogue();
 
   /// All partitions that there are, as far as this node knows.

@@ -24,23 +24,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Says again and again that this process lives, to the node that leads, and follows the table that
-/// it answers with.
+/// Sends this process's heartbeats to the leader, and applies the views in the responses.
 ///
-/// Two threads send: one all the time, whose answer the leader withholds until the table changes or
-/// a while has passed; another whenever there is news.
+/// One thread sends heartbeats continuously as long polls, which the leader answers when the table
+/// changes or after a short wait. A second thread starts an extra heartbeat whenever there are new
+/// reports on partitions.
 final class Renewals implements AutoCloseable {
-  /// Longer than the leader withholds its answer.
+  /// Must be longer than the leader's wait for a change of the table.
   private static final Duration CALL_TIMEOUT = Duration.ofMillis(600);
 
-  /// How many calls with news may be under way. An older one that overtakes a newer one only has
-  /// its news come with the next renewal.
+  /// The maximum number of extra heartbeats in flight. If they arrive out of order, the newer
+  /// reports are only delayed until the next heartbeat.
   private static final int TELLING_MAX = 4;
 
-  /// How long news wait for more, to be sent together.
+  /// How long a new report waits for others, so that they are sent together.
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /// Between two rounds in which nobody led.
+  /// The delay before trying the seeds again when none of them answered as the leader.
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   private static final Logger log = LoggerFactory.getLogger(Renewals.class);
@@ -55,13 +55,14 @@ final class Renewals implements AutoCloseable {
   private final Semaphore telling = new Semaphore(TELLING_MAX);
   private final AtomicLong late = new AtomicLong();
 
-  /// What this process has to tell of its partitions. Guarded by the lock, as the two below.
+  /// The pending reports on this process's partitions. The lock guards this and the next two
+  /// fields.
   private List<Report> reports = List.of();
 
   /// See [Holdings#news].
   private long newest;
 
-  /// Up to which news has been told, or is about to be.
+  /// The value of [#newest] when the last heartbeat was built.
   private long told;
 
   private volatile OwnershipView view;
@@ -77,8 +78,8 @@ final class Renewals implements AutoCloseable {
     Answer send(NodeId to, RenewalCall renewal, Duration timeout);
   }
 
-  /// @param first what is known before anything is heard
-  /// @param followed told of each view that is newer than the one before
+  /// @param first the view to use until one is received
+  /// @param followed called with each view that is newer than the previous view
   Renewals(
       MemberSettings settings,
       OwnershipHost host,
@@ -99,17 +100,17 @@ final class Renewals implements AutoCloseable {
     ControlPlane.start("renewals-news", this::tellNews);
   }
 
-  /// The table as it was last heard of.
+  /// Returns the latest view that this node has received.
   OwnershipView view() {
     return view;
   }
 
-  /// The table's own time, in milliseconds, as far as it can be told between two views.
+  /// Estimates the table's clock, in milliseconds, from the latest view and its age.
   long now() {
     return view.now() + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - viewedAt);
   }
 
-  /// Who answered last, if that was lately.
+  /// Returns the presumed leader, or empty if no leader has responded within a membership lease.
   Optional<NodeId> leader() {
     return silence().compareTo(settings.lease()) > 0 ? Optional.empty() : Optional.of(target);
   }
@@ -119,12 +120,12 @@ final class Renewals implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - heardAt);
   }
 
-  /// How often the leader was not heard of for half a lease.
+  /// Counts the times that the leader has not responded for half of a membership lease.
   long late() {
     return late.get();
   }
 
-  /// Follows a view that came by any way; older ones than the last are ignored.
+  /// Applies a view from a heartbeat response or from the local replica, if it is newer.
   void follow(OwnershipView latest) {
     lock.lock();
     try {
@@ -211,7 +212,8 @@ final class Renewals implements AutoCloseable {
     return seeds.get((index + 1) % seeds.size());
   }
 
-  /// @return null if it leads and has heard us; else who may lead
+  /// @return null if the heartbeat was accepted. Otherwise, the leader that `to` has named, or `to`
+  ///   itself if it named none
   private @Nullable NodeId renewWith(NodeId to) {
     try {
       switch (sender.send(to, renewal(), CALL_TIMEOUT)) {
@@ -227,7 +229,7 @@ final class Renewals implements AutoCloseable {
       log.atDebug().addKeyValue("to", to).setCause(e).log("renewal not answered");
       return to;
     } catch (RuntimeException e) {
-      // a node whose thread for renewals ended would be dead to the others for good
+      // If this thread ended, the other nodes would consider this node dead permanently.
       log.atError().addKeyValue("to", to).setCause(e).log("failed to renew");
       return to;
     }
@@ -236,11 +238,11 @@ final class Renewals implements AutoCloseable {
   private void tellNews() {
     while (!closed) {
       awaitNews();
-      // where there is some, there is mostly more
+      // Reports usually come in bursts.
       LockSupport.parkNanos(GATHER_NANOS);
       if (hasNews()) {
-        // each by itself: the leader may keep an answer until it has news, and later ones must not
-        // wait
+        // Each call gets its own thread, because the leader may delay a response until the table
+        // changes, and later reports must not wait for that.
         telling.acquireUninterruptibly();
         ControlPlane.start("renewals-tell", this::tell);
       }
@@ -258,7 +260,7 @@ final class Renewals implements AutoCloseable {
     }
   }
 
-  /// Whether there is anything that no message tells that has been sent, or is about to be.
+  /// Whether there are reports that have not been included in a heartbeat yet.
   private boolean hasNews() {
     lock.lock();
     try {

@@ -1,7 +1,8 @@
-/// A process as a member of the cluster: it says that it lives, follows the ownership table, and,
-/// where it leads the Raft group, writes it. Read [io.querator.cluster.member.ClusterMember] first.
+/// Makes a process a member of the cluster. A member sends heartbeats, follows the ownership table,
+/// and updates the table while it is the Raft leader. Read
+/// [io.querator.cluster.member.ClusterMember] first.
 ///
-/// Everything that decides is in [io.querator.cluster]; here are its threads and its messages.
+/// The decisions are made in [io.querator.cluster]. This package adds the threads and messages.
 @NullMarked
 package io.querator.cluster.member;
 
