@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All records of the access data, as this node knows them.
+/// This node's in-memory copy of all access records.
 ///
-/// Any thread may look; only [AccessHistory] changes it.
+/// Any thread may read it, but only [AccessHistory] changes it.
 public final class AccessBook {
   private static final int DELETED_KEYS_MAX = 10_000;
 
@@ -36,31 +36,29 @@ public final class AccessBook {
 
   private final ConcurrentMap<String, ApiKey> keysByHash = new ConcurrentHashMap<>();
 
-  /// By [KeyText#locator].
   private final ConcurrentMap<String, ApiKey> keysByLocator = new ConcurrentHashMap<>();
 
   /// The locators of keys that were deleted recently.
   private final Set<String> deletedKeys = ConcurrentHashMap.newKeySet();
 
-  /// By `<namespace>:<name>`: neither has a colon.
+  /// Keyed by `<namespace>:<name>`. Neither part can contain a colon.
   private final ConcurrentMap<String, Role> rolesByName = new ConcurrentHashMap<>();
 
-  /// By `<user>:<namespace>:<role>`.
+  /// Keyed by `<user>:<namespace>:<role>`.
   private final NavigableMap<String, Binding> bindingsByUser = new ConcurrentSkipListMap<>();
 
-  /// How many records there are.
   public int size() {
     return Stream.of(namespaces, users, keys, roles, bindings).mapToInt(NavigableMap::size).sum();
   }
 
-  /// The first start with keys; null if there was none.
+  /// Returns the record of the first start with authentication enabled, or null if there was none.
   public @Nullable FirstStart firstStart() {
     return starts.get(FirstStart.ID);
   }
 
   // Namespaces
 
-  /// By name.
+  /// Returns the namespaces by name.
   NavigableMap<String, Namespace> namespaces() {
     return namespaces;
   }
@@ -69,21 +67,21 @@ public final class AccessBook {
     return namespaces.get(name);
   }
 
-  /// What namespaces may use where that is limited, by their names.
+  /// Returns the quotas by namespace name, omitting namespaces without limits.
   public Map<String, Quota> quotas() {
     return namespaces.values().stream()
         .filter(namespace -> !namespace.quota().equals(Quota.NONE))
         .collect(Collectors.toMap(Namespace::id, Namespace::quota));
   }
 
-  /// Whether queues, roles and bindings may be put there.
+  /// Whether the namespace exists. `_system` always does.
   public boolean hasNamespace(String name) {
     return name.equals(Limits.SYSTEM_NAMESPACE) || namespaces.containsKey(name);
   }
 
   // Users and keys
 
-  /// By id, without [User#ANONYMOUS].
+  /// Returns the users by id, without [User#ANONYMOUS].
   NavigableMap<String, User> users() {
     return users;
   }
@@ -92,7 +90,7 @@ public final class AccessBook {
     return id.equals(User.ANONYMOUS.id()) ? User.ANONYMOUS : users.get(id);
   }
 
-  /// By id.
+  /// Returns the API keys by id.
   NavigableMap<String, ApiKey> keys() {
     return keys;
   }
@@ -107,7 +105,7 @@ public final class AccessBook {
     return keysByLocator.get(locator);
   }
 
-  /// Whether a key is known to have been deleted, so that nobody need ask the storage for it.
+  /// Whether a key is known to have been deleted, in which case no database lookup is needed.
   public boolean isDeletedKey(String hash) {
     return isDeletedLocator(KeyText.locator(hash));
   }
@@ -119,12 +117,13 @@ public final class AccessBook {
 
   // Roles and bindings
 
-  /// By id, without the standard ones.
+  /// Returns the roles by id, without the standard roles.
   NavigableMap<String, Role> roles() {
     return roles;
   }
 
-  /// A role of the namespace, or a standard one if there is such a namespace.
+  /// Finds a custom or standard role by name. Standard roles are found only if the namespace
+  /// exists.
   @Nullable Role role(String namespace, String name) {
     Role own = rolesByName.get(namespace + ":" + name);
     return own != null || !hasNamespace(namespace) ? own : StandardRoles.named(name);
@@ -135,7 +134,7 @@ public final class AccessBook {
     return standard != null ? standard : roles.get(id);
   }
 
-  /// By id.
+  /// Returns the role bindings by id.
   NavigableMap<String, Binding> bindings() {
     return bindings;
   }
@@ -159,7 +158,7 @@ public final class AccessBook {
     return false;
   }
 
-  /// What the roles have that are bound to a user in a namespace.
+  /// Returns the combined permissions of the roles that are bound to a user in a namespace.
   PermissionSet given(String user, String namespace) {
     return below(user + ":" + namespace).stream()
         .flatMap(binding -> Stream.ofNullable(role(binding.roleId())))
@@ -167,12 +166,13 @@ public final class AccessBook {
         .reduce(PermissionSet.NONE, PermissionSet::or);
   }
 
-  /// `;` comes after `:`.
+  /// Returns the bindings whose keys begin with `start` and a colon. The range ends at `;` because
+  /// that is the character after `:`.
   private Collection<Binding> below(String start) {
     return bindingsByUser.subMap(start + ":", start + ";").values();
   }
 
-  // Changes, by the history
+  // Changes, which only AccessHistory makes
 
   void put(AccessRecord record) {
     switch (record) {

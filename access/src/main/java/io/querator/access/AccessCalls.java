@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// The calls about access: which decision each one is made by. Safe for use by many threads.
+/// Connects each API call for access control to its implementation. Thread-safe.
 public final class AccessCalls {
   private final AccessData data;
   private final NamespaceUse use;
 
-  /// What is in namespaces besides the access data.
+  /// Finds out whether a namespace contains queues, which are not part of the access data.
   public interface NamespaceUse {
-    /// Whether this node knows of queues there.
+    /// Checks the queues that this node knows about.
     boolean hasQueues(String namespace);
 
-    /// Whether the storage has queues there now. Blocks.
+    /// Checks the queues in the database. Blocks.
     boolean hasQueuesNow(String namespace);
   }
 
-  /// Takes what answers each call.
+  /// Registers the handler of each call.
   public interface Binder {
     /// A call that only reads memory.
     <Q extends Message, A extends Message> void onRead(Call<Q, A> call, BiFunction<Q, Who, A> work);
@@ -38,7 +38,7 @@ public final class AccessCalls {
     this.use = use;
   }
 
-  /// All of them, but access.me.
+  /// Registers all access calls except `access.me`.
   public void bind(Binder binder) {
     binder.onChange(Call.NAMESPACES_CREATE, changes(NamespaceCalls::create));
     binder.onChange(Call.NAMESPACES_UPDATE, changes(NamespaceCalls::update));
@@ -76,8 +76,9 @@ public final class AccessCalls {
     return (request, who) -> data.read(who, asking -> list.apply(request, asking));
   }
 
-  /// Queues are kept apart from namespaces. So who makes a queue, and who deletes its namespace,
-  /// both write first, then look at the other, and take their own back if they have met.
+  /// Queues and namespaces are stored separately, so deleting a namespace can race with creating a
+  /// queue in it. Both operations therefore write first, then check for the other, and undo their
+  /// own write if they find a conflict.
   private Reply deleteNamespace(String name, Who who) {
     List<Edit> made = new ArrayList<>();
     Function<Asking, Decision<Reply>> deletion =

@@ -31,10 +31,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The access data of the cluster: all in memory here, and following what other nodes change. Safe
-/// for use by many threads.
+/// Keeps the cluster's access data in memory and applies the changes of other nodes. Thread-safe.
 ///
-/// One thread reads, one writes, so that neither waits for the other one's database call.
+/// Reads and writes have separate threads, so that neither waits for the other's database call.
 public final class AccessData implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AccessData.class);
 
@@ -59,7 +58,7 @@ public final class AccessData implements AutoCloseable {
   private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
   private volatile Runnable whenLost = () -> {};
 
-  /// Who waits for the next reading.
+  /// The future that callers of [#catchUp] share for the next read, or null if none is scheduled.
   private final AtomicReference<@Nullable CompletableFuture<Boolean>> asked =
       new AtomicReference<>();
 
@@ -75,7 +74,7 @@ public final class AccessData implements AutoCloseable {
           new ArrayBlockingQueue<>(WRITES_MAX),
           Thread.ofPlatform().name("access-writer").daemon().factory());
 
-  /// @param others the nodes that there are besides this one
+  /// @param others returns the other nodes of the cluster
   public AccessData(AccessLog storage, Supplier<List<OtherNode>> others, InstantSource clock) {
     this.storage = requireNonNull(storage, "storage");
     this.others = requireNonNull(others, "others");
@@ -85,9 +84,9 @@ public final class AccessData implements AutoCloseable {
     uses = new KeyUses(storage, clock);
   }
 
-  /// Begins to read, again and again.
+  /// Starts polling the database for changes.
   ///
-  /// @return completes when everything has been read once
+  /// @return a future that completes when the initial load has finished
   public CompletableFuture<?> start() {
     every(Duration.ZERO, READ, this::readOn);
     every(KeyUses.INTERVAL, KeyUses.INTERVAL, uses::write);
@@ -120,7 +119,7 @@ public final class AccessData implements AutoCloseable {
     }
   }
 
-  /// Whether everything has been read once.
+  /// Whether the initial load has finished.
   public boolean isLoaded() {
     return loaded.isDone();
   }
@@ -129,17 +128,17 @@ public final class AccessData implements AutoCloseable {
     return history.book();
   }
 
-  /// The newest change that is known here.
+  /// Returns the revision up to which this node has applied all changes.
   public long revision() {
     return history.revision();
   }
 
-  /// Notes when keys are used.
   public KeyUses uses() {
     return uses;
   }
 
-  /// Is told after each change, on the thread that has brought it; must be quick.
+  /// Registers a listener that runs after each change, on the thread that delivered the change. It
+  /// must return quickly.
   public void onChange(Runnable listener) {
     listeners.add(listener);
   }
@@ -153,10 +152,10 @@ public final class AccessData implements AutoCloseable {
     listeners.forEach(Runnable::run);
   }
 
-  /// Reads what has been changed by now: once for all who ask within 20 ms, so that keys that
-  /// nobody made cost the database next to nothing. Blocks.
+  /// Blocks until the latest changes have been read. Callers within 20 ms share one read, so that
+  /// requests with invalid keys put almost no load on the database.
   ///
-  /// @return whether it could be read
+  /// @return whether the read succeeded in time
   public boolean catchUp(Duration timeout) {
     CompletableFuture<Boolean> mine = new CompletableFuture<>();
     CompletableFuture<Boolean> there = asked.compareAndExchange(null, mine);
@@ -185,19 +184,20 @@ public final class AccessData implements AutoCloseable {
     }
   }
 
-  /// Takes changes that another node has written.
+  /// Applies changes that another node has written.
   ///
-  /// @return the newest change before which none is missing here
+  /// @return the revision up to which this node has all changes
   public long hear(List<AccessChange> changes) {
     long known = history.hear(changes);
     changed();
     return known;
   }
 
-  /// Decides a call, writes what it changes, and waits up to a second until the other nodes know.
+  /// Evaluates a call, stores its changes, and waits up to a second for the other nodes to get
+  /// them.
   ///
-  /// @throws AccessRefusal if it is refused
-  /// @throws StorageException.Unavailable if the storage is away; whether it was done is not known
+  /// @throws AccessRefusal if the call is rejected
+  /// @throws StorageException.Unavailable if the database is unavailable. The outcome is unknown
   <A> A change(Who who, Function<Asking, Decision<A>> call) {
     checkFirst(who, call);
     Written<A> written = written(who, call);
@@ -208,13 +208,13 @@ public final class AccessData implements AutoCloseable {
     return written.answer();
   }
 
-  /// Decides a call that changes nothing.
+  /// Evaluates a read-only call.
   <A> A read(Who who, Function<Asking, A> call) {
     return call.apply(asking(who));
   }
 
-  /// Whoever is refused does not keep the writer busy. What is refused because of what there is, is
-  /// refused only if that is still so.
+  /// Evaluates a call on the caller's thread first, so that rejected calls do not occupy the
+  /// writer. If a rejection depends on records that may be stale, it catches up and checks again.
   private <A> void checkFirst(Who who, Function<Asking, Decision<A>> call) {
     Asking asking = asking(who);
     try {
@@ -266,7 +266,8 @@ public final class AccessData implements AutoCloseable {
         .join();
   }
 
-  /// One whose storage is away may miss earlier changes, too.
+  /// Sends the changes to a node, followed by any earlier changes that the node has missed, for
+  /// example because it cannot reach the database.
   private void tell(OtherNode node, List<AccessChange> changes) {
     long newest = changes.getLast().revision();
     long known = node.tell(changes, TELL).orElse(newest);
@@ -274,24 +275,24 @@ public final class AccessData implements AutoCloseable {
       List<AccessChange> missing = storage.after(known, AccessReader.PAGE);
       long now = missing.isEmpty() ? newest : node.tell(missing, TELL).orElse(newest);
       if (now <= known) {
-        return; // it will see for itself
+        return; // The node will read the rest from the database.
       }
       known = now;
     }
   }
 
-  /// Begins to ask for keys, if no node did so before.
+  /// Records the first start with authentication enabled, unless a node has already done so.
   ///
-  /// @param key may do everything from now on, if this node is the first; null: none
-  /// @return the start that was first
-  /// @throws StorageException.Unavailable if the storage is away
+  /// @param key the initial key, which gets all permissions if this node is first, or null for none
+  /// @return the record of the first start, which may be another node's
+  /// @throws StorageException.Unavailable if the database is unavailable
   public FirstStart begin(String node, @Nullable String key) {
     FirstStart first = change(Who.NODE, asking -> KeyCalls.first(node, key, asking));
     storage.closeToOlderPrograms();
     return first;
   }
 
-  /// Makes a key that is not known yet, for [#begin].
+  /// Generates a key for [#begin], without storing it.
   public String newKey() {
     return KeyText.create("admin", random);
   }

@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The changes of the access data in their order, and the book that they make.
+/// Applies the ordered changes of the access data to an [AccessBook].
 ///
-/// Changes are read from the storage, and heard from other nodes, by threads of which none could
-/// wait for another one: hence the lock. It is never held over I/O.
+/// Changes come from the database and from other nodes, on threads that must not wait for each
+/// other's work. The class therefore uses a lock, which is never held during I/O.
 final class AccessHistory {
   private static final Logger log = LoggerFactory.getLogger(AccessHistory.class);
 
   private final AccessBook book = new AccessBook();
 
-  /// The newest change before which none is missing.
+  /// The revision up to which all changes have been applied.
   private long revision;
 
   /// The change that has that revision.
   private @Nullable AccessChange newest;
 
-  /// Changes that were heard before what precedes them, by what they are about.
+  /// The latest revision of each record whose change arrived ahead of earlier revisions.
   private final Map<Subject, Long> early = new HashMap<>();
 
   private record Subject(String kind, String id) {
@@ -38,7 +38,7 @@ final class AccessHistory {
     }
   }
 
-  /// What was decided, and by which change at last.
+  /// A decision and the revision that it is based on.
   record Decided<T>(T decision, long revision) {}
 
   AccessBook book() {
@@ -53,19 +53,19 @@ final class AccessHistory {
     return newest;
   }
 
-  /// Decides by the book, which does not change meanwhile.
+  /// Runs `decision` while the book cannot change.
   synchronized <T> Decided<T> decide(Function<AccessBook, T> decision) {
     return new Decided<>(decision.apply(book), revision);
   }
 
-  /// Takes changes in their order, between which none is missing. Those that are known already, or
-  /// that a later one replaces, are passed over.
+  /// Applies an ordered list of changes from which none is missing. Skips changes that are already
+  /// known or that a later change supersedes.
   synchronized void read(List<AccessChange> changes) {
     Map<Subject, Long> latest = new HashMap<>(early);
     changes.forEach(change -> latest.merge(Subject.of(change), change.revision(), Math::max));
     for (AccessChange change : changes) {
       if (change.revision() > revision) {
-        // a key that was deleted since must not work for a moment
+        // Skip superseded changes, so that a deleted key does not become valid even briefly.
         if (change.revision() == latest.getOrDefault(Subject.of(change), 0L)) {
           apply(change);
         }
@@ -76,9 +76,9 @@ final class AccessHistory {
     early.values().removeIf(known -> known <= revision);
   }
 
-  /// Takes changes of which earlier ones may be missing: they hold at once nevertheless.
+  /// Applies changes immediately, even if earlier changes are missing.
   ///
-  /// @return the newest change before which none is missing
+  /// @return the revision up to which all changes have been applied
   synchronized long hear(List<AccessChange> changes) {
     if (changes.isEmpty() || changes.getFirst().revision() <= revision + 1) {
       read(changes);
@@ -94,7 +94,7 @@ final class AccessHistory {
     return revision;
   }
 
-  /// Takes all changes that there are in place of those before.
+  /// Replaces the current state with the result of a complete list of changes.
   synchronized void restart(List<AccessChange> all) {
     Set<Subject> there = new HashSet<>();
     all.forEach(change -> there.add(Subject.of(change)));
@@ -112,7 +112,7 @@ final class AccessHistory {
   private void apply(AccessChange change) {
     AccessKind kind = AccessKind.of(change.kind()).orElse(null);
     if (kind == null) {
-      return; // of a later version
+      return; // Only a later version knows this kind.
     }
     String json = change.record();
     if (json == null) {
@@ -122,7 +122,7 @@ final class AccessHistory {
     try {
       book.put(kind.read(json));
     } catch (StorageException.Corrupt e) {
-      // nobody gets rights by what cannot be read
+      // An unreadable record must not grant any permissions.
       book.remove(kind, change.id());
       log.atError()
           .addKeyValue("revision", change.revision())
@@ -131,7 +131,7 @@ final class AccessHistory {
     }
   }
 
-  /// The changes that make edits, after a revision.
+  /// Converts edits to changes with consecutive revisions, starting at `after + 1`.
   static List<AccessChange> changes(List<Edit> edits, long after, Instant now) {
     List<AccessChange> changes = new ArrayList<>();
     for (Edit edit : edits) {

@@ -20,8 +20,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// The kinds of [AccessRecord]s, and how each is stored: JSON with a field for each component. A
-/// field that an older version does not know is passed over.
+/// The kinds of [AccessRecord] and their stored form, which is JSON with a field for each
+/// component. Unknown fields are ignored, so that older versions can read newer records.
 enum AccessKind {
   NAMESPACE("namespace", Namespace.class),
   USER("user", User.class),
@@ -63,7 +63,7 @@ enum AccessKind {
     }
   }
 
-  /// As it is stored.
+  /// Returns the name under which this kind is stored.
   String text() {
     return text;
   }
@@ -92,7 +92,7 @@ enum AccessKind {
     }
   }
 
-  /// @throws StorageException.Corrupt if it is no record of this kind
+  /// @throws StorageException.Corrupt if the JSON is not a record of this kind
   AccessRecord read(String json) {
     try {
       return JSON.readValue(json, type);

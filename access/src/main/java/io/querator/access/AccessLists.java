@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The calls that list what there is, page by page.
+/// The paginated calls that list access records.
 final class AccessLists {
   private AccessLists() {}
 

@@ -14,7 +14,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Records as messages of the API.
+/// Converts access records to API messages.
 final class AccessMessages {
   private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
   private static final Instant AFTER_LAST = Instant.parse("+10000-01-01T00:00:00Z");
@@ -55,7 +55,7 @@ final class AccessMessages {
     return message.build();
   }
 
-  /// @param lastUse null: never
+  /// @param lastUse null if the key has never been used
   static APIKeyMetadata of(ApiKey key, @Nullable Instant lastUse) {
     APIKeyMetadata.Builder message =
         APIKeyMetadata.newBuilder()
@@ -116,7 +116,7 @@ final class AccessMessages {
         return instant;
       }
     } catch (DateTimeException | ArithmeticException e) {
-      // as any other that is out of range
+      // Reported below, like any other value that is out of range.
     }
     throw RequestChecks.invalid(field, "not within the years 1 to 9999");
   }

@@ -8,19 +8,20 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the changes that other nodes have written. Safe for use by many threads: what two read at
-/// once is taken once.
+/// Reads the changes that other nodes have written. Thread-safe: a change that two threads read
+/// concurrently is applied once.
 final class AccessReader {
   static final int PAGE = 1_000;
 
-  /// Marks of deletion are kept longer: who has read later than this misses none.
+  /// Everything is reloaded if the last read is older than this. Tombstones are kept for longer, so
+  /// an incremental read misses no deletion.
   private static final Duration FRESH = Duration.ofHours(12);
 
   private final AccessLog log;
   private final AccessHistory history;
   private final InstantSource clock;
 
-  /// Before the first time: long ago.
+  /// When the last successful read began, or [Instant#EPOCH] before the first read.
   private volatile Instant lastRead = Instant.EPOCH;
 
   /// The server that the known changes were read from.
@@ -36,12 +37,11 @@ final class AccessReader {
     this.clock = clock;
   }
 
-  /// Whether it has ever read.
   boolean hasRead() {
     return !lastRead.equals(Instant.EPOCH);
   }
 
-  /// Takes all changes that there are by now.
+  /// Reads and applies all changes that have been stored so far.
   ///
   /// @throws io.querator.storage.StorageException if they cannot be read
   void readOn() {
@@ -63,7 +63,8 @@ final class AccessReader {
   }
 
   private void readAfter(long known) {
-    // the newest change is never removed: if it is not there, a backup was restored
+    // The newest change is never removed, so an empty page means that the database has lost
+    // changes, as when a backup is restored.
     List<AccessChange> page = log.after(known - 1, PAGE);
     if (page.isEmpty()) {
       reread();

@@ -5,41 +5,41 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One thing that the access data consist of. What is not given is empty.
+/// A record of the access data. Optional texts and lists are empty when they are not set.
 public sealed interface AccessRecord {
-  /// By which it is known among those of its kind.
+  /// Returns an id that is unique among the records of the same kind.
   String id();
 
-  /// Queues, roles, bindings and keys may belong to it.
+  /// A group of queues, roles, bindings and keys.
   ///
-  /// @param id its name
-  /// @param keyTag stands in the keys that are scoped to it
+  /// @param id the namespace's name
+  /// @param keyTag the default tag in the text of keys that are scoped to this namespace
   record Namespace(String id, String description, String keyTag, Quota quota, Instant createdAt)
       implements AccessRecord {
-    /// It is always there.
+    /// The built-in namespace, which always exists.
     static final Namespace SYSTEM =
         new Namespace(Limits.SYSTEM_NAMESPACE, "", "", Quota.NONE, Instant.EPOCH);
   }
 
-  /// What a namespace may use; 0 is no limit.
+  /// The resource limits of a namespace, where 0 means unlimited.
   record Quota(int queues, int items, int callsPerSecond, int waiting) {
     public static final Quota NONE = new Quota(0, 0, 0, 0);
   }
 
   record User(String id, String username, String email, String externalId, Instant createdAt)
       implements AccessRecord {
-    /// Who shows no key. He is always there.
+    /// The built-in user for requests without a key, which always exists.
     public static final User ANONYMOUS = new User("anonymous", "anonymous", "", "", Instant.EPOCH);
   }
 
-  /// An API key, without the key itself.
+  /// An API key's record, which does not contain the secret.
   ///
-  /// @param userId empty: it has rights of its own
-  /// @param scope the only namespace that it works in; empty: all
-  /// @param hash by which it is recognised, see [KeyText#hash]
-  /// @param expiresAt null: never
-  /// @param queues patterns of the names that it is good for; empty: all
-  /// @param permissions what it is good for; of none: whatever its user may do
+  /// @param userId the key's user, or empty for a standalone key with its own permissions
+  /// @param scope the only namespace in which the key works, or empty for all namespaces
+  /// @param hash identifies the secret, see [KeyText#hash]
+  /// @param expiresAt null if the key never expires
+  /// @param queues patterns for the queues that the key may access, or empty for all queues
+  /// @param permissions the most that the key allows. If empty, it has all permissions of its user
   record ApiKey(
       String id,
       String userId,
@@ -76,9 +76,10 @@ public sealed interface AccessRecord {
       String id, String namespace, String name, PermissionSet permissions, Instant createdAt)
       implements AccessRecord {}
 
-  /// That the cluster has been started with keys: the first key is made once.
+  /// Records that the cluster has been started with authentication, so that the initial key is
+  /// created only once.
   ///
-  /// @param node which did it
+  /// @param node the node that started first
   record FirstStart(String id, String node, Instant createdAt) implements AccessRecord {
     static final String ID = "keys";
   }
@@ -86,7 +87,7 @@ public sealed interface AccessRecord {
   /// Gives a user the permissions of a role, in a namespace.
   record Binding(String id, String namespace, String userId, String roleId, Instant createdAt)
       implements AccessRecord {
-    /// Whether it counts for all namespaces.
+    /// Whether the binding applies to all namespaces.
     boolean isGlobal() {
       return namespace.equals(Limits.SYSTEM_NAMESPACE);
     }

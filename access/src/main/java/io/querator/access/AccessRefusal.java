@@ -7,9 +7,9 @@ import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import java.util.Map;
 
-/// Why a call is not executed, in the words of the API.
+/// Rejects a call with an API error code and message.
 ///
-/// It carries no stack trace: clients cause it, at whatever rate they like.
+/// It has no stack trace, because clients can trigger it at any rate.
 public final class AccessRefusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -26,23 +26,19 @@ public final class AccessRefusal extends RuntimeException {
     this(code, text, Map.of());
   }
 
-  /// 400
   static AccessRefusal invalid(String text) {
     return new AccessRefusal(ReplyCode.BAD_REQUEST, text);
   }
 
-  /// 453
   static AccessRefusal missing(String what, String name) {
     return new AccessRefusal(
         ReplyCode.REQUEST_FAILED, what + " does not exist; '" + name + "' was not found");
   }
 
-  /// 401
   public static AccessRefusal unknownKey() {
     return ofKey(RefusalCode.UNKNOWN_KEY, "api key does not exist");
   }
 
-  /// 401
   static AccessRefusal expiredKey() {
     return ofKey(RefusalCode.EXPIRED_KEY, "api key has expired");
   }
@@ -51,9 +47,9 @@ public final class AccessRefusal extends RuntimeException {
     return new AccessRefusal(ReplyCode.UNAUTHORIZED, text, Map.of(RefusalCode.DETAIL, why.text()));
   }
 
-  /// 403
+  /// Creates the 403 error for a missing permission.
   ///
-  /// @param caller who was recognised
+  /// @param caller the name under which the caller was identified
   public static AccessRefusal denied(Permission permission, String caller) {
     return new AccessRefusal(
         ReplyCode.FORBIDDEN,

@@ -8,15 +8,16 @@ import io.querator.storage.StorageException;
 import java.util.List;
 import java.util.function.Function;
 
-/// Decides calls by the newest change that is known, and writes what comes of it as the next one.
-/// If another node was first, it reads on and decides again: so every check holds across nodes.
+/// Writes changes with optimistic concurrency control. A call is evaluated against the latest known
+/// revision, and its changes get the following revisions. If another node wrote first, the writer
+/// catches up and evaluates the call again, so every check holds across nodes.
 ///
 /// Used by one thread.
 final class AccessWriter {
-  /// How often another node may be first before it is given up.
+  /// The maximum number of attempts when other nodes keep writing first.
   private static final int TRIES = 100;
 
-  /// How often a write of unknown outcome is repeated.
+  /// The maximum number of attempts for a write whose outcome is unknown.
   private static final int REPEATS = 3;
 
   private final AccessLog storage;
@@ -35,11 +36,11 @@ final class AccessWriter {
     this.askings = askings;
   }
 
-  /// What a call has come to.
+  /// A call's response and the changes that were stored for it.
   record Written<A>(A answer, List<AccessChange> changes) {}
 
-  /// @throws AccessRefusal as `call` does
-  /// @throws StorageException if the storage is away; whether it was written is not known
+  /// @throws AccessRefusal if `call` throws it
+  /// @throws StorageException if the database is unavailable. The outcome is unknown
   <A> Written<A> write(Who who, Function<Asking, Decision<A>> call) {
     for (int i = 0; i < TRIES; i++) {
       Asking asking = askings.apply(who);
@@ -69,7 +70,7 @@ final class AccessWriter {
     }
   }
 
-  /// Whether a write whose answer was lost has been made nevertheless.
+  /// Whether a write succeeded although its response was lost.
   private boolean isThere(AccessChange change) {
     return storage.after(change.revision() - 1, 1).stream().anyMatch(change::isSameAs);
   }

@@ -6,9 +6,9 @@ import io.querator.client.Permission;
 import java.time.Instant;
 import java.util.random.RandomGenerator;
 
-/// What a call is decided by, besides its request. Used by one thread.
+/// The context in which a call is evaluated: the caller, the records and the time. Not thread-safe.
 public final class Asking {
-  /// More are not held in memory.
+  /// Limits the number of records, because all of them are held in memory.
   static final int RECORDS_MAX = 100_000;
 
   private final AccessBook book;
@@ -16,13 +16,13 @@ public final class Asking {
   private final Instant now;
   private final RandomGenerator random;
 
-  /// Whether the answer depends on what there is, and could be another one by now.
+  /// Whether the call has read any records, in which case its result may be based on stale data.
   private boolean looked;
 
-  /// Who asks.
+  /// The caller.
   ///
-  /// @param name for the answer to what he may not do
-  /// @param keys whether callers need keys here
+  /// @param name identifies the caller in "access denied" errors
+  /// @param keys whether this node requires API keys
   public record Who(Rights rights, String name, boolean keys) {
     /// This node itself.
     static final Who NODE = new Who(Rights.UNLIMITED, "node", true);
@@ -33,7 +33,7 @@ public final class Asking {
     }
   }
 
-  /// @param random for ids and keys: nobody must be able to foretell them
+  /// @param random generates ids and keys, so it must be cryptographically secure
   Asking(AccessBook book, Who who, Instant now, RandomGenerator random) {
     this.book = book;
     this.who = who;
@@ -70,8 +70,10 @@ public final class Asking {
     }
   }
 
-  /// @param permission of the call
-  /// @throws AccessRefusal if it would give others more than the caller has himself
+  /// Prevents callers from granting permissions that they do not have.
+  ///
+  /// @param permission the permission of the call, which the error names
+  /// @throws AccessRefusal if `allowed` is false
   void checkGives(boolean allowed, Permission permission) {
     if (!allowed) {
       throw AccessRefusal.denied(permission, who.name());
@@ -82,12 +84,12 @@ public final class Asking {
     return who.rights();
   }
 
-  /// Whether callers need keys here.
+  /// Whether this node requires API keys.
   boolean keys() {
     return who.keys();
   }
 
-  /// @throws AccessRefusal if there are as many records as there may be
+  /// @throws AccessRefusal if the number of records has reached [#RECORDS_MAX]
   void checkRoom(String noun) {
     if (book.size() >= RECORDS_MAX) {
       throw AccessRefusal.invalid(noun + " cannot be created; there are too many");

@@ -4,11 +4,11 @@ import io.querator.client.ReplyCode;
 import io.querator.client.message.Reply;
 import java.util.List;
 
-/// What a call comes to, unless it is refused.
+/// The result of evaluating a call that was not rejected.
 ///
-/// @param edits to be made in this order, of which a database may keep the first ones only; none:
-///   it only reads
-/// @param answer once they are made
+/// @param edits the edits to store, in order, or none if nothing changes. After a failure, a
+///   database may keep only the first few
+/// @param answer the response to send once the edits are stored
 record Decision<A>(List<Edit> edits, A answer) {
   private static final Reply DONE = Reply.newBuilder().setCode(ReplyCode.OK.code()).build();
 

@@ -1,7 +1,6 @@
 package io.querator.access;
 
-/// What is to become of a record: it is put into the book in place of the one with its id, or is
-/// removed.
+/// Removes a record, or stores it and replaces any record that has the same id.
 record Edit(AccessRecord record, boolean removed) {
   static Edit put(AccessRecord record) {
     return new Edit(record, false);

@@ -5,13 +5,13 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.random.RandomGenerator;
 
-/// Random texts of letters and digits.
+/// Generates random alphanumeric ids.
 final class Ids {
   private static final String DIGITS =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
   private static final BigInteger BASE = BigInteger.valueOf(DIGITS.length());
 
-  /// Of a KSUID, as items have them: four bytes of seconds, then sixteen that are random.
+  /// The size of a KSUID, the format of item ids: four bytes of seconds and sixteen random bytes.
   private static final int BYTES = 20;
 
   private static final int LENGTH = 27;
@@ -27,7 +27,7 @@ final class Ids {
     return base62(bytes, LENGTH);
   }
 
-  /// @param length as many digits as the largest number of so many bytes has
+  /// @param length the number of digits, which must be enough for any value of this many bytes
   static String base62(byte[] bytes, int length) {
     char[] text = new char[length];
     BigInteger rest = new BigInteger(1, bytes);

@@ -71,10 +71,10 @@ final class KeyCalls {
             .build());
   }
 
-  /// The first start with keys: what `text` allows is everything.
+  /// Records the first start with authentication, and creates a key that has all permissions.
   ///
-  /// @param text null: no key is made
-  /// @return the start that was first
+  /// @param text the key's secret, or null to create no key
+  /// @return the existing record, without edits, if this is not the first start
   static Decision<FirstStart> first(String node, @Nullable String text, Asking asking) {
     FirstStart before = asking.book().firstStart();
     if (before != null) {

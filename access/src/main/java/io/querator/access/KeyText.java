@@ -9,21 +9,20 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
-/// API keys as callers show them: `qtr-<tag>-<entropy>`.
+/// The text of an API key as clients send it: `qtr-<tag>-<entropy>`.
 public final class KeyText {
-  /// What is told of a text that is no key.
+  /// The error message for a malformed key.
   public static final String FORM_TEXT =
       "must be like qtr-admin- and 43 or more letters and digits; to make one: echo"
           + " \"qtr-admin-$(openssl rand -hex 32)\"";
 
-  /// The tag of a key that is given none.
   static final String DEFAULT_TAG = "live";
 
   private static final Pattern FORM = Pattern.compile("qtr-[0-9a-z]{1,16}-[0-9A-Za-z]{43,}");
   private static final Pattern AWS_ACCESS_KEY_ID = Pattern.compile("QTR[A-Z2-7]{40,}");
   private static final int RANDOM_BYTES = 32;
 
-  /// As many as 32 bytes take.
+  /// The number of base 62 digits that 32 bytes need.
   private static final int ENTROPY_LENGTH = 43;
 
   private static final int PREFIX_ENTROPY = 8;
@@ -35,17 +34,17 @@ public final class KeyText {
     return FORM.matcher(text).matches();
   }
 
-  /// Makes a key.
+  /// Generates a key.
   ///
-  /// @param random nobody must be able to foretell it
+  /// @param random must be cryptographically secure
   static String create(String tag, RandomGenerator random) {
     byte[] bytes = new byte[RANDOM_BYTES];
     random.nextBytes(bytes);
     return "qtr-" + tag + "-" + Ids.base62(bytes, ENTROPY_LENGTH);
   }
 
-  /// What is kept of a key: SHA-256 in base64url. A key is as random as its hash, so it needs no
-  /// slow one.
+  /// Returns the stored form of a key, which is its SHA-256 in base64url. A slow password hash is
+  /// unnecessary, because a key has as much entropy as its hash.
   public static String hash(String key) {
     try {
       byte[] hash =
@@ -66,7 +65,7 @@ public final class KeyText {
     return id.decrypt(Base64.getUrlDecoder().decode(hash));
   }
 
-  /// By which people tell keys apart.
+  /// Returns the start of a key, which is displayed so that people can tell keys apart.
   public static String prefix(String key) {
     return key.substring(0, key.lastIndexOf('-') + 1 + PREFIX_ENTROPY);
   }

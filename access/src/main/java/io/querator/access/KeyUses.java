@@ -17,13 +17,13 @@ public final class KeyUses {
 
   private static final Logger log = LoggerFactory.getLogger(KeyUses.class);
 
-  /// A use so soon after another one is not noted.
+  /// A use within this time of the previous pending use is not recorded.
   private static final Duration STEP = Duration.ofSeconds(10);
 
   private final AccessLog storage;
   private final InstantSource clock;
 
-  /// Those that are not written yet, by key id. There are no more keys than records.
+  /// The uses that are not stored yet, by key id. The limit on records bounds this map.
   private final Map<String, Instant> recent = new ConcurrentHashMap<>();
 
   KeyUses(AccessLog storage, InstantSource clock) {
@@ -31,7 +31,7 @@ public final class KeyUses {
     this.clock = clock;
   }
 
-  /// A key is used now.
+  /// Records a use of the key that has this id.
   public void note(String key) {
     Instant now = clock.instant();
     Instant before = recent.get(key);
@@ -40,7 +40,7 @@ public final class KeyUses {
     }
   }
 
-  /// Writes them all in one statement.
+  /// Stores all pending uses in one statement.
   void write() {
     Map<String, Instant> written = Map.copyOf(recent);
     if (!written.isEmpty()) {
@@ -49,7 +49,7 @@ public final class KeyUses {
     }
   }
 
-  /// By key id; without what other nodes have not written yet.
+  /// Returns the last uses by key id, except for those that other nodes have not stored yet.
   Map<String, Instant> all() {
     Map<String, Instant> all = new HashMap<>();
     try {

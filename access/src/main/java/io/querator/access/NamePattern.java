@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/// Names of queues, in which `*` stands for any text.
+/// A pattern for queue names, in which `*` matches any text.
 public record NamePattern(@JsonValue String text) {
   public NamePattern {
     requireNonNull(text, "text");
@@ -21,7 +21,7 @@ public record NamePattern(@JsonValue String text) {
     if (at > end || !name.startsWith(text.substring(0, first)) || !name.endsWith(rest(last))) {
       return false;
     }
-    // what stands between two stars is found as early as possible, which leaves most to the others
+    // Match each part between two stars as early as possible, to leave the most room for the rest.
     for (String part : text.substring(first, last + 1).split("\\*")) {
       int found = name.indexOf(part, at);
       if (found < 0 || found + part.length() > end) {

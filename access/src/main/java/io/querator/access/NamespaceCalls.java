@@ -53,9 +53,10 @@ final class NamespaceCalls {
                 before.createdAt())));
   }
 
-  /// Its keys go first: they would come to life with the next namespace of that name.
+  /// Deletes a namespace. Its keys are deleted first, because they would otherwise work in a later
+  /// namespace of the same name.
   ///
-  /// @param hasQueues whether queues are in a namespace
+  /// @param hasQueues tests whether a namespace contains queues
   static Decision<Reply> delete(String name, Predicate<String> hasQueues, Asking asking) {
     RequestChecks.namespace(name);
     asking.check(Permission.NAMESPACE_DELETE, Limits.SYSTEM_NAMESPACE);

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Another node, as far as the access data go.
+/// Another node that must be notified when the access data changes.
 @FunctionalInterface
 public interface OtherNode {
-  /// Tells it of changes. Blocks.
+  /// Sends changes to the node. Blocks.
   ///
-  /// @return the newest change before which it misses none; empty if it does not answer, or is too
-  ///   old to know of such data
+  /// @return the revision up to which the node has all changes, or empty if it does not respond or
+  ///   its version does not support access data
   OptionalLong tell(List<AccessChange> changes, Duration timeout);
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Some permissions, or all: also those that later versions add. Immutable.
+/// An immutable set of permissions. The wildcard `*` includes those that later versions add.
 public final class PermissionSet {
   /// Stands for every permission.
   static final String EVERYTHING = "*";
@@ -30,7 +30,8 @@ public final class PermissionSet {
     this.all = all;
   }
 
-  /// @param texts as roles and keys are given them; what only a later version knows counts nothing
+  /// @param texts permission names or wildcards. Names that this version does not know grant
+  ///   nothing
   @JsonCreator
   static PermissionSet of(Collection<String> texts) {
     Set<Permission> some = EnumSet.noneOf(Permission.class);
@@ -51,18 +52,18 @@ public final class PermissionSet {
     return EnumSet.range(Permission.QUEUE_CREATE, Permission.QUEUE_CLEAR);
   }
 
-  /// As they were given.
+  /// Returns the names and wildcards as they were specified.
   @JsonValue
   public List<String> texts() {
     return texts;
   }
 
-  /// Each that it has, as far as this version knows them.
+  /// Returns the names of the included permissions that this version knows, expanding wildcards.
   List<String> names() {
     return Stream.of(Permission.values()).filter(this::has).map(Permission::text).toList();
   }
 
-  /// Whether none was given.
+  /// Whether no names were specified. A set that has only unknown names is not empty.
   boolean isEmpty() {
     return texts.isEmpty();
   }
@@ -71,12 +72,12 @@ public final class PermissionSet {
     return all || some.contains(permission);
   }
 
-  /// Whether it has all that another one has.
+  /// Whether this set includes every permission of `other`.
   boolean covers(PermissionSet other) {
     return all || !other.all && some.containsAll(other.some);
   }
 
-  /// What both have.
+  /// Returns the intersection.
   PermissionSet and(PermissionSet other) {
     if (all) {
       return other;
@@ -89,7 +90,7 @@ public final class PermissionSet {
     return of(both);
   }
 
-  /// What one of the two has.
+  /// Returns the union.
   PermissionSet or(PermissionSet other) {
     if (all || other.some.isEmpty() && !other.all) {
       return this;

@@ -7,16 +7,16 @@ import io.querator.client.Permission;
 import io.querator.client.Text;
 import java.util.List;
 
-/// Checks of requests that need nothing but the request.
+/// Request validation that does not depend on stored data.
 public final class RequestChecks {
   private static final int NAME_BYTES_MAX = 128;
   private static final int TAG_BYTES_MAX = 16;
 
   private RequestChecks() {}
 
-  /// How a namespace is written.
+  /// Validates the syntax of a namespace name.
   ///
-  /// @throws AccessRefusal if it is not one
+  /// @throws AccessRefusal if the name is invalid
   public static void namespace(String name) {
     checkLength("namespace name", name, NAMESPACE_BYTES_MAX);
     checkGiven("namespace name", name);
@@ -30,12 +30,12 @@ public final class RequestChecks {
     checkNoColon("namespace name", name);
   }
 
-  /// `_system` for none.
+  /// Returns `_system` if the namespace is empty.
   static String orSystem(String namespace) {
     return namespace.isEmpty() ? Limits.SYSTEM_NAMESPACE : namespace;
   }
 
-  /// What stands in keys.
+  /// Validates the tag that becomes part of an API key's text.
   static void checkTag(String field, String tag) {
     if (Text.utf8Bytes(tag) > TAG_BYTES_MAX) {
       throw invalid(field, "cannot be greater than 16 characters");
@@ -45,7 +45,7 @@ public final class RequestChecks {
     }
   }
 
-  /// The name of a user, key or role.
+  /// Validates the length of the name of a user, key or role.
   static void checkNameLength(String field, String name) {
     checkLength(field, name, NAME_BYTES_MAX);
   }
@@ -74,7 +74,7 @@ public final class RequestChecks {
     }
   }
 
-  /// @param groups whether `*` and `queue.*` may stand for several
+  /// @param groups whether the wildcards `*` and `queue.*` are allowed
   static PermissionSet permissions(List<String> texts, boolean groups) {
     for (String text : texts) {
       boolean group =

@@ -15,18 +15,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a caller may do: what the key in use is good for, and what its user is given by roles. Both
-/// must allow it. Follows the book, so that a role that is taken away counts no more.
+/// A caller's effective permissions. Both the API key and the roles of its user must allow an
+/// action. Each check reads the current [AccessBook], so revoking a role takes effect immediately.
 ///
-/// `_system` as the namespace of a binding stands for all namespaces.
+/// A binding in `_system` applies to all namespaces.
 public final class Rights {
-  /// Of a key in the settings, and of other nodes.
+  /// The rights of other nodes, and of a key that is configured in the settings.
   public static final Rights UNLIMITED = new Rights(new AccessBook(), null, "", true, false);
 
   private final AccessBook book;
   private final @Nullable ApiKey key;
 
-  /// Empty: the key has rights of its own.
+  /// The user's id, or empty for a standalone key with its own permissions.
   private final String user;
 
   private final boolean unlimited;
@@ -47,7 +47,7 @@ public final class Rights {
     this.scopedReachSystem = scopedReachSystem;
   }
 
-  /// Of who shows no key.
+  /// Returns the rights of a caller without a key.
   public static Rights anonymous(AccessBook book) {
     return new Rights(book, null, User.ANONYMOUS.id(), false, false);
   }
@@ -57,17 +57,17 @@ public final class Rights {
     return new Rights(book, key, key.userId(), false, scopedReachSystem);
   }
 
-  /// The key in use; null if there is none, or it is one of the settings.
+  /// Returns the caller's key, or null if there is none or it is configured in the settings.
   public @Nullable ApiKey key() {
     return key;
   }
 
-  /// Whose they are; null for a key that has rights of its own.
+  /// Returns the caller's user, or null for a standalone key.
   public @Nullable User user() {
     return book.user(user);
   }
 
-  /// Why the key in use is not good any more; null if it is.
+  /// Returns an error if the caller's key has been deleted or has expired, and null otherwise.
   public @Nullable AccessRefusal invalidity(Instant now) {
     if (key == null) {
       return null;
@@ -78,8 +78,8 @@ public final class Rights {
     return key.isExpiredAt(now) ? AccessRefusal.expiredKey() : null;
   }
 
-  /// For what concerns no single queue. A key that is good for some queues only has none of that,
-  /// but may list them.
+  /// Checks a permission for an action that is not about one queue. A key that is restricted to
+  /// certain queues is denied all such actions except listing queues.
   public boolean may(Permission permission, String namespace) {
     boolean ofAllQueues =
         key == null || key.queues().isEmpty() || permission == Permission.QUEUE_LIST;
@@ -90,13 +90,13 @@ public final class Rights {
     return isFor(queue) && isGiven(permission, namespace);
   }
 
-  /// Whether the key in use is good for queues of that name.
+  /// Whether the queue patterns of the caller's key allow this name.
   public boolean isFor(String queue) {
     return key == null || key.isFor(queue);
   }
 
-  /// Whether there could be a queue of that name for which he has the permission. Without streams,
-  /// since every call about a queue asks.
+  /// Whether the caller would have the permission for a queue of this name in any namespace. It
+  /// avoids streams because it runs for every call on a queue.
   public boolean maySomewhere(Permission permission, String queue) {
     if (!isFor(queue)) {
       return false;
@@ -135,7 +135,7 @@ public final class Rights {
         || scopedReachSystem && namespace.equals(Limits.SYSTEM_NAMESPACE);
   }
 
-  /// Where he may have rights that he does not have everywhere.
+  /// Returns the namespaces in which the caller may have more than its global permissions.
   private Set<String> places() {
     Set<String> places = new TreeSet<>();
     for (Binding binding : book.bindingsOf(user)) {
@@ -147,9 +147,9 @@ public final class Rights {
     return places;
   }
 
-  // As sets
+  // Permission sets
 
-  /// What he may do in a namespace, as far as it concerns the queues that the key is good for.
+  /// Returns the caller's permissions in a namespace, ignoring the key's queue patterns.
   PermissionSet in(String namespace) {
     if (unlimited) {
       return PermissionSet.ALL;
@@ -166,21 +166,21 @@ public final class Rights {
         : book.given(user, namespace).or(book.given(user, Limits.SYSTEM_NAMESPACE)).and(limits);
   }
 
-  /// What he may do in all namespaces, also in those to come.
+  /// Returns the permissions that the caller has in all namespaces, including future ones.
   PermissionSet everywhere() {
     return key == null || key.scope().isEmpty() || scopedReachSystem
         ? in(Limits.SYSTEM_NAMESPACE)
         : PermissionSet.NONE;
   }
 
-  /// Whether he has all these permissions himself where they are given: in `_system` they would
-  /// count for all namespaces.
+  /// Whether the caller has all these permissions in the namespace where it wants to grant them. A
+  /// grant in `_system` applies to all namespaces, so the caller must have them everywhere.
   boolean mayGive(PermissionSet permissions, String namespace) {
     PermissionSet own = namespace.equals(Limits.SYSTEM_NAMESPACE) ? everywhere() : in(namespace);
     return own.covers(permissions);
   }
 
-  /// Whether a key that is to be made gives no more than he may do himself.
+  /// Whether a new key would have only permissions that the caller has too.
   boolean mayGive(ApiKey made) {
     if (unlimited) {
       return true;
@@ -190,7 +190,7 @@ public final class Rights {
         && given.places().stream().allMatch(place -> in(place).covers(given.in(place)));
   }
 
-  /// What he may do, by namespace; `*` stands for all.
+  /// Returns the caller's permissions by namespace, where `*` means all namespaces.
   public Map<String, PermissionSet> grants() {
     Map<String, PermissionSet> grants = new TreeMap<>();
     boolean scoped = key != null && !key.scope().isEmpty();

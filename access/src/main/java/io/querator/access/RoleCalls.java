@@ -83,7 +83,7 @@ final class RoleCalls {
     return role;
   }
 
-  /// A role of the namespace, or a standard one.
+  /// Returns a custom or standard role, and throws [AccessRefusal] if it does not exist.
   static Role existing(String namespace, String name, Asking asking) {
     Role role = asking.book().role(namespace, name);
     if (role == null) {

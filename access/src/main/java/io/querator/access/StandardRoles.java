@@ -10,10 +10,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The roles that are part of the program. They are in `_system`, can be bound in every namespace,
-/// and never change.
+/// The built-in roles. They belong to `_system`, can be bound in any namespace, and never change.
 final class StandardRoles {
-  /// May do everything, also what later versions add.
+  /// Has all permissions, including those that later versions add.
   static final Role ADMIN = role("000000000000000000000Admin0", "Admin", PermissionSet.ALL);
 
   static final Role NAMESPACE_OWNER =
@@ -25,7 +24,7 @@ final class StandardRoles {
   static final Role PUBLIC_VIEWER =
       role("00000000000000PublicViewer0", "PublicViewer", of("system."));
 
-  /// By their ids.
+  /// Keyed by role id.
   static final Map<String, Role> ALL = new TreeMap<>();
 
   static {

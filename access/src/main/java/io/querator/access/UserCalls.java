@@ -43,7 +43,8 @@ final class UserCalls {
     return Decision.of(user, UserCreateResponse.newBuilder().setId(user.id()).build());
   }
 
-  /// His keys go first: without their user they would have rights of their own.
+  /// Deletes a user. The user's keys are deleted first, so that a partial write cannot leave keys
+  /// without their user.
   static Decision<Reply> delete(String id, Asking asking) {
     asking.check(Permission.USER_DELETE, Limits.SYSTEM_NAMESPACE);
     AccessBook book = asking.book();
