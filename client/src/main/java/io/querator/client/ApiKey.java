@@ -2,8 +2,7 @@ package io.querator.client;
 
 import static java.util.Objects.requireNonNull;
 
-/// A key by which a node knows who calls. Nobody is shown it: [#toString] hides it, [#text] does
-/// not.
+/// The secret that authenticates a client. [#toString] hides it, and [#text] returns it.
 public record ApiKey(String text) {
   public ApiKey {
     requireNonNull(text, "text");

@@ -3,10 +3,10 @@ package io.querator.client;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/// The waits between attempts: each up to twice as long as the one before.
+/// Exponential backoff with jitter. The upper bound of the delay doubles after each attempt.
 ///
-/// @param first the longest wait before the second attempt, 1 ms or more
-/// @param max no wait is longer, at most 1 hour
+/// @param first the longest delay before the second attempt, at least 1 ms
+/// @param max the limit for all delays, at most 1 hour
 public record Backoff(Duration first, Duration max) {
   public Backoff {
     boolean ordered =
@@ -18,9 +18,11 @@ public record Backoff(Duration first, Duration max) {
     }
   }
 
-  /// A random wait from half to the whole of what the number of failed attempts, 1 or more, gives.
+  /// Returns a random delay between half of the current upper bound and that bound.
+  ///
+  /// @param failedAttempts at least 1
   public Duration after(int failedAttempts, RandomGenerator random) {
-    // A shift of 2^21 makes an hour of the least wait.
+    // The exponent is capped at 21, which turns the shortest delay of 1 ms into about 35 minutes.
     long doubled = first.toNanos() << Math.min(failedAttempts - 1, 21);
     long longest = Math.min(doubled < 0 ? Long.MAX_VALUE : doubled, max.toNanos());
     return Duration.ofNanos(random.nextLong(longest / 2, longest + 1));

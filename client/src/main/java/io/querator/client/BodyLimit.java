@@ -14,12 +14,12 @@ public record BodyLimit(int bytes, String text) {
     requireNonNull(text, "text");
   }
 
-  /// A limit named in powers of 1000: `5.0MB`.
+  /// Creates a limit that is displayed in powers of 1000, such as `5.0MB`.
   public static BodyLimit decimal(int bytes) {
     return new BodyLimit(bytes, text(bytes, 1000, "kMG", "B"));
   }
 
-  /// A limit named in powers of 1024: `250.0KiB`.
+  /// Creates a limit that is displayed in powers of 1024, such as `250.0KiB`.
   public static BodyLimit binary(int bytes) {
     return new BodyLimit(bytes, text(bytes, 1024, "KMG", "iB"));
   }
@@ -34,8 +34,8 @@ public record BodyLimit(int bytes, String text) {
       divisor *= unit;
       power++;
     }
-    // neither by a Formatter nor by BigDecimal: each takes a tenth of a short program's time to set
-    // up
+    // Avoid Formatter and BigDecimal: initializing either takes a tenth of a short program's run
+    // time.
     long tenths = (bytes * 10L + divisor / 2) / divisor;
     return tenths / 10 + "." + tenths % 10 + prefixes.charAt(power) + suffix;
   }

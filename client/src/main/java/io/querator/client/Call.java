@@ -108,14 +108,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The calls of the API: the one table from which servers, clients and documents are made.
+/// Describes an API call. The server, the clients and the API documentation are all built from the
+/// constants of this class.
 ///
-/// @param path of the `POST`
-/// @param permission that the caller needs; null: none. Some requests need a further one
+/// @param path the path of the `POST` request
+/// @param permission the permission that the caller needs, or null for none. Some requests need an
+///   additional permission
 /// @param request the default instance of the request message
-/// @param answer the default instance of the answer message
-/// @param bodyLimit the default, where a node may be set to another
-/// @param repetition whether a client may repeat it when it does not know if it has been executed
+/// @param answer the default instance of the response message
+/// @param bodyLimit the default limit on the request size. For some calls, a node can configure it
+/// @param repetition whether a client may retry the call when its outcome is unknown
 public record Call<Q extends Message, A extends Message>(
     String path,
     @Nullable Permission permission,
@@ -124,14 +126,14 @@ public record Call<Q extends Message, A extends Message>(
     BodyLimit bodyLimit,
     Repetition repetition) {
 
-  /// What executing a request twice, the second time unknowingly, does.
+  /// Whether it is safe to retry a request that may already have been executed.
   public enum Repetition {
-    /// No more than executing it once did, though the second may be refused because of the first.
+    /// A retry has no further effect, but may be rejected because the first attempt succeeded.
     HARMLESS,
-    /// As [#HARMLESS] if the request has an idempotency key, else as [#HARMFUL].
+    /// Like [#HARMLESS] if the request has an idempotency key, and otherwise like [#HARMFUL].
     HARMLESS_WITH_KEY,
-    /// It adds items once more, takes items from others, or hits what has come under the same name
-    /// meanwhile.
+    /// A retry could add items twice, take items from other consumers, or affect something that has
+    /// since been created with the same name.
     HARMFUL
   }
 
@@ -144,8 +146,8 @@ public record Call<Q extends Message, A extends Message>(
           Limits.PRODUCE_BODY,
           Repetition.HARMLESS_WITH_KEY);
 
-  /// Harmful: the items of an answer that was lost stay leased until their deadline, at the cost of
-  /// an attempt.
+  /// Unsafe to retry: the items of a lost response stay leased until their deadline, which costs
+  /// each of them an attempt.
   public static final Call<QueueLeaseRequest, QueueLeaseResponse> QUEUE_LEASE =
       harmful(
           "/v1/queue.lease",
@@ -172,8 +174,8 @@ public record Call<Q extends Message, A extends Message>(
           QueueExtendRequest.getDefaultInstance(),
           QueueExtendResponse.getDefaultInstance());
 
-  /// Harmful: an item that was released keeps its id, by which a second release would take it from
-  /// whoever has leased it since.
+  /// Unsafe to retry: a released item keeps its id, so a second release could take it from the next
+  /// consumer.
   public static final Call<QueueReleaseRequest, Reply> QUEUE_RELEASE =
       harmful(
           "/v1/queue.release",
@@ -181,7 +183,7 @@ public record Call<Q extends Message, A extends Message>(
           QueueReleaseRequest.getDefaultInstance(),
           Reply.getDefaultInstance());
 
-  /// Harmful as [#QUEUE_LEASE].
+  /// Unsafe to retry, for the same reason as [#QUEUE_LEASE].
   public static final Call<QueueNextRequest, QueueLeaseResponse> QUEUE_NEXT =
       new Call<>(
           "/v1/queue.next",
@@ -238,7 +240,7 @@ public record Call<Q extends Message, A extends Message>(
   public static final Call<QueueResumeRequest, Reply> QUEUE_RESUME =
       command("/v1/queue.resume", Permission.QUEUE_UPDATE, QueueResumeRequest.getDefaultInstance());
 
-  /// Harmful: a second one sends what has died again since.
+  /// Unsafe to retry: a second redrive would also move the items that were dead-lettered again.
   public static final Call<QueueRedriveRequest, QueueRedriveResponse> QUEUE_REDRIVE =
       harmful(
           "/v1/queue.redrive",
@@ -372,7 +374,7 @@ public record Call<Q extends Message, A extends Message>(
           QueuesInfoRequest.getDefaultInstance(),
           QueueInfo.getDefaultInstance());
 
-  /// Harmful: somebody may have made a queue again under the name.
+  /// Unsafe to retry: a new queue with the same name may have been created in the meantime.
   public static final Call<QueuesDeleteRequest, Reply> QUEUES_DELETE =
       harmful(
           "/v1/queues.delete",
@@ -395,7 +397,7 @@ public record Call<Q extends Message, A extends Message>(
               StorageItemsListRequest.getDefaultInstance(),
               StorageItemsListResponse.getDefaultInstance());
 
-  /// Harmful even where each item has a source id, which is free again once its item is gone.
+  /// Unsafe to retry even if each item has a source id, which can be reused once its item is gone.
   public static final Call<StorageItemsImportRequest, StorageItemsImportResponse>
       STORAGE_ITEMS_IMPORT =
           new Call<>(
@@ -687,7 +689,7 @@ public record Call<Q extends Message, A extends Message>(
     requireNonNull(repetition, "repetition");
   }
 
-  /// A call that is in no table, for [QueratorClient#call(Call, Message, java.time.Duration)].
+  /// Defines a custom call for [QueratorClient#call(Call, Message, java.time.Duration)].
   public Call(String path, Q request, A answer, BodyLimit bodyLimit, Repetition repetition) {
     this(path, null, request, answer, bodyLimit, repetition);
   }
@@ -697,7 +699,7 @@ public record Call<Q extends Message, A extends Message>(
     return ALL;
   }
 
-  /// The call of an exact path.
+  /// Returns the call that has exactly this path, if there is one.
   public static Optional<Call<?, ?>> at(String path) {
     return Optional.ofNullable(BY_PATH.get(path));
   }

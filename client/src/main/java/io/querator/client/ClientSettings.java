@@ -8,26 +8,26 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// How a [QueratorClient] works; made by [#builder(List)].
+/// The settings of a [QueratorClient]. Create them with [#builder(List)].
 ///
-/// @param nodes where nodes, or a load balancer before them, are reached: `http` or `https`, at
-///   least one. Calls take turns over them, and go round those that do not answer
-/// @param requestTimeout the time that the node has for a produce, lease or complete whose request
-///   names none
-/// @param answerMargin how much longer the client waits for such an answer to arrive
-/// @param callTimeout the time of every other call, from its start to its answer and with all
-///   repeats
-/// @param connectTimeout of one attempt to reach a node
-/// @param backoff the waits between attempts
-/// @param callsMax calls at once, each of which holds a connection; further ones wait for their
-///   turn within their time
-/// @param answerBytesMax the largest answer that is read
-/// @param keys whether a produce that has no idempotency key is given one, without which it cannot
-///   be repeated when its answer is lost
-/// @param closeTimeout how long closing waits for calls that are being executed
-/// @param tls whom `https` trusts, and who calls; null: as the JVM is set up
-/// @param apiKey by which the nodes know the caller; null: none
-/// @param httpClient sends the requests; null: the built-in blocking client, which is faster
+/// @param nodes the `http` or `https` addresses of one or more nodes or load balancers. Calls use
+///   them in turn, and skip addresses that do not respond
+/// @param requestTimeout how long the node may take for a produce, lease or complete whose request
+///   has no timeout
+/// @param answerMargin how long the client waits for the response after the request timeout
+/// @param callTimeout the total timeout of every other call, including retries
+/// @param connectTimeout the timeout of one connection attempt
+/// @param backoff the delays between attempts
+/// @param callsMax the maximum number of concurrent calls, each of which uses a connection. Further
+///   calls wait, and the wait counts against their timeout
+/// @param answerBytesMax the maximum size of a response
+/// @param keys whether to generate an idempotency key for a produce that has none. Without a key, a
+///   produce cannot be retried when its response is lost
+/// @param closeTimeout how long closing the client waits for running calls
+/// @param tls the trusted CAs and the client certificate for `https`, or null for the JVM's
+///   defaults
+/// @param apiKey the key that authenticates the client, or null for none
+/// @param httpClient sends the requests. Null selects the built-in blocking client, which is faster
 /// @param failFast whether a [io.querator.client.work.Producer] gives up after 5 seconds in which
 ///   no node could be reached, instead of after `requestTimeout`
 public record ClientSettings(
@@ -72,7 +72,7 @@ public record ClientSettings(
     }
   }
 
-  /// With the built-in HTTP client.
+  /// Creates settings that use the built-in HTTP client.
   public ClientSettings(
       List<URI> nodes,
       Duration requestTimeout,
@@ -103,7 +103,7 @@ public record ClientSettings(
         requestTimeout.equals(Duration.ofMinutes(1)));
   }
 
-  /// With TLS as the JVM is set up, and without an API key.
+  /// Creates settings with the JVM's default TLS configuration and no API key.
   public ClientSettings(
       List<URI> nodes,
       Duration requestTimeout,
@@ -130,7 +130,7 @@ public record ClientSettings(
         null);
   }
 
-  /// Settings with their defaults, to be changed.
+  /// Returns a builder that starts with the default settings.
   public static Builder builder(List<URI> nodes) {
     return new Builder(nodes);
   }
@@ -158,7 +158,7 @@ public record ClientSettings(
     }
   }
 
-  /// Collects [ClientSettings]; the defaults stand at its fields.
+  /// Builds [ClientSettings], which describes each setting. The methods here state the defaults.
   public static final class Builder {
     private final List<URI> nodes;
     private Duration requestTimeout = Duration.ofMinutes(1);
@@ -179,7 +179,7 @@ public record ClientSettings(
       this.nodes = List.copyOf(nodes);
     }
 
-    /// 1 minute, if not set, except that a producer gives up after 5 seconds in which no node could
+    /// Defaults to 1 minute, except that a producer gives up after 5 seconds in which no node could
     /// be reached. A timeout that you set applies to that case, too.
     public Builder requestTimeout(Duration value) {
       failFast = false;
@@ -187,61 +187,62 @@ public record ClientSettings(
       return this;
     }
 
-    /// 5 seconds, if not set.
+    /// Defaults to 5 seconds.
     public Builder answerMargin(Duration value) {
       answerMargin = value;
       return this;
     }
 
-    /// 30 seconds, if not set.
+    /// Defaults to 30 seconds.
     public Builder callTimeout(Duration value) {
       callTimeout = value;
       return this;
     }
 
-    /// 2 seconds, if not set.
+    /// Defaults to 2 seconds.
     public Builder connectTimeout(Duration value) {
       connectTimeout = value;
       return this;
     }
 
-    /// From 20 ms to 1 s, if not set.
+    /// Defaults to a backoff that grows from 20 ms to 1 second.
     public Builder backoff(Backoff value) {
       backoff = value;
       return this;
     }
 
-    /// 1,024, if not set.
+    /// Defaults to 1,024.
     public Builder callsMax(int value) {
       callsMax = value;
       return this;
     }
 
-    /// 256 MiB, if not set.
+    /// Defaults to 256 MiB.
     public Builder answerBytesMax(long value) {
       answerBytesMax = value;
       return this;
     }
 
-    /// True, if not set.
+    /// Sets whether to generate missing idempotency keys. Defaults to true.
     public Builder keys(boolean value) {
       keys = value;
       return this;
     }
 
-    /// 5 seconds, if not set.
+    /// Defaults to 5 seconds.
     public Builder closeTimeout(Duration value) {
       closeTimeout = value;
       return this;
     }
 
-    /// As the JVM is set up, if not set. [TlsFiles#reloadingContext] creates one from PEM files.
+    /// Defaults to the JVM's TLS configuration. [TlsFiles#reloadingContext] creates a context from
+    /// PEM files.
     public Builder tls(SSLContext value) {
       tls = value;
       return this;
     }
 
-    /// None, if not set. Use it with `https`, or where nobody listens on the way. White space
+    /// By default, no key is sent. Use a key only with `https` or on a trusted network. White space
     /// around the key, such as the line end of a secret file, is ignored.
     public Builder apiKey(String value) {
       apiKey = new ApiKey(value.strip());

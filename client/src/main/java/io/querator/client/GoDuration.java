@@ -20,9 +20,9 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /// The duration that a text stands for.
+  /// Parses a duration such as `1h30m`.
   ///
-  /// @throws InvalidDurationException if it stands for none, with the message that Go gives
+  /// @throws InvalidDurationException if the text is invalid, with the same message as in Go
   public static Duration parse(String text) {
     return Duration.ofNanos(new Reader(text).read());
   }
@@ -46,7 +46,7 @@ public final class GoDuration {
     if (nanos < 0) {
       out.append('-');
     }
-    // 2^63, the absolute value of the least duration, is right only where it is read as unsigned.
+    // The absolute value of the minimum duration is 2^63, so it must be treated as unsigned.
     long rest = Math.abs(nanos);
     if (Long.compareUnsigned(rest, SECOND) < 0) {
       appendBelowSecond(out, rest);
@@ -84,7 +84,7 @@ public final class GoDuration {
     }
   }
 
-  /// Reads one text once. Magnitudes are unsigned: up to 2^63, that is [Long#MIN_VALUE].
+  /// A single-use parser. Magnitudes are unsigned, and their limit of 2^63 is [Long#MIN_VALUE].
   private static final class Reader {
     private static final long LIMIT = Long.MIN_VALUE;
 
@@ -116,7 +116,7 @@ public final class GoDuration {
       return negative ? -sum : sum;
     }
 
-    /// A number and its unit, in nanoseconds.
+    /// Reads a number and its unit, and returns nanoseconds.
     private long readTerm() {
       int start = at;
       long whole = readWhole();
@@ -216,14 +216,14 @@ public final class GoDuration {
     static final Fraction NONE = new Fraction(0, 1);
 
     long of(long unit) {
-      // In floating point and rounded down, because Go does so.
+      // Use floating point and round down, to get the same result as Go.
       double value = digits < 0 ? 0x1p63 : digits;
       return (long) (value * (unit / scale));
     }
   }
 
-  /// In double quotes; a backslash before quotes and backslashes; control and non-ASCII characters
-  /// as `\x` bytes of UTF-8.
+  /// Puts a text in double quotes. Escapes quotes and backslashes with a backslash, and control and
+  /// non-ASCII characters as UTF-8 bytes in `\x` notation.
   private static String quote(String text) {
     StringBuilder out = new StringBuilder(text.length() + 2).append('"');
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {

@@ -4,11 +4,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Finds what somebody probably meant.
+/// Suggests a correction for a misspelled name.
 public final class Nearest {
   private Nearest() {}
 
-  /// The candidate nearest to `text`, none if even that is another word altogether.
+  /// Returns the candidate that is most similar to `text`, or empty if none is similar enough.
   public static Optional<String> to(String text, Collection<String> candidates) {
     int tolerated = Math.min(5, Math.max(1, text.length() / 3));
     return candidates.stream()

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// What is known of a request that was not answered with success.
+/// What is known about the effect of a failed request.
 public enum Outcome {
-  /// Nothing has been done and nothing will be: the request may be repeated.
+  /// The request was not executed and never will be, so it is safe to retry.
   NOT_EXECUTED("not-executed"),
-  /// It may have been executed, or may still be.
+  /// The request may have been executed, or may still be executed later.
   UNKNOWN("unknown");
 
   /// The key in the details of a [ReplyCode#RETRY_REQUEST] answer whose value is the [#text()] of
@@ -22,12 +22,12 @@ public enum Outcome {
     this.text = requireNonNull(text, "text");
   }
 
-  /// The outcome as it stands in answers.
+  /// Returns the name that responses use for this outcome.
   public String text() {
     return text;
   }
 
-  /// The constant of a text; empty for any other text.
+  /// Returns the outcome that has this [#text()], or empty if there is none.
   public static Optional<Outcome> of(String text) {
     return Arrays.stream(values()).filter(outcome -> outcome.text.equals(text)).findFirst();
   }

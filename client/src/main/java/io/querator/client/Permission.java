@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// What a caller may be allowed to do. Roles and API keys name permissions by their texts.
+/// An action that a caller can be allowed to perform. Roles and API keys refer to it by [#text()].
 public enum Permission {
   QUEUE_CREATE("queue.create"),
   QUEUE_DELETE("queue.delete"),
@@ -51,12 +51,12 @@ public enum Permission {
     this.text = requireNonNull(text, "text");
   }
 
-  /// As it stands in requests and answers.
+  /// Returns the name that requests and responses use, such as `queue.produce`.
   public String text() {
     return text;
   }
 
-  /// The permission with this text; empty if there is none, or only in a later version.
+  /// Returns the permission that has this name, or empty if this version does not know it.
   public static Optional<Permission> of(String text) {
     return Optional.ofNullable(BY_TEXT.get(text));
   }

@@ -111,18 +111,18 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Calls Querator over HTTP with Protobuf.
+/// A client for Querator's HTTP API, which sends Protobuf. Thread-safe.
 ///
-/// Each method blocks until the answer is there, on a platform or virtual thread; any number of
-/// threads may share a client. A thread that is interrupted, or a client that is closed, ends the
-/// call.
+/// Each method blocks until the response arrives, and works on platform and virtual threads.
+/// Interrupting the thread or closing the client ends the call.
 ///
-/// A call that was not executed (the node was busy, moving or not reachable) is repeated until its
-/// time is over. One that *may* have been executed is repeated only where that does no harm, see
-/// [Call.Repetition]: a produce with a key, complete, retry, and most others, but not lease, delete
-/// of a queue, or import. So what fails says how certain that is: [QueratorException#outcome()].
+/// A call that was not executed, because a node was busy or unreachable or a partition was moving,
+/// is retried until its timeout. A call that *may* have been executed is retried only if that is
+/// safe (see [Call.Repetition]). It is safe for a produce with an idempotency key, complete, retry
+/// and most other calls, but not for a lease, an import or the deletion of a queue.
 ///
-/// Every method throws [QueratorException] if the call is refused or fails.
+/// Every call throws [QueratorException] if it is rejected or fails. [QueratorException#outcome()]
+/// shows whether the call may have taken effect.
 public final class QueratorClient implements AutoCloseable {
   private final ClientSettings settings;
   private final Dispatcher dispatcher;
@@ -150,14 +150,15 @@ public final class QueratorClient implements AutoCloseable {
 
   /// Adds items to a queue: all of them, or none.
   ///
-  /// A missing timeout and idempotency key are added as the settings say. A repeat has the same
-  /// key, by which the node knows the request again, and the time that remains.
+  /// A missing timeout and idempotency key are filled in according to the settings. A retry uses
+  /// the remaining time and the same key, so that the node can recognize the request.
   public void produce(QueueProduceRequest request) {
     produceWithIds(request);
   }
 
-  /// As [#produce(QueueProduceRequest)], and tells the partition and the ids of the items. If the
-  /// key had been seen before, these are the ids of then; without any, they are not known any more.
+  /// Like [#produce(QueueProduceRequest)], but returns the partition and the ids of the items. If
+  /// the idempotency key was used before, it returns the original ids, or none if the node no
+  /// longer knows them.
   public Reply produceWithIds(QueueProduceRequest request) {
     QueueProduceRequest.Builder keyed = request.toBuilder();
     keyed.setRequestTimeout(given(request.getRequestTimeout()));
@@ -171,14 +172,15 @@ public final class QueratorClient implements AutoCloseable {
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
   }
 
-  /// As [#produce(QueueProduceRequest)] with a timeout that replaces the request's.
+  /// Like [#produce(QueueProduceRequest)], but overrides the request's timeout.
   public void produce(QueueProduceRequest request, Duration timeout) {
     produce(request.toBuilder().setRequestTimeout(GoDuration.format(timeout)).build());
   }
 
-  /// Leases items; waits for some up to the request's timeout, or that of the settings.
+  /// Leases items. If none are available, it waits up to the request's timeout, which defaults to
+  /// the timeout in the settings.
   ///
-  /// @return an answer without items if none came in time
+  /// @return a response without items if none arrived in time
   public QueueLeaseResponse lease(QueueLeaseRequest request) {
     QueueLeaseRequest timed =
         request.toBuilder().setRequestTimeout(given(request.getRequestTimeout())).build();
@@ -189,7 +191,7 @@ public final class QueratorClient implements AutoCloseable {
           timed.getRequestTimeout(),
           (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
     } catch (QueratorException e) {
-      // not an error of a lease, but its way to say that nothing came
+      // The API reports an empty long poll as an error, but for the caller it is a normal result.
       if (e.is(RefusalCode.NO_ITEMS)) {
         return QueueLeaseResponse.newBuilder().setQueueName(request.getQueueName()).build();
       }
@@ -197,12 +199,12 @@ public final class QueratorClient implements AutoCloseable {
     }
   }
 
-  /// As [#lease(QueueLeaseRequest)] with a timeout that replaces the request's.
+  /// Like [#lease(QueueLeaseRequest)], but overrides the request's timeout.
   public QueueLeaseResponse lease(QueueLeaseRequest request, Duration timeout) {
     return lease(request.toBuilder().setRequestTimeout(GoDuration.format(timeout)).build());
   }
 
-  /// Removes leased items: all of them, or none.
+  /// Completes (acknowledges) leased items: all of them, or none.
   public void complete(QueueCompleteRequest request) {
     QueueCompleteRequest timed =
         request.toBuilder().setRequestTimeout(given(request.getRequestTimeout())).build();
@@ -213,17 +215,18 @@ public final class QueratorClient implements AutoCloseable {
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
   }
 
-  /// As [#complete(QueueCompleteRequest)] with a timeout that replaces the request's.
+  /// Like [#complete(QueueCompleteRequest)], but overrides the request's timeout.
   public void complete(QueueCompleteRequest request, Duration timeout) {
     complete(request.toBuilder().setRequestTimeout(GoDuration.format(timeout)).build());
   }
 
-  /// Gives leased items back, at once, later, or as dead: all of them, or none.
+  /// Returns leased items for an immediate or delayed retry, or marks them as dead. The call
+  /// applies to all of the items or to none.
   public void retry(QueueRetryRequest request) {
     call(Call.QUEUE_RETRY, request);
   }
 
-  /// Lets the leases of items end later. The answer names those that are lost.
+  /// Extends the leases of items. The response lists the items whose leases were already lost.
   public QueueExtendResponse extend(QueueExtendRequest request) {
     return timed(
         Call.QUEUE_EXTEND,
@@ -232,7 +235,7 @@ public final class QueratorClient implements AutoCloseable {
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
   }
 
-  /// Gives leased items back for other consumers; the attempt does not count.
+  /// Returns leased items to the queue for other consumers, without counting the attempt.
   public void release(QueueReleaseRequest request) {
     timed(
         Call.QUEUE_RELEASE,
@@ -241,10 +244,11 @@ public final class QueratorClient implements AutoCloseable {
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
   }
 
-  /// Completes items, gives others back, and leases the next ones; waits for some up to the
-  /// request's timeout, if it has one.
+  /// Completes some items, returns others to the queue, and leases more in one call. If the request
+  /// has a timeout, it waits that long for items.
   ///
-  /// @return an answer without items if none came in time; what it ends has ended nevertheless
+  /// @return a response without items if none arrived in time. The rest of the request has still
+  ///   taken effect
   public QueueLeaseResponse next(QueueNextRequest request) {
     return timed(
         Call.QUEUE_NEXT,
@@ -291,36 +295,36 @@ public final class QueratorClient implements AutoCloseable {
     call(Call.SUBSCRIPTIONS_DELETE, request);
   }
 
-  /// Has a queue lease nothing, take nothing, or both, until it is resumed.
+  /// Pauses leasing, producing or both for a queue, until it is resumed.
   public void pause(QueuePauseRequest request) {
     call(Call.QUEUE_PAUSE, request);
   }
 
-  /// Ends a pause.
+  /// Resumes a paused queue.
   public void resume(QueueResumeRequest request) {
     call(Call.QUEUE_RESUME, request);
   }
 
-  /// Puts items of a dead queue back into the queues that they died in, or into another one. That
-  /// goes on after the answer: see [#redrives].
+  /// Moves items from a dead-letter queue back to their source queues, or to another queue. The
+  /// redrive continues in the background, and [#redrives] shows its progress.
   ///
-  /// @return what has begun or, of a dry run, what would go
+  /// @return the redrive that has started or, for a dry run, what would be moved
   public QueueRedriveResponse redrive(QueueRedriveRequest request) {
     return call(Call.QUEUE_REDRIVE, request);
   }
 
-  /// The last redrive of each dead queue, and how far it is.
+  /// Returns the latest redrive of each dead-letter queue, with its progress.
   public RedrivesListResponse redrives(RedrivesListRequest request) {
     return call(Call.REDRIVES_LIST, request);
   }
 
-  /// Ends a redrive. What it has moved stays moved.
+  /// Stops a redrive. Items that were already moved are not moved back.
   public void stopRedrive(RedrivesStopRequest request) {
     call(Call.REDRIVES_STOP, request);
   }
 
-  /// Makes a schedule, or replaces the one of its name. A paused schedule stays paused unless the
-  /// request has `setPaused(false)`.
+  /// Creates a schedule, or replaces the schedule with the same name. A paused schedule stays
+  /// paused unless the request has `setPaused(false)`.
   public Schedule putSchedule(Schedule request) {
     return call(
         Call.SCHEDULES_PUT,
@@ -358,7 +362,7 @@ public final class QueratorClient implements AutoCloseable {
     return call(Call.OUTBOXES_LIST, request);
   }
 
-  /// Tells what is in dead queues, by kind and error, and how far redrives are.
+  /// Summarizes the items in dead-letter queues by kind and error, and the progress of redrives.
   public DeadOverviewResponse deadOverview(DeadOverviewRequest request) {
     return call(Call.DEAD_OVERVIEW, request);
   }
@@ -373,7 +377,7 @@ public final class QueratorClient implements AutoCloseable {
     call(Call.QUEUE_CLEAR, request);
   }
 
-  /// Has the partitions of a queue read from storage again.
+  /// Reloads the partitions of a queue from the database.
   public void reload(QueueReloadRequest request) {
     call(Call.QUEUE_RELOAD, request);
   }
@@ -383,7 +387,7 @@ public final class QueratorClient implements AutoCloseable {
     return call(Call.QUEUE_STATS, request);
   }
 
-  /// How much work a queue has, as what starts and stops workers wants to know it.
+  /// Returns the amount of work in a queue, for autoscaling its workers.
   public QueueBacklog backlog(String queueName) {
     String encoded = URLEncoder.encode(queueName, StandardCharsets.UTF_8).replace("+", "%20");
     return dispatcher.page("/v1/backlog/" + encoded, QueueBacklog.getDefaultInstance());
@@ -445,17 +449,17 @@ public final class QueratorClient implements AutoCloseable {
     updateQueue(after.build());
   }
 
-  /// A page of the queues of a namespace, by name.
+  /// Lists one page of the queues of a namespace, sorted by name.
   public QueuesListResponse listQueues(QueuesListRequest request) {
     return call(Call.QUEUES_LIST, request);
   }
 
-  /// What a dashboard shows of each queue, and of all together.
+  /// Returns the dashboard's statistics for each queue, and their totals.
   public QueuesOverviewResponse overview(QueuesOverviewRequest request) {
     return call(Call.QUEUES_OVERVIEW, request);
   }
 
-  /// The settings of a queue.
+  /// Returns the settings of a queue.
   public QueueInfo queueInfo(QueuesInfoRequest request) {
     return call(Call.QUEUES_INFO, request);
   }
@@ -465,12 +469,12 @@ public final class QueratorClient implements AutoCloseable {
     call(Call.QUEUES_DELETE, request);
   }
 
-  /// A page of the waiting and leased items of a partition, by id.
+  /// Lists one page of the waiting and leased items of a partition, sorted by id.
   public StorageItemsListResponse listItems(StorageItemsListRequest request) {
     return call(Call.STORAGE_ITEMS_LIST, request);
   }
 
-  /// A page of the scheduled items of a partition, by id.
+  /// Lists one page of the scheduled items of a partition, sorted by id.
   public StorageItemsListResponse listScheduled(StorageItemsListRequest request) {
     return call(Call.STORAGE_SCHEDULED_LIST, request);
   }
@@ -490,7 +494,7 @@ public final class QueratorClient implements AutoCloseable {
     return call(Call.STORAGE_ITEMS_RUN, request);
   }
 
-  /// The item that has an id, or had it when it was produced. If it has moved, it is searched for.
+  /// Finds an item by its current id or the id that it was produced with, even if it has moved.
   public QueueItem findItem(StorageItemsFindRequest request) {
     return call(Call.STORAGE_ITEMS_FIND, request);
   }
@@ -500,8 +504,8 @@ public final class QueratorClient implements AutoCloseable {
     return call(Call.STORAGE_ITEMS_SEARCH, request);
   }
 
-  /// Has the other nodes take all partitions of a node, which goes on serving calls meanwhile and
-  /// gets none until it is undrained or starts again.
+  /// Moves all partitions of a node to the other nodes. The node keeps serving calls, but gets no
+  /// partitions until it is undrained or restarted.
   public void drainNode(ClusterNodeRequest request) {
     call(Call.CLUSTER_DRAIN, request);
   }
@@ -511,63 +515,61 @@ public final class QueratorClient implements AutoCloseable {
     call(Call.CLUSTER_UNDRAIN, request);
   }
 
-  /// Asks for a partition to be moved to another storage, online; returns when that has been noted.
-  /// Where it lies there already, it shall stay.
+  /// Requests an online move of a partition to another storage, and returns once the request is
+  /// recorded. If the partition is already in that storage, it stays there.
   public void movePartition(PartitionsMoveRequest request) {
     call(Call.PARTITIONS_MOVE, request);
   }
 
-  /// Where the partitions of a queue lie, and how far those have come that are being moved.
+  /// Returns where a queue's partitions are stored, and the progress of any moves.
   public PartitionsListResponse partitions(PartitionsListRequest request) {
     return call(Call.PARTITIONS_LIST, request);
   }
 
-  /// Asks for all partitions to be moved off a storage; returns when that has been noted.
+  /// Requests that all partitions move off a storage, and returns once the request is recorded.
   public void drainStorage(StoragesDrainRequest request) {
     call(Call.STORAGES_DRAIN, request);
   }
 
-  /// Adds a namespace.
   public void createNamespace(NamespaceInfo request) {
     call(Call.NAMESPACES_CREATE, request);
   }
 
-  /// Replaces what a namespace is described by.
+  /// Replaces a namespace's description and key tag, and its quota if the request has one.
   public void updateNamespace(NamespaceInfo request) {
     call(Call.NAMESPACES_UPDATE, request);
   }
 
-  /// A page of the namespaces, in the order of their names.
+  /// Lists one page of the namespaces, sorted by name.
   public NamespacesListResponse namespaces(NamespacesListRequest request) {
     return call(Call.NAMESPACES_LIST, request);
   }
 
-  /// Removes a namespace that nothing is in, and its keys.
+  /// Deletes a namespace and its API keys. It must contain no queues, roles or role bindings.
   public void deleteNamespace(NamespacesDeleteRequest request) {
     call(Call.NAMESPACES_DELETE, request);
   }
 
-  /// Adds a user.
   public UserCreateResponse createUser(UserCreateRequest request) {
     return call(Call.USERS_CREATE, request);
   }
 
-  /// A page of the users, in the order of their ids.
+  /// Lists one page of the users, sorted by id.
   public UsersListResponse users(UsersListRequest request) {
     return call(Call.USERS_LIST, request);
   }
 
-  /// Removes a user with his keys and bindings.
+  /// Deletes a user, including the user's API keys and role bindings.
   public void deleteUser(UsersDeleteRequest request) {
     call(Call.USERS_DELETE, request);
   }
 
-  /// Makes an API key, which stands in the answer and nowhere else.
+  /// Creates an API key. The secret appears only in this response and cannot be retrieved later.
   public APIKeyCreateResponse createKey(APIKeyCreateRequest request) {
     return call(Call.APIKEYS_CREATE, request);
   }
 
-  /// A page of the API keys, in the order of their ids.
+  /// Lists one page of the API keys, sorted by id.
   public APIKeysListResponse keys(APIKeysListRequest request) {
     return call(Call.APIKEYS_LIST, request);
   }
@@ -587,12 +589,12 @@ public final class QueratorClient implements AutoCloseable {
     call(Call.ROLES_UPDATE, request);
   }
 
-  /// A page of the roles of a namespace, in the order of their ids.
+  /// Lists one page of the roles of a namespace, sorted by id.
   public RolesListResponse roles(RolesListRequest request) {
     return call(Call.ROLES_LIST, request);
   }
 
-  /// Removes a role that is bound to nobody.
+  /// Deletes a role, which must have no bindings.
   public void deleteRole(RolesDeleteRequest request) {
     call(Call.ROLES_DELETE, request);
   }
@@ -602,12 +604,12 @@ public final class QueratorClient implements AutoCloseable {
     return call(Call.ROLEBINDINGS_CREATE, request);
   }
 
-  /// A page of the bindings of a namespace, in the order of their ids.
+  /// Lists one page of the role bindings of a namespace, sorted by id.
   public RoleBindingsListResponse roleBindings(RoleBindingsListRequest request) {
     return call(Call.ROLEBINDINGS_LIST, request);
   }
 
-  /// Takes the permissions of a role from a user again.
+  /// Revokes a user's role in a namespace.
   public void unbindRole(RoleBindingDeleteRequest request) {
     call(Call.ROLEBINDINGS_DELETE, request);
   }
@@ -617,23 +619,23 @@ public final class QueratorClient implements AutoCloseable {
     return call(Call.ACCESS_OVERVIEW, request);
   }
 
-  /// Who the caller is, and what the key in use may do.
+  /// Returns the caller's identity and the permissions of its API key.
   public AccessMeResponse accessMe() {
     return call(Call.ACCESS_ME, AccessMeRequest.getDefaultInstance());
   }
 
-  /// Executes any call with a time of its own for all its attempts. The request is sent as it is:
-  /// no timeout or key is added, and a lease for which nothing came is an error.
+  /// Executes any call, with one timeout for all attempts. The request is sent unchanged, without
+  /// an added timeout or idempotency key. A lease that gets no items throws an exception.
   public <Q extends Message, A extends Message> A call(
       Call<Q, A> call, Q request, Duration timeout) {
     return dispatcher.call(call, new Time(timeout, Duration.ZERO), request, (same, left) -> same);
   }
 
-  /// Executes a call that may say how long it takes; a repeat gets the time that remains.
+  /// Executes a call whose request may contain a timeout. A retry is sent with the remaining time.
   ///
-  /// @param requestTimeout of the request; empty: the call has the settings' time, and no repeat
-  ///   names any
-  /// @param with gives a request another timeout
+  /// @param requestTimeout the request's timeout. If it is empty, the call timeout of the settings
+  ///   applies and retries are sent unchanged
+  /// @param with returns a copy of a request with a different timeout
   private <Q extends Message, A extends Message> A timed(
       Call<Q, A> call, Q request, String requestTimeout, BiFunction<Q, String, Q> with) {
     return requestTimeout.isEmpty()
@@ -649,8 +651,8 @@ public final class QueratorClient implements AutoCloseable {
     return call(call, request, settings.callTimeout());
   }
 
-  /// The health document of one node, in JSON, whether it is healthy or not. No other is asked if
-  /// it does not answer.
+  /// Returns one node's health report as JSON, even if the node is unhealthy. It does not try
+  /// another node if that node does not respond.
   public String health() {
     return dispatcher.health();
   }
@@ -660,8 +662,8 @@ public final class QueratorClient implements AutoCloseable {
     return dispatcher.isClosed();
   }
 
-  /// Ends waiting leases at once, lets other calls finish for the close timeout, and refuses new
-  /// ones. Does nothing when called again.
+  /// Cancels waiting lease calls immediately, gives other calls the close timeout to finish, and
+  /// rejects new calls. Closing again has no effect.
   @Override
   public void close() {
     dispatcher.close();
@@ -678,7 +680,7 @@ public final class QueratorClient implements AutoCloseable {
         : new Time(timeout, settings.answerMargin());
   }
 
-  /// Null for what the node is going to refuse.
+  /// Returns null for an invalid timeout, which the node will reject.
   private static @Nullable Duration parsed(String requestTimeout) {
     try {
       Duration timeout = GoDuration.parse(requestTimeout);

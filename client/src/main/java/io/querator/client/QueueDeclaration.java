@@ -35,7 +35,7 @@ public record QueueDeclaration(QueuesPutRequest request) {
             .setDeadQueue(deadQueue)
             .setLeaseTimeout("1m")
             .setExpireTimeout("720h")
-            // without a dead-letter queue, a limit would delete items
+            // Without a dead-letter queue, a limit on attempts would delete items.
             .setMaxAttempts(deadQueue.isEmpty() ? 0 : 10)
             .setCountRetries(true)
             .setRetryDelay("1s")

@@ -7,39 +7,39 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Why a request was not executed, for programs: messages are for people. Stands in the details of
-/// every 401, 403 and 454, of a 453 where something shuts down, and of the 400s that a program can
-/// act on.
+/// The machine-readable reason why a request failed. Programs should check it instead of the
+/// message. It is in the details of every 401, 403 and 454 response, of a 453 caused by a shutdown,
+/// and of the 400 responses that a program can act on.
 public enum RefusalCode {
-  /// Nothing came while a lease call waited.
+  /// No items became available before the lease call timed out.
   NO_ITEMS("no-items", "request timeout; no items"),
-  /// The request's time was over before it was done.
+  /// The request timed out before it was finished.
   NOT_FINISHED("not-finished", "request timeout; the request"),
-  /// The node has as much to do as it takes.
+  /// The node is at its capacity.
   OVERLOADED("overloaded", "queue is overloaded;"),
   /// The partition cannot be served now, as when its storage is down.
   FAILING("failing", "partition not available;"),
-  /// The partition goes to another node.
+  /// The partition is moving to another node.
   MOVED("moved", "partition not found;"),
-  /// The node does not serve yet.
+  /// The node is not ready for requests yet.
   STARTING("starting", "service is starting;"),
-  /// The node serves no more.
+  /// The node is shutting down.
   STOPPING("stopping", "service is shutting down"),
   /// The queue has been deleted.
   DELETED("deleted", "queue is shutting down"),
-  /// The storage of the queues' definitions is down, or another change was faster.
+  /// The database with the queue definitions is down, or a concurrent change caused a conflict.
   UNAVAILABLE("unavailable", "internal error,"),
-  /// The queue is paused and takes nothing.
+  /// The queue is paused for producers.
   PAUSED("paused", "queue is paused"),
-  /// No node leads the cluster now.
+  /// The cluster currently has no leader.
   NO_LEADER("no-leader", "cluster has no leader;"),
-  /// The queue's namespace uses as much as it may.
+  /// The queue's namespace has reached its quota.
   QUOTA("quota", "namespace quota exceeded;"),
   /// There is no queue of that name.
   NO_QUEUE("no-queue", "queue does not exist"),
-  /// The queue that is to be the dead queue does not exist.
+  /// The specified dead-letter queue does not exist.
   NO_DEAD_QUEUE("no-dead-queue", "dead_queue does not exist"),
-  /// The queue that is to get follow-ups, parts or copies does not exist.
+  /// The target queue for follow-ups, parts or copies does not exist.
   NO_TARGET("no-target"),
 
   /// A queue of that name exists already.
@@ -64,7 +64,7 @@ public enum RefusalCode {
   FOREIGN_HOST("foreign-host"),
   /// The node is open to private addresses only.
   PUBLIC_ADDRESS("public-address"),
-  /// A node of the cluster is too old for what the request wants.
+  /// A node of the cluster runs a version that does not support the request.
   TOO_OLD("too-old");
 
   /// The key in the details of an answer whose value is the [#text()] of a code.
@@ -77,18 +77,19 @@ public enum RefusalCode {
     this(text, null);
   }
 
-  /// @param beginning of the message by which nodes of version 0.1.0, which name no code, tell it
+  /// @param beginning the message prefix that identifies this reason in version 0.1.0, whose nodes
+  ///   send no code
   RefusalCode(String text, @Nullable String beginning) {
     this.text = requireNonNull(text, "text");
     this.beginning = beginning;
   }
 
-  /// The code as it stands in answers.
+  /// Returns the name that responses use for this code.
   public String text() {
     return text;
   }
 
-  /// The code of an answer; empty if it has none, or one of a later version.
+  /// Returns the code of a response, or empty if it has none or this version does not know it.
   public static Optional<RefusalCode> of(Map<String, String> details, String message) {
     String given = details.get(DETAIL);
     return Arrays.stream(values())

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// The codes of answers. A code is also the HTTP status.
+/// The response codes of the API. Each code is also the HTTP status.
 public enum ReplyCode {
-  /// Success; its text is empty, because answers of success carry none.
+  /// Success. The text is empty because successful responses have none.
   OK(200, ""),
-  /// The request breaks a rule, or names what does not exist or is in another state.
+  /// The request is invalid, or refers to something that does not exist or is in the wrong state.
   BAD_REQUEST(400, "Bad Request"),
   /// The credentials are malformed, unknown or expired.
   UNAUTHORIZED(401, "Unauthorized"),
@@ -23,9 +23,9 @@ public enum ReplyCode {
   /// The same request may be repeated; the detail [Outcome#DETAIL] says whether it may have been
   /// executed.
   RETRY_REQUEST(454, "Retry Request"),
-  /// The body, its type, or the wanted type of the answer is not understood.
+  /// The body cannot be parsed, or its content type or the requested response type is unsupported.
   CLIENT_CONTENT_ERROR(455, "Client Content Error"),
-  /// A defect of the server; the cause stands only in its log.
+  /// A bug in the server. Only the server's log shows the cause.
   INTERNAL_SERVICE_ERROR(500, "Internal Service Error"),
   /// The path is unknown.
   NOT_IMPLEMENTED(501, "Not Implemented");
@@ -52,7 +52,7 @@ public enum ReplyCode {
     return text;
   }
 
-  /// The constant of a number; empty for one that is not part of the API.
+  /// Returns the constant for a status code, or empty if the API does not use that code.
   public static Optional<ReplyCode> of(int code) {
     return Optional.ofNullable(BY_CODE.get(code));
   }

@@ -19,7 +19,7 @@ public final class Text {
     };
   }
 
-  /// Whether nothing but white space is in a text.
+  /// Whether a text is empty or contains only white space.
   public static boolean isBlank(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (!isWhiteSpace(text.charAt(i))) {
@@ -29,7 +29,6 @@ public final class Text {
     return true;
   }
 
-  /// Whether white space stands anywhere in a text.
   public static boolean containsWhiteSpace(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (isWhiteSpace(text.charAt(i))) {
@@ -39,7 +38,7 @@ public final class Text {
     return false;
   }
 
-  /// A text without the white space at its start and end.
+  /// Removes leading and trailing white space.
   public static String trim(String text) {
     int start = 0;
     int end = text.length();
@@ -52,13 +51,13 @@ public final class Text {
     return text.substring(start, end);
   }
 
-  /// Whether U+0000 stands in a text: databases refuse it.
+  /// Whether a text contains U+0000, which some databases reject.
   public static boolean containsNul(String text) {
     return text.indexOf('\0') >= 0;
   }
 
-  /// The length in bytes of UTF-8, found without encoding. A surrogate without its other half
-  /// counts 3, as U+FFFD does.
+  /// Returns the UTF-8 length of a text without encoding it. An unpaired surrogate counts as 3
+  /// bytes, like U+FFFD.
   public static int utf8Bytes(String text) {
     int bytes = text.length();
     for (int i = 0; i < text.length(); i++) {
@@ -68,7 +67,7 @@ public final class Text {
         if (Character.isHighSurrogate(c)
             && i + 1 < text.length()
             && Character.isLowSurrogate(text.charAt(i + 1))) {
-          // Four bytes for two chars: the one for the second char is counted already.
+          // A surrogate pair takes four bytes, and the fourth was already counted in the length.
           i++;
         }
       } else if (c >= 0x80) {

@@ -29,24 +29,22 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// What [TlsFiles] hold at one moment; two of the same content are equal. [#toString] shows
-/// nothing.
+/// A snapshot of the contents of [TlsFiles], compared by value. Each component is PEM text, or null
+/// if its file is not configured. [#toString] hides the contents.
 ///
-/// @param authority PEM, as the others; null: none
+/// @param authority the certificates of the trusted certificate authorities (CAs)
 public record TlsContent(
     @Nullable String authority, @Nullable String certificate, @Nullable String key) {
   private static final char[] NO_PASSWORD = new char[0];
 
-  /// @throws GeneralSecurityException if these cannot be used, or do not fit together; the message
-  ///   says why
+  /// @throws GeneralSecurityException if a certificate or the key is invalid, or they do not match
   public SSLContext context() throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keyManagers(), trustManagers(), null);
     return context;
   }
 
-  /// When the certificate is no longer good, or one of those that stand with it; empty if there is
-  /// none.
+  /// Returns the earliest expiry in the certificate chain, or empty if there is no certificate.
   ///
   /// @throws GeneralSecurityException as [#context]
   public Optional<Instant> expiresAt() throws GeneralSecurityException {
@@ -69,7 +67,7 @@ public record TlsContent(
             .min(Comparator.comparing(X509Certificate::getNotAfter));
   }
 
-  /// What shows the certificate, for a context of one's own; null if there is none.
+  /// Returns key managers for a custom [SSLContext], or null if there is no certificate.
   ///
   /// @throws GeneralSecurityException as [#context]
   public KeyManager @Nullable [] keyManagers() throws GeneralSecurityException {
@@ -91,7 +89,7 @@ public record TlsContent(
     return keys.getKeyManagers();
   }
 
-  /// What trusts the authority, for a context of one's own; null if there is none.
+  /// Returns trust managers for a custom [SSLContext], or null if no CA is configured.
   ///
   /// @throws GeneralSecurityException as [#context]
   public TrustManager @Nullable [] trustManagers() throws GeneralSecurityException {
@@ -151,7 +149,7 @@ public record TlsContent(
             + " key: openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW");
   }
 
-  /// Whether one signs what the other vouches for.
+  /// Whether the keys form a pair, which is tested by creating and verifying a signature.
   private static boolean fit(PrivateKey own, PublicKey certified) throws GeneralSecurityException {
     Signature signature =
         Signature.getInstance(
@@ -176,7 +174,7 @@ public record TlsContent(
     return certificates;
   }
 
-  /// What stands between the lines that begin and end a block (RFC 7468).
+  /// Returns the decoded contents of the PEM blocks of a type (RFC 7468).
   ///
   /// @param type a regular expression for the label
   private static List<byte[]> blocks(String pem, String type) {

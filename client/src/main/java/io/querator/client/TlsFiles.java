@@ -8,11 +8,11 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The PEM files of one side of TLS.
+/// The PEM files of a TLS client or server.
 ///
-/// @param authority certificates of those who vouch for the other side; null: whom Java trusts
-/// @param certificate of this side, and after it those between it and its authority; null: none
-/// @param key of that certificate, unencrypted, in PKCS #8, PKCS #1 or SEC 1 format
+/// @param authority the CA certificates for verifying the peer, or null for the JVM's trust store
+/// @param certificate this side's certificate followed by any intermediates, or null for none
+/// @param key the certificate's unencrypted private key, in PKCS #8, PKCS #1 or SEC 1 format
 public record TlsFiles(@Nullable Path authority, @Nullable Path certificate, @Nullable Path key) {
   public TlsFiles {
     if ((certificate == null) != (key == null)) {
@@ -20,7 +20,7 @@ public record TlsFiles(@Nullable Path authority, @Nullable Path certificate, @Nu
     }
   }
 
-  /// For [ClientSettings.Builder#tls], or whatever else speaks TLS.
+  /// Creates a context from the files, for example for [ClientSettings.Builder#tls].
   ///
   /// @throws IOException if a file cannot be read or used; the message says which and why
   public SSLContext context() throws IOException {
@@ -44,9 +44,9 @@ public record TlsFiles(@Nullable Path authority, @Nullable Path certificate, @Nu
     return ReloadingTls.context(this);
   }
 
-  /// What stands in the files now.
+  /// Reads the current contents of the files.
   ///
-  /// @throws IOException if one cannot be read; the message says which
+  /// @throws IOException if a file cannot be read. The message names the file
   public TlsContent read() throws IOException {
     return new TlsContent(text(authority), text(certificate), text(key));
   }

@@ -2,19 +2,19 @@ package io.querator.client;
 
 import java.util.function.Supplier;
 
-/// Has calls carry the HTTP header `traceparent` (W3C Trace Context), by which a node adds its part
-/// to a trace.
+/// Adds the HTTP header `traceparent` (W3C Trace Context) to calls, so that a node can add its
+/// spans to the caller's trace.
 public final class TraceParent {
-  /// The name of the header, of a call and of an item.
+  /// The header's name, both in HTTP requests and in items.
   public static final String HEADER = "traceparent";
 
   private static final ThreadLocal<String> CURRENT = ThreadLocal.withInitial(() -> "");
 
   private TraceParent() {}
 
-  /// Executes `calls`; those that it makes on this thread have the header.
+  /// Runs `calls`, and adds the header to the API calls that it makes on this thread.
   ///
-  /// @param value of the header; empty: none
+  /// @param value the header's value, or empty to send no header
   public static <T> T with(String value, Supplier<T> calls) {
     String outer = CURRENT.get();
     CURRENT.set(value);
@@ -25,7 +25,7 @@ public final class TraceParent {
     }
   }
 
-  /// Empty where there is none.
+  /// Returns the header's value for this thread, or an empty string.
   static String current() {
     return CURRENT.get();
   }

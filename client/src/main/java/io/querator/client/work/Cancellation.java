@@ -1,12 +1,13 @@
 package io.querator.client.work;
 
-/// Why a handler was told to end, by an interrupt of its thread. From then on the reason decides
-/// what becomes of the item, even if the handler returns: it may have left its work half done.
+/// Why a handler was cancelled, which interrupts its thread. The reason then determines what
+/// happens to the item even if the handler returns normally, because its work may be incomplete.
 public enum Cancellation {
-  /// Another worker may have the item. Nothing is sent.
+  /// The lease was lost, so another worker may have the item. No result is sent to the node.
   LEASE_LOST,
-  /// The worker stops, and the grace is over. The item is released; the attempt does not count.
+  /// The worker is stopping and its grace period has ended. The item is released, and the attempt
+  /// does not count.
   STOPPING,
-  /// The handler has run for as long as it may. The item is retried.
+  /// The handler has exceeded its maximum run time. The item is retried.
   MAX_RUNTIME
 }

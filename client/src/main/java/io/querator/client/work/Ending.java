@@ -9,10 +9,12 @@ import io.querator.client.Text;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How an attempt at an item has ended.
+/// The outcome of one attempt to process an item.
 ///
-/// @param error why it was retried or rejected, cut to what a node keeps; else empty
-/// @param delay until a retried or released item comes back; null: as the queue has it
+/// @param error why the item was retried or rejected, and otherwise empty. It is truncated to the
+///   length that a node stores
+/// @param delay the time until a retried or released item is available again, or null for the
+///   queue's default
 public record Ending(Kind kind, String error, @Nullable Duration delay) {
   static final Ending COMPLETED = new Ending(Kind.COMPLETED, "", null);
   static final Ending RELEASED = new Ending(Kind.RELEASED, "", null);
@@ -24,7 +26,8 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
     RETRIED,
     RELEASED,
     REJECTED,
-    /// The lease has ended, or will, before a node confirmed anything: the item may come again.
+    /// The lease has ended, or will end, before a node confirmed the outcome. The item may be
+    /// delivered again.
     LOST
   }
 
@@ -40,7 +43,7 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
     return new Ending(Kind.RETRIED, error, null);
   }
 
-  /// Of a handler that has thrown.
+  /// Returns the outcome for an exception that a handler has thrown.
   static Ending of(Throwable thrown) {
     return thrown instanceof Verdict verdict
         ? verdict.ending()
@@ -56,7 +59,7 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
         : retried(ending.error + Throwables.stackTrace(thrown, room));
   }
 
-  /// As requests name it.
+  /// Formats the delay for a request.
   String delayText() {
     return delay == null ? "" : GoDuration.format(delay);
   }
@@ -64,7 +67,7 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
   private static String storable(String error) {
     byte[] bytes = error.replace('\0', ' ').getBytes(UTF_8);
     int end = Math.min(bytes.length, Limits.ITEM_ERROR_BYTES_MAX);
-    // 10xxxxxx continues a character
+    // Do not cut inside a character. Bytes of the form 10xxxxxx are UTF-8 continuation bytes.
     while (end < bytes.length && (bytes[end] & 0xC0) == 0x80) {
       end--;
     }

@@ -1,17 +1,18 @@
 package io.querator.client.work;
 
-/// Does the work of one item. How it ends says what becomes of the item:
+/// Processes one item. The way the handler ends determines what happens to the item:
 ///
-/// | it | the item is | the attempt counts |
+/// | the handler | the item is | the attempt counts |
 /// |---|---|---|
 /// | returns | completed, or [split][Item#split] if the handler has asked for that | |
 /// | throws [RetryLater] | retried after that delay | yes |
 /// | throws [GiveBack] | released for any worker | no |
-/// | throws [Reject] | moved to the dead queue | yes |
+/// | throws [Reject] | moved to the dead-letter queue | yes |
 /// | throws anything else | retried after the queue's `retry_delay` | yes |
 /// | was cancelled | see [Cancellation] | |
 ///
-/// It is called by several threads at once, and again for an item whose worker has died.
+/// A handler must be thread-safe and idempotent, because several threads call it concurrently, and
+/// an item is delivered again if its worker dies.
 @FunctionalInterface
 public interface Handler<T> {
   void handle(Item<T> item) throws Exception;

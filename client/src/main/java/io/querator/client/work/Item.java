@@ -70,27 +70,27 @@ public final class Item<T> {
     return source.partition();
   }
 
-  /// Names this attempt; a retried item has another. See [#origin()].
+  /// Returns the item's current id, which changes when it is retried. See [#origin()].
   public String id() {
     return leased.getId();
   }
 
-  /// The id that the item was produced with. Recognise by it what is done already.
+  /// Returns the id that the item was produced with. Use it to recognize work that is already done.
   public String origin() {
     return leased.getOrigin();
   }
 
-  /// As its producer gave it, or empty.
+  /// Returns the kind that the producer set, or an empty string.
   public String kind() {
     return leased.getKind();
   }
 
-  /// As its producer gave it, or empty.
+  /// Returns the reference that the producer set, or an empty string.
   public String reference() {
     return leased.getReference();
   }
 
-  /// As its producer gave it, or empty.
+  /// Returns the encoding that the producer set, or an empty string.
   public String encoding() {
     return leased.getEncoding();
   }
@@ -112,27 +112,28 @@ public final class Item<T> {
     return leased.getMessageId();
   }
 
-  /// From 1, which is leased first, to 5.
+  /// Returns the priority, from 1 (leased first) to 5.
   public int priority() {
     return leased.hasPriority() ? leased.getPriority() : Limits.PRIORITY_DEFAULT;
   }
 
-  /// Whose share and limits it falls under, or empty.
+  /// Returns the tenant whose fair share and limits apply to the item, or an empty string.
   public String tenant() {
     return leased.getTenant();
   }
 
-  /// Items of one tenant and group are handled one after the other. Empty: it is in none.
+  /// Returns the item's group, or an empty string. Items with the same tenant and group are
+  /// processed one at a time.
   public String group() {
     return leased.getGroup();
   }
 
-  /// 1 the first time.
+  /// Returns the number of this attempt, starting at 1.
   public int attempts() {
     return leased.getAttempts();
   }
 
-  /// How often it was given back, which counts no attempt.
+  /// Returns how often the item was released. Releases do not count as attempts.
   public int releases() {
     return leased.getReleases();
   }
@@ -142,7 +143,7 @@ public final class Item<T> {
     return leased.getError();
   }
 
-  /// When it came into this queue, by the node's clock.
+  /// Returns when the item was added to this queue, according to the node's clock.
   public Instant createdAt() {
     Timestamp at = leased.getCreatedAt();
     return Instant.ofEpochSecond(at.getSeconds(), at.getNanos());
@@ -238,13 +239,13 @@ public final class Item<T> {
     return source.outputs();
   }
 
-  /// Why the handler is to end now; empty while it may go on.
+  /// Returns why the handler must stop, or empty if it has not been cancelled.
   public Optional<Cancellation> cancellation() {
     return cancelled.isDone() ? Optional.of(cancelled.join()) : Optional.empty();
   }
 
-  /// Has `action` run on a thread of its own if the handler is cancelled, or has been: to end what
-  /// an interrupt does not, such as a JDBC statement or a process.
+  /// Runs `action` on a new thread when the handler is cancelled, or immediately if it already was.
+  /// Use it to stop work that ignores interrupts, such as a JDBC statement or a child process.
   public void onCancel(Consumer<Cancellation> action) {
     cancelled.thenAccept(
         reason -> Threads.daemon("querator-cancel", () -> action.accept(reason)).start());
@@ -255,7 +256,7 @@ public final class Item<T> {
     cancelled.complete(reason);
   }
 
-  /// For logs: without the payload.
+  /// Describes the item for logs, without its payload.
   @Override
   public String toString() {
     return "queue=%s id=%s origin=%s attempt=%s".formatted(queue(), id(), origin(), attempts());

@@ -94,19 +94,18 @@ public final class LocalNode implements AutoCloseable {
     try {
       return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
     } catch (IOException e) {
-      // It does not listen yet.
+      // The node is not listening yet.
       return false;
     } finally {
       probe.disconnect();
     }
   }
 
-  /// Where it listens.
   public URI uri() {
     return uri;
   }
 
-  /// Ends the node; its queues and items are gone.
+  /// Stops the node, which discards its queues and items.
   @Override
   public void close() throws IOException {
     process.destroy();

@@ -1,13 +1,13 @@
 package io.querator.client.work;
 
-/// Runs around each handler, on its thread: the place for log context, timers and error reporters.
-/// What it throws or swallows counts as if the [Handler] had.
+/// Wraps each call of a handler, on the handler's thread. Use it for logging context, timers and
+/// error reporting. Throwing or catching an exception here has the same effect as in the [Handler].
 @FunctionalInterface
 public interface Middleware {
-  /// @param item with its payload not yet decoded
+  /// @param item the item, whose payload has not been decoded yet
   void around(Item<byte[]> item, Next next) throws Exception;
 
-  /// The further middleware, decoding, and the handler.
+  /// Runs the remaining middleware, decodes the payload and calls the handler.
   @FunctionalInterface
   interface Next {
     void proceed() throws Exception;

@@ -6,17 +6,19 @@ import io.querator.client.QueratorException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Adds items to one queue. Share one among all threads: what they produce while a call is under
-/// way goes into the next call together.
+/// Adds items to one queue. Share one producer among all threads, because items that are produced
+/// while a call is in flight are batched into the next call.
 ///
-/// An item waits for no others when no call is under way. Items are stored in the order in which
-/// they were given. Each caller gets its own answer: a bad item fails nobody else's. A call that
-/// fails is repeated under an idempotency key, as the client's settings say. With 10,000 items or
-/// 32 MiB waiting, every method waits for room, up to the client's request timeout.
+/// When no call is in flight, an item is sent immediately. Items are stored in the order in which
+/// they were submitted. Each caller gets its own result, so an invalid item does not fail other
+/// callers. A failed call is retried with an idempotency key, according to the client's settings.
+/// Once 10,000 items or 32 MiB are buffered, producing blocks until there is room, for at most the
+/// client's request timeout.
 ///
-/// [FakeQueue] stands in for it in tests.
+/// In tests, use [FakeQueue] instead.
 public interface Producer extends AutoCloseable {
-  /// With the global OpenTelemetry, if there is one by now. Close it before its client.
+  /// Creates a producer that uses the global OpenTelemetry, if that is already registered. Close
+  /// the producer before its client.
   static Producer to(QueratorClient client, String queue) {
     return to(client, queue, Telemetry.global());
   }
@@ -26,22 +28,23 @@ public interface Producer extends AutoCloseable {
         client, new Telemetry(openTelemetry, client.settings(), queue, false), queue);
   }
 
-  /// Returns when the item is stored durably.
+  /// Blocks until the item is stored durably.
   ///
-  /// @throws QueratorException if it is not, or if that is [unknown][QueratorException#outcome()]
+  /// @throws QueratorException if the item was not stored, or the outcome is
+  ///   [unknown][QueratorException#outcome()]
   default Produced produce(NewItem item) {
     return produceAll(List.of(item)).get(0);
   }
 
-  /// As [#produce] for up to 1,000 items, of which all or none are stored. In a queue of several
-  /// partitions, that holds for each tenant, or each group without one, not for the whole list.
+  /// Like [#produce], but stores up to 1,000 items atomically. In a queue with several partitions,
+  /// this is atomic for each tenant, or each group without a tenant, but not for the whole list.
   List<Produced> produceAll(List<NewItem> items);
 
-  /// As [#produce] without waiting for the answer. What is chained to the future runs on the
-  /// producer's thread, and must not block. Cancelling it does not take the item back.
+  /// Like [#produce], but does not wait for the response. Callbacks of the future run on the
+  /// producer's thread and must not block. Cancelling the future does not withdraw the item.
   CompletableFuture<Produced> produceAsync(NewItem item);
 
-  /// Refuses further items, and waits until all others have their answers.
+  /// Rejects new items, and waits until every pending item has been stored or has failed.
   @Override
   void close();
 }

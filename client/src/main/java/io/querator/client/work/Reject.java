@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import org.jspecify.annotations.Nullable;
 
-/// Thrown by a handler whose item can never succeed. The item goes to the dead queue, or is deleted
-/// where there is none.
+/// Thrown by a handler whose item can never succeed. The item moves to the dead-letter queue, or is
+/// deleted if there is none.
 public final class Reject extends Verdict {
   private static final long serialVersionUID = 1;
 
-  /// @param reason the item's `error` in the dead-letter queue; may be null, as the message of an
-  ///   exception may
+  /// @param reason the item's `error` in the dead-letter queue. It may be null, so that you can
+  ///   pass any exception's message
   public Reject(@Nullable String reason) {
     super(new Ending(Ending.Kind.REJECTED, requireNonNullElse(reason, ""), null));
   }

@@ -25,7 +25,7 @@ public final class Results {
   private final QueratorClient client;
   private final String queue;
 
-  /// The item has died.
+  /// The item has failed permanently.
   public static final class DeadException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

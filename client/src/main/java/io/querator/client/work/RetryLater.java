@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 public final class RetryLater extends Verdict {
   private static final long serialVersionUID = 1;
 
-  /// @param delay up to 365 days
+  /// @param delay the time until the next attempt, at most 365 days
   public RetryLater(Duration delay) {
     this(delay, "");
   }
 
-  /// @param error what the next attempt finds in [Item#error()]
+  /// @param error the text that [Item#error()] returns in the next attempt
   public RetryLater(Duration delay, @Nullable String error) {
     super(new Ending(Ending.Kind.RETRIED, requireNonNullElse(error, ""), delay));
   }
 
-  /// After the queue's `retry_delay`.
+  /// Retries the item after the queue's `retry_delay`.
   public RetryLater(@Nullable String error) {
     super(Ending.retried(requireNonNullElse(error, "")));
   }

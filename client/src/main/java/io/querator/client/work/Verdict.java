@@ -1,6 +1,7 @@
 package io.querator.client.work;
 
-/// What a handler throws to say what becomes of its item. Not a failure: it has no stack trace.
+/// An exception that a handler throws to choose what happens to its item. It is control flow rather
+/// than a failure, so it has no stack trace.
 public abstract sealed class Verdict extends RuntimeException permits RetryLater, GiveBack, Reject {
   private static final long serialVersionUID = 1;
 
