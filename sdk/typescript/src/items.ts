@@ -146,7 +146,7 @@ export const ITEM_OPTIONS: OptionNames<ItemOptions> = {
   replace: true,
   maxDelayMs: true,
 };
-const NEW_ITEM: OptionNames<NewItem> = { payload: true, ...ITEM_OPTIONS };
+export const NEW_ITEM: OptionNames<NewItem> = { payload: true, ...ITEM_OPTIONS };
 
 /** A leased item may be passed as it is, to forward it to another queue. */
 export function checkItem(

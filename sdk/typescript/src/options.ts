@@ -57,5 +57,7 @@ function similarName(given: string, names: string[]): string | undefined {
  */
 export function finite(name: string, value: number | undefined): number | undefined {
   if (Number.isNaN(value) || value === -Infinity) throw new RangeError(`${name} must be a number, not ${value}`);
-  return value === Infinity ? undefined : value;
+  if (value !== Infinity) return value;
+  if (name !== "maxLeased" && name !== "rate") warnOnce(`${name} cannot be Infinity, so its default is used`);
+  return undefined;
 }

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { writeNewItem, type NewItem } from "./items.js";
+import { checkItem, NEW_ITEM, writeItem, type NewItem } from "./items.js";
 import { writeJson } from "./json.js";
 import type { QueueDone, QueueProduceItem, QueueSplitRequest } from "./messages.js";
 import { checkOptions } from "./options.js";
@@ -84,7 +84,8 @@ function writeItems(items: readonly NextItem[], trace: Carrier): QueueProduceIte
     throw new RangeError(`a handler can return up to ${ITEMS_MAX} follow-ups or parts, not ${items.length}`);
   }
   const written = items.map(({ queue, ...item }) => {
-    const fields = { ...writeNewItem(item), queue_name: queue };
+    checkItem("an item", item, NEW_ITEM, checkOptions);
+    const fields = { ...writeItem(item.payload, item), queue_name: queue };
     return trace.traceparent ? traced(fields, trace) : fields;
   });
   // The copy holds none of the handler's objects, which may be impossible to pass to another thread.

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Client, Worker } from "querator";
+import { Client, Done, Worker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { processWarnings, tapped } from "./support.js";
 
@@ -41,6 +41,19 @@ test("a redrive with a misspelt filter is refused, because it would move all ite
     message: /did you mean 'olderThanMs'/,
   });
   assert.deepEqual(calls, []);
+});
+
+test("a follow-up with a misspelt option fails the attempt, because it could go to the wrong queue", async () => {
+  const verdict = await runItem(() => new Done(null, { then: [{ ...item, queueName: "next" }] }), 1);
+  assert.equal(verdict.action, "retry");
+  assert.match(verdict.error, /unknown option 'queueName'/);
+});
+
+test("an infinite priority causes a warning", async (t) => {
+  const warnings = processWarnings(t);
+  const { client } = tapped(() => Response.json({}));
+  await client.produce("q", 1, { priority: Infinity });
+  assert.match(warnings.pop(), /priority cannot be Infinity/);
 });
 
 test("a value that a node would read as absent is refused", async () => {
