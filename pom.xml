@@ -683,7 +683,7 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs>
-                  <arg>-Xlint:all,-processing,-serial,-this-escape,-classfile</arg>
+                  <arg>-Xlint:all,-processing,-serial,-this-escape,-classfile,-path</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

@@ -10,10 +10,10 @@ import java.util.Map;
 enum Toolchain {
   PYTHON(
       "python",
-      "Python 3.10 with venv",
+      "Python 3.11 with venv",
       "python3",
       "-c",
-      "import sys, ensurepip; sys.exit(sys.version_info < (3, 10))"),
+      "import sys, ensurepip; sys.exit(sys.version_info < (3, 11))"),
   TYPESCRIPT(
       "typescript",
       "Node.js 20 with npm",
