@@ -332,6 +332,7 @@
               <projectType>application</projectType>
               <outputFormat>json</outputFormat>
               <outputName>querator-sbom</outputName>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
               <includeProvidedScope>false</includeProvidedScope>
               <includeSystemScope>false</includeSystemScope>
             </configuration>
