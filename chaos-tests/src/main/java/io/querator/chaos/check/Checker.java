@@ -19,7 +19,7 @@ public final class Checker {
     List<Entry> history = Rollback.apply(recorded);
     Evidence evidence = Evidence.of(history);
     List<Violation> violations = new ArrayList<>();
-    violations.addAll(ItemRules.check(evidence));
+    violations.addAll(ItemRules.check(evidence, Rollback.diedDuringALag(recorded, evidence)));
     violations.addAll(HolderRules.check(evidence));
     violations.addAll(PlaceRule.check(evidence));
     violations.addAll(OrderRule.check(evidence));

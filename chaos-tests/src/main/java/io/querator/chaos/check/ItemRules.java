@@ -28,14 +28,19 @@ final class ItemRules {
     this.holdings = new Holdings(evidence);
   }
 
-  static List<Violation> check(Evidence evidence) {
+  static List<Violation> check(Evidence evidence, Set<String> diedDuringALag) {
     ItemRules rules = new ItemRules(evidence);
-    evidence.items().forEach(rules::check);
+    evidence.items().forEach(item -> rules.check(item, diedDuringALag.contains(item.payload())));
     return rules.violations;
   }
 
-  private void check(Item item) {
+  private void check(Item item, boolean diedDuringALag) {
     broken.clear();
+    if (diedDuringALag && isDead(item)) {
+      // The dead letter may have outlived its produce, or may exist beside the restored original.
+      checkLost(item);
+      return;
+    }
     checkOrigin(item);
     checkLost(item);
     checkCompleted(item);
@@ -186,18 +191,20 @@ final class ItemRules {
     }
   }
 
-  private void checkDead(Item item) {
+  private boolean isDead(Item item) {
     if (item.produces().isEmpty()) {
+      return false;
+    }
+    String dead = evidence.queue(item.produces().getFirst().queue()).deadQueue();
+    return !item.deliveries(dead).isEmpty() || any(item.rests(), rest -> rest.queue().equals(dead));
+  }
+
+  private void checkDead(Item item) {
+    if (!isDead(item)) {
       return;
     }
     Entry.Queue queue = evidence.queue(item.produces().getFirst().queue());
-    List<Delivery> dead =
-        queue.deadQueue().isEmpty() ? List.of() : item.deliveries(queue.deadQueue());
-    boolean isDead =
-        !dead.isEmpty() || any(item.rests(), rest -> rest.queue().equals(queue.deadQueue()));
-    if (!isDead) {
-      return;
-    }
+    List<Delivery> dead = item.deliveries(queue.deadQueue());
     List<Delivery> alive = item.deliveries(queue.name());
     if (any(alive, d -> any(dead, gone -> gone.call().span().before(d.call().span())))) {
       broken(Rule.DEAD_MEANS_GIVEN_UP, item, "it is leased again after it was in the dead queue");

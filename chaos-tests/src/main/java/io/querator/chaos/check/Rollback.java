@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Rewrites a history as the database remembers it after lagging standbys were promoted, so that
 /// all rules apply to it unchanged.
@@ -37,11 +39,39 @@ final class Rollback {
       return history;
     }
     List<Entry> rewritten = new ArrayList<>();
-    for (Entry entry : history) {
-      List<Entry> parts = entry instanceof Entry.Next next ? next.parts() : List.of(entry);
-      parts.forEach(part -> rewritten.add(rollback.rewrite(part)));
-    }
+    calls(history).forEach(call -> rewritten.add(rollback.rewrite(call)));
     return rewritten;
+  }
+
+  /// Returns the payloads of the items that were rejected, or had their last attempt, during a lag.
+  /// A dead letter that a node was sending at the promotion still arrives, although the database
+  /// has forgotten the item's death.
+  static Set<String> diedDuringALag(List<Entry> recorded, Evidence evidence) {
+    List<Entry.Lag> lags = Evidence.all(recorded, Entry.Lag.class);
+    Predicate<Span> lagged = call -> lags.stream().anyMatch(lag -> lag.span().overlaps(call));
+    List<Entry> calls = calls(recorded);
+    Set<String> payloads = new HashSet<>();
+    for (Entry.Retry retry : Evidence.all(calls, Entry.Retry.class)) {
+      if (retry.dead() && retry.result() != Result.FAILED && lagged.test(retry.span())) {
+        retry.items().forEach(item -> payloads.add(item.payload()));
+      }
+    }
+    for (Entry.Lease lease : Evidence.all(calls, Entry.Lease.class)) {
+      if (lagged.test(lease.span())) {
+        lease.items().stream()
+            .filter(item -> item.attempts() == evidence.queue(lease.queue()).maxAttempts())
+            .forEach(item -> payloads.add(item.payload()));
+      }
+    }
+    return payloads;
+  }
+
+  /// Replaces each `queue.next` with the calls that it combines.
+  private static List<Entry> calls(List<Entry> history) {
+    return history.stream()
+        .flatMap(
+            entry -> entry instanceof Entry.Next next ? next.parts().stream() : Stream.of(entry))
+        .toList();
   }
 
   private Entry rewrite(Entry entry) {

@@ -56,6 +56,23 @@ final class RollbackTest {
   }
 
   @Test
+  void allowsADeadLetterToOutliveItsProduceOnlyIfTheItemDiedDuringTheLag() {
+    assertThat(deadAfterARetry(true, 1)).isEmpty();
+    assertThat(deadAfterARetry(false, 3)).isEmpty();
+    assertThat(deadAfterARetry(false, 1))
+        .containsExactlyInAnyOrder(Rule.NOTHING_COMES_FROM_NOWHERE, Rule.DEAD_MEANS_GIVEN_UP);
+  }
+
+  private static List<Rule> deadAfterARetry(boolean rejected, int attempt) {
+    return lagging()
+        .produce(120, 121, OK, "m")
+        .lease(130, 131, item("m", 1, attempt))
+        .retry(140, 141, "m", 1, 0, rejected)
+        .rest("dead", List.of("m"))
+        .broken();
+  }
+
+  @Test
   void keepsWhatWasCompletedBeforeTheLagCompleted() {
     WrittenHistory written =
         lagging()
