@@ -12,13 +12,11 @@ import io.querator.node.contract.TestServer;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The groups and the deduplication of FIFO queues.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class SqsFifoIT extends BothProtocols {
   SqsFifoIT(Format format, TestServer server) {
     super(format, server);

@@ -28,13 +28,11 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Sending and receiving the messages of standard queues.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class SqsMessagesIT extends BothProtocols {
   private static final List<String> ALL = List.of("All");
 

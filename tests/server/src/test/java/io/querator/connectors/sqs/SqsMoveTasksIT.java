@@ -18,13 +18,11 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Moving messages out of a dead-letter queue.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class SqsMoveTasksIT extends BothProtocols {
   private static final String START = "StartMessageMoveTask";
   private static final String CANCEL = "CancelMessageMoveTask";

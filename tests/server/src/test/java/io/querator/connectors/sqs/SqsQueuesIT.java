@@ -20,13 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Creating, listing, changing and deleting queues through SQS.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class SqsQueuesIT extends BothProtocols {
   SqsQueuesIT(Format format, TestServer server) {
     super(format, server);

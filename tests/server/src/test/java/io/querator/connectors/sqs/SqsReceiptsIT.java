@@ -11,14 +11,12 @@ import io.querator.node.contract.SharedServer;
 import io.querator.node.contract.TestServer;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// What a receipt handle does in each state of its message. A receive with a visibility timeout of
 /// zero gives a handle whose timeout has ended, so that no test depends on time.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class SqsReceiptsIT extends BothProtocols {
   SqsReceiptsIT(Format format, TestServer server) {
     super(format, server);

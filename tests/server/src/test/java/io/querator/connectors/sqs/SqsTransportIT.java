@@ -17,13 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// How requests name their action and queue, and what happens to broken requests.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class SqsTransportIT extends BothProtocols {
   private static final String PATH = "/000000000000/";
 

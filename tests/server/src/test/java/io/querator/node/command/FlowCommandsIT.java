@@ -7,14 +7,12 @@ import io.querator.node.command.User.Ended;
 import io.querator.node.contract.SharedServer;
 import io.querator.node.contract.TestServer;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tenants, groups, unique items and limits on the command line.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 final class FlowCommandsIT {
   private final String queue = TestServer.freshName();
   private final String work = "work " + queue + " -o json ";

@@ -26,14 +26,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `work` and `forward`, with real programs and a real web server.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 final class WorkIT {
   private final String queue = TestServer.freshName();
   private final String work = "work " + queue + " -o json ";

@@ -6,10 +6,8 @@ import io.querator.storage.SqlUnknownOutcomeContract;
 import io.querator.storage.TestPostgres;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 
 @Order(1)
-@Tag("basic")
 final class PostgresUnknownOutcomeIT extends SqlUnknownOutcomeContract {
   private final TestPostgres.Database database = TestPostgres.database();
 
