@@ -107,7 +107,7 @@
     <wire.version>5.4.0</wire.version>
     <xz.version>1.13</xz.version>
 
-    <test.jvm.arguments>-Xmx2g -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED</test.jvm.arguments>
+    <test.jvm.arguments>-Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED</test.jvm.arguments>
     <!-- Most tests start much and repeat little: the optimizing compiler would take as much of the processors as all else.
          Without that compiler a JVM has 48 MB for compiled code, which it would have to clear again and again. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC</test.jvm.compiler>
@@ -575,7 +575,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <argLine>${test.jvm.arguments} ${test.jvm.compiler} -Dquerator.seeds=${querator.seeds}</argLine>
+            <argLine>-Xmx2g ${test.jvm.arguments} ${test.jvm.compiler} -Dquerator.seeds=${querator.seeds}</argLine>
             <!-- Prints only each module's failures and totals, instead of two lines for each class. -->
             <statelessTestsetInfoReporter>
               <disable>true</disable>
@@ -589,7 +589,8 @@
           <configuration>
             <forkCount>${integration-test.processes}</forkCount>
             <groups>${integration-test.tags}</groups>
-            <argLine>${test.jvm.arguments} ${test.jvm.compiler}</argLine>
+            <!-- One JVM starts dozens of nodes, and about 50 MB of each stay reachable after it has stopped. -->
+            <argLine>-Xmx6g ${test.jvm.arguments} ${test.jvm.compiler}</argLine>
           </configuration>
           <executions>
             <execution>
