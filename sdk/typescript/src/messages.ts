@@ -11,6 +11,7 @@ export interface Reply {
   repeated?: boolean;
   duplicates?: number[];
   warnings?: string[];
+  not_found?: string[];
 }
 
 export interface QueueProduceRequest {
@@ -41,6 +42,7 @@ export interface QueueProduceItem {
   deduplication_id?: string;
   unique_scope?: string;
   queue_name?: string;
+  alias?: string;
 }
 
 export interface ItemAttribute {
@@ -100,6 +102,9 @@ export interface QueueLeaseItem {
   memo?: string;
   parts?: QueuePartCounts;
   failures?: QueueAttempt[];
+  alias?: string;
+  has_checkpoints?: boolean;
+  gather?: string;
 }
 
 export interface QueueCompleteRequest {
@@ -136,6 +141,7 @@ export interface QueueExtendRequest {
   exact?: boolean;
   follow?: boolean;
   progress?: string;
+  check_only?: boolean;
 }
 
 export interface QueueExtendResponse {
@@ -149,6 +155,8 @@ export interface QueueExtendedItem {
   lost?: boolean;
   current_id?: string;
   waiting?: boolean;
+  cancelled?: boolean;
+  cancel_message?: string;
 }
 
 export interface QueueReleaseRequest {
@@ -194,6 +202,8 @@ export interface QueueRedriveRequest {
   error_match?: string;
   ids?: string[];
   by_cause?: boolean;
+  resume?: boolean;
+  parent?: string;
 }
 
 export interface QueueRedriveResponse {
@@ -202,6 +212,7 @@ export interface QueueRedriveResponse {
   counts?: RedriveCount[];
   kept?: RedriveKept;
   incomplete?: boolean;
+  not_found?: string[];
 }
 
 export interface RedriveCount {
@@ -214,6 +225,7 @@ export interface RedriveKept {
   leased?: number;
   no_queue?: number;
   note?: string;
+  not_resumable?: number;
 }
 
 export interface Redrive {
@@ -234,6 +246,8 @@ export interface Redrive {
   error_match?: string;
   ids?: string[];
   waiting_at_start?: number;
+  resume?: boolean;
+  parent?: string;
 }
 
 export interface RedrivesListRequest {
@@ -759,16 +773,20 @@ export interface StorageItemsRunRequest {
   queue_name?: string;
   partition?: number;
   ids?: string[];
+  delay?: string;
+  enqueue_at?: string;
 }
 
 export interface StorageItemsRunResponse {
   skipped?: string[];
+  not_found?: string[];
 }
 
 export interface StorageItemsFindRequest {
   queue_name?: string;
   id?: string;
   request_timeout?: string;
+  alias?: string;
 }
 
 export interface QueueItem {
@@ -776,6 +794,8 @@ export interface QueueItem {
   state: string;
   item: StorageItem;
   seen?: string;
+  status?: string;
+  dead_queue?: string;
 }
 
 export interface StorageItemsSearchRequest {
@@ -858,6 +878,13 @@ export interface StorageItem {
   progress?: string;
   result?: string;
   ended_at?: string;
+  alias?: string;
+  events?: ItemEvent[];
+  require_success?: boolean;
+  part_queues?: string[];
+  until?: string[];
+  has_checkpoints?: boolean;
+  gather?: string;
 }
 
 export interface Quota {
@@ -1138,6 +1165,10 @@ export interface QueueSplitRequest {
   memo?: string;
   timeout?: string;
   request_timeout?: string;
+  require_success?: boolean;
+  until?: string[];
+  sleep?: boolean;
+  gather?: string;
 }
 
 export interface QueuePartsRequest {
@@ -1145,10 +1176,12 @@ export interface QueuePartsRequest {
   id?: string;
   pivot?: number;
   limit?: number;
+  open?: boolean;
 }
 
 export interface QueuePartsResponse {
   items?: QueuePart[];
+  skipped_queues?: string[];
 }
 
 export interface QueuePart {
@@ -1158,6 +1191,9 @@ export interface QueuePart {
   reason?: string;
   error?: string;
   origin?: string;
+  queue_name?: string;
+  attempts?: number;
+  progress?: string;
 }
 
 export interface QueueWaitRequest {
@@ -1165,6 +1201,7 @@ export interface QueueWaitRequest {
   id?: string;
   request_timeout?: string;
   seen?: string;
+  alias?: string;
 }
 
 export interface Subscription {
@@ -1191,4 +1228,71 @@ export interface SubscriptionsListRequest {
 
 export interface SubscriptionsListResponse {
   items?: Subscription[];
+}
+
+export interface ItemEvent {
+  kind?: string;
+  at?: string;
+  step?: number;
+  reason?: string;
+  parts?: number;
+}
+
+export interface QueueCancelRequest {
+  queue_name?: string;
+  ids?: string[];
+  alias?: string;
+  reason?: string;
+  request_timeout?: string;
+}
+
+export interface QueueCancelResponse {
+  items?: QueueCancelledItem[];
+  skipped_queues?: string[];
+}
+
+export interface QueueCancelledItem {
+  id?: string;
+  state: string;
+}
+
+export interface QueueCheckpointRequest {
+  queue_name?: string;
+  id?: string;
+  name?: string;
+  value?: string;
+  replace?: boolean;
+  rejected?: boolean;
+  timed_out?: boolean;
+  request_timeout?: string;
+}
+
+export interface Checkpoint {
+  name: string;
+  value?: string;
+  created?: boolean;
+  at?: string;
+  signal?: boolean;
+  rejected?: boolean;
+  timed_out?: boolean;
+}
+
+export interface QueueSignalRequest {
+  queue_name?: string;
+  id?: string;
+  alias?: string;
+  name?: string;
+  value?: string;
+  request_timeout?: string;
+}
+
+export interface QueueCheckpointsRequest {
+  queue_name?: string;
+  id?: string;
+  pivot?: string;
+}
+
+export interface QueueCheckpointsResponse {
+  items?: Checkpoint[];
+  next?: string;
 }

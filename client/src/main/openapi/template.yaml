@@ -425,6 +425,62 @@ calls:
       - 400 queue keeps nothing; set keep on '<q>'
       - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
       - $ref: '#/components/x-messages/partition'
+  /v1/queue.cancel:
+    tag: queue
+    summary: Cancels items and their parts.
+    requests:
+      by-id: {"queue_name":"reports","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"reason":"the customer closed the page"}
+    result: The state of each item.
+    responses:
+      done: {"items":[{"id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","state":"cancelled"}]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 queue.cancel cannot be used; a node of the cluster is too old
+      - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - $ref: '#/components/x-messages/partition'
+  /v1/queue.checkpoint:
+    tag: queue
+    summary: Stores the outcome of a step of a leased item.
+    requests:
+      by-id: {"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"charge","value":"17"}
+    result: The stored checkpoint.
+    responses:
+      done: {"name":"charge","value":"17","created":true}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 queue.checkpoint cannot be used; a node of the cluster is too old
+      - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - $ref: '#/components/x-messages/partition'
+  /v1/queue.signal:
+    tag: queue
+    summary: Stores a signal for an item, and wakes the item if it waits for that signal.
+    requests:
+      by-id: {"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"approval","value":"true"}
+    result: The stored signal.
+    responses:
+      done: {"name":"approval","value":"true","created":true,"signal":true}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 queue.signal cannot be used; a node of the cluster is too old
+      - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - $ref: '#/components/x-messages/partition'
+  /v1/queue.checkpoints:
+    tag: queue
+    summary: Lists one page of an item's checkpoints and signals.
+    requests:
+      by-id: {"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
+    result: One page of checkpoints.
+    responses:
+      done: {"items":[{"name":"charge","value":"17"}]}
+    errors:
+      - $ref: '#/components/x-messages/transport'
+      - $ref: '#/components/x-messages/queueName'
+      - 400 queue.checkpoints cannot be used; a node of the cluster is too old
+      - '400 invalid storage id; ''<id>'': <ksuid text>'
+      - $ref: '#/components/x-messages/partition'
   /v1/subscriptions.put:
     tag: queues
     summary: Creates or changes a subscription, which copies completed items into another queue.

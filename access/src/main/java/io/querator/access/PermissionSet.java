@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// An immutable set of permissions. The wildcard `*` includes those that later versions add.
@@ -41,6 +42,9 @@ public final class PermissionSet {
       }
       Permission.of(text).ifPresent(some::add);
     }
+    if (some.contains(Permission.QUEUE_CLEAR)) {
+      some.add(Permission.QUEUE_CANCEL);
+    }
     return new PermissionSet(List.copyOf(texts), some, texts.contains(EVERYTHING));
   }
 
@@ -49,7 +53,9 @@ public final class PermissionSet {
   }
 
   private static Set<Permission> ofQueues() {
-    return EnumSet.range(Permission.QUEUE_CREATE, Permission.QUEUE_CLEAR);
+    return Stream.of(Permission.values())
+        .filter(one -> one.text().startsWith("queue."))
+        .collect(Collectors.toSet());
   }
 
   /// Returns the names and wildcards as they were specified.

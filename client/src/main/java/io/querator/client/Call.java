@@ -12,6 +12,7 @@ import io.querator.client.message.AccessMeRequest;
 import io.querator.client.message.AccessMeResponse;
 import io.querator.client.message.AccessOverviewRequest;
 import io.querator.client.message.AccessOverviewResponse;
+import io.querator.client.message.Checkpoint;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.DeadOverviewResponse;
@@ -26,6 +27,11 @@ import io.querator.client.message.PartitionsListResponse;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.Push;
 import io.querator.client.message.PushDeleteRequest;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.client.message.QueueCheckpointsRequest;
+import io.querator.client.message.QueueCheckpointsResponse;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExplainRequest;
@@ -49,6 +55,7 @@ import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
@@ -216,6 +223,35 @@ public record Call<Q extends Message, A extends Message>(
           Permission.QUEUE_STATS,
           QueueWaitRequest.getDefaultInstance(),
           QueueItem.getDefaultInstance());
+
+  public static final Call<QueueCancelRequest, QueueCancelResponse> QUEUE_CANCEL =
+      harmless(
+          "/v1/queue.cancel",
+          Permission.QUEUE_CANCEL,
+          QueueCancelRequest.getDefaultInstance(),
+          QueueCancelResponse.getDefaultInstance());
+
+  public static final Call<QueueCheckpointRequest, Checkpoint> QUEUE_CHECKPOINT =
+      harmless(
+          "/v1/queue.checkpoint",
+          Permission.QUEUE_COMPLETE,
+          QueueCheckpointRequest.getDefaultInstance(),
+          Checkpoint.getDefaultInstance());
+
+  public static final Call<QueueSignalRequest, Checkpoint> QUEUE_SIGNAL =
+      harmless(
+          "/v1/queue.signal",
+          Permission.QUEUE_SIGNAL,
+          QueueSignalRequest.getDefaultInstance(),
+          Checkpoint.getDefaultInstance());
+
+  /// `queue.stats` also allows this call.
+  public static final Call<QueueCheckpointsRequest, QueueCheckpointsResponse> QUEUE_CHECKPOINTS =
+      harmless(
+          "/v1/queue.checkpoints",
+          Permission.QUEUE_LEASE,
+          QueueCheckpointsRequest.getDefaultInstance(),
+          QueueCheckpointsResponse.getDefaultInstance());
 
   public static final Call<Subscription, Reply> SUBSCRIPTIONS_PUT =
       command("/v1/subscriptions.put", Permission.QUEUE_LEASE, Subscription.getDefaultInstance());
@@ -618,6 +654,10 @@ public record Call<Q extends Message, A extends Message>(
           QUEUE_SPLIT,
           QUEUE_PARTS,
           QUEUE_WAIT,
+          QUEUE_CANCEL,
+          QUEUE_CHECKPOINT,
+          QUEUE_SIGNAL,
+          QUEUE_CHECKPOINTS,
           SUBSCRIPTIONS_PUT,
           SUBSCRIPTIONS_LIST,
           SUBSCRIPTIONS_DELETE,

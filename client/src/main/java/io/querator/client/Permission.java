@@ -39,7 +39,10 @@ public enum Permission {
   ROLEBINDING_LIST("rolebinding.list"),
   SYSTEM_HEALTH("system.health"),
   SYSTEM_METRICS("system.metrics"),
-  CLUSTER_UPDATE("cluster.update");
+  CLUSTER_UPDATE("cluster.update"),
+  /// [#QUEUE_CLEAR] includes this permission.
+  QUEUE_CANCEL("queue.cancel"),
+  QUEUE_SIGNAL("queue.signal");
 
   private static final Map<String, Permission> BY_TEXT =
       Arrays.stream(values())

@@ -13,6 +13,7 @@ import io.querator.client.message.AccessMeRequest;
 import io.querator.client.message.AccessMeResponse;
 import io.querator.client.message.AccessOverviewRequest;
 import io.querator.client.message.AccessOverviewResponse;
+import io.querator.client.message.Checkpoint;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.DeadOverviewResponse;
@@ -28,6 +29,11 @@ import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.Push;
 import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueBacklog;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.client.message.QueueCheckpointsRequest;
+import io.querator.client.message.QueueCheckpointsResponse;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExplainRequest;
@@ -51,6 +57,7 @@ import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
@@ -273,6 +280,38 @@ public final class QueratorClient implements AutoCloseable {
         request,
         request.getRequestTimeout(),
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Cancels items and their parts.
+  public QueueCancelResponse cancel(QueueCancelRequest request) {
+    return timed(
+        Call.QUEUE_CANCEL,
+        request,
+        request.getRequestTimeout(),
+        (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Stores the outcome of a step of a leased item.
+  public Checkpoint checkpoint(QueueCheckpointRequest request) {
+    return timed(
+        Call.QUEUE_CHECKPOINT,
+        request,
+        request.getRequestTimeout(),
+        (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Stores a signal for an item, and wakes the item if it waits for that signal.
+  public Checkpoint signal(QueueSignalRequest request) {
+    return timed(
+        Call.QUEUE_SIGNAL,
+        request,
+        request.getRequestTimeout(),
+        (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Lists one page of an item's checkpoints and signals.
+  public QueueCheckpointsResponse checkpoints(QueueCheckpointsRequest request) {
+    return call(Call.QUEUE_CHECKPOINTS, request);
   }
 
   /// Lists one page of the parts of an item that have ended.

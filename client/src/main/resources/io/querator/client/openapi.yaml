@@ -691,6 +691,186 @@ paths:
         - 400 queue keeps nothing; set keep on '<q>'
         - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
         - $ref: '#/components/x-messages/partition'
+  /v1/queue.cancel:
+    post:
+      tags: [queue]
+      operationId: queueCancel
+      summary: Cancels items and their parts.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueCancelRequest'}
+            examples:
+              by-id:
+                value: {"queue_name": "reports", "ids": ["38j2WTwJsQKcKBGiDlBIgMHJnMb"], "reason": "the customer closed the page"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueueCancelRequest
+      responses:
+        '200':
+          description: The state of each item.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueueCancelResponse'}
+              examples:
+                done:
+                  value: {"items": [{"id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "state": "cancelled"}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.QueueCancelResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 queue.cancel cannot be used; a node of the cluster is too old
+        - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - $ref: '#/components/x-messages/partition'
+  /v1/queue.checkpoint:
+    post:
+      tags: [queue]
+      operationId: queueCheckpoint
+      summary: Stores the outcome of a step of a leased item.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueCheckpointRequest'}
+            examples:
+              by-id:
+                value: {"queue_name": "orders", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "name": "charge", "value": "17"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueueCheckpointRequest
+      responses:
+        '200':
+          description: The stored checkpoint.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Checkpoint'}
+              examples:
+                done:
+                  value: {"name": "charge", "value": "17", "created": true}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.Checkpoint
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 queue.checkpoint cannot be used; a node of the cluster is too old
+        - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - $ref: '#/components/x-messages/partition'
+  /v1/queue.signal:
+    post:
+      tags: [queue]
+      operationId: queueSignal
+      summary: Stores a signal for an item, and wakes the item if it waits for that signal.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueSignalRequest'}
+            examples:
+              by-id:
+                value: {"queue_name": "orders", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb", "name": "approval", "value": "true"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueueSignalRequest
+      responses:
+        '200':
+          description: The stored signal.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Checkpoint'}
+              examples:
+                done:
+                  value: {"name": "approval", "value": "true", "created": true, "signal": true}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.Checkpoint
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 queue.signal cannot be used; a node of the cluster is too old
+        - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - $ref: '#/components/x-messages/partition'
+  /v1/queue.checkpoints:
+    post:
+      tags: [queue]
+      operationId: queueCheckpoints
+      summary: Lists one page of an item's checkpoints and signals.
+      x-body-max-bytes: 256000
+      x-body-max-text: 250.0KiB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueCheckpointsRequest'}
+            examples:
+              by-id:
+                value: {"queue_name": "orders", "id": "38j2WTwJsQKcKBGiDlBIgMHJnMb"}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueueCheckpointsRequest
+      responses:
+        '200':
+          description: One page of checkpoints.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueueCheckpointsResponse'}
+              examples:
+                done:
+                  value: {"items": [{"name": "charge", "value": "17"}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.QueueCheckpointsResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - $ref: '#/components/x-messages/transport'
+        - $ref: '#/components/x-messages/queueName'
+        - 400 queue.checkpoints cannot be used; a node of the cluster is too old
+        - '400 invalid storage id; ''<id>'': <ksuid text>'
+        - $ref: '#/components/x-messages/partition'
   /v1/subscriptions.put:
     post:
       tags: [queues]
@@ -4095,6 +4275,13 @@ components:
           x-protobuf-name: warnings
           x-protobuf-number: 280
           x-protobuf-type: repeated string
+        not_found:
+          description: For `storage/items.delete`, the ids for which no item was found.
+          type: array
+          items: {type: string}
+          x-protobuf-name: notFound
+          x-protobuf-number: 300
+          x-protobuf-type: repeated string
     QueueProduceRequest:
       type: object
       x-protobuf-message: querator.QueueProduceRequest
@@ -4264,6 +4451,12 @@ components:
           type: string
           x-protobuf-name: uniqueScope
           x-protobuf-number: 263
+          x-protobuf-type: string
+        alias:
+          description: A name of 1 to 128 visible ASCII characters, by which you can wait for, find, cancel or signal the item. It does not deduplicate. The queue must have `keep`.
+          type: string
+          x-protobuf-name: alias
+          x-protobuf-number: 300
           x-protobuf-type: string
     ItemAttribute:
       description: A named and typed value that is stored with an item.
@@ -4598,6 +4791,24 @@ components:
           x-protobuf-name: deadAttempts
           x-protobuf-number: 268
           x-protobuf-type: int32
+        alias:
+          description: The name that the producer gave the item.
+          type: string
+          x-protobuf-name: alias
+          x-protobuf-number: 300
+          x-protobuf-type: string
+        has_checkpoints:
+          description: Whether the item has checkpoints or signals. If this is false, a worker need not read them. Absent if the queue cannot store checkpoints.
+          type: boolean
+          x-protobuf-name: hasCheckpoints
+          x-protobuf-number: 301
+          x-protobuf-type: bool
+        gather:
+          description: The `gather` of the item's last split.
+          type: string
+          x-protobuf-name: gather
+          x-protobuf-number: 302
+          x-protobuf-type: string
     QueueCompleteRequest:
       type: object
       x-protobuf-message: querator.QueueCompleteRequest
@@ -4778,6 +4989,12 @@ components:
           x-protobuf-name: follow
           x-protobuf-number: 261
           x-protobuf-type: bool
+        check_only:
+          description: Only reports which items are lost or cancelled. No lease is extended, and nothing is written.
+          type: boolean
+          x-protobuf-name: checkOnly
+          x-protobuf-number: 300
+          x-protobuf-type: bool
     QueueExtendResponse:
       type: object
       x-protobuf-message: querator.QueueExtendResponse
@@ -4834,6 +5051,18 @@ components:
           x-protobuf-name: waiting
           x-protobuf-number: 261
           x-protobuf-type: bool
+        cancelled:
+          description: The item was cancelled. `lost` is also true, but the lease is still extended. Stop the handler, and then release the item.
+          type: boolean
+          x-protobuf-name: cancelled
+          x-protobuf-number: 300
+          x-protobuf-type: bool
+        cancel_message:
+          description: The reason that was given for cancelling.
+          type: string
+          x-protobuf-name: cancelMessage
+          x-protobuf-number: 301
+          x-protobuf-type: string
     QueueReleaseRequest:
       type: object
       x-protobuf-message: querator.QueueReleaseRequest
@@ -5066,6 +5295,18 @@ components:
           x-protobuf-name: byCause
           x-protobuf-number: 192
           x-protobuf-type: bool
+        resume:
+          description: If true, each item continues at the step at which it died, and stays in the dead-letter queue if its progress has expired. If false, it starts again without its checkpoints and signals. By default, only items that have checkpoints are resumed.
+          type: boolean
+          x-protobuf-name: resume
+          x-protobuf-number: 300
+          x-protobuf-type: bool
+        parent:
+          description: Selects the parts of the item with this origin.
+          type: string
+          x-protobuf-name: parent
+          x-protobuf-number: 301
+          x-protobuf-type: string
     QueueRedriveResponse:
       type: object
       x-protobuf-message: querator.QueueRedriveResponse
@@ -5102,6 +5343,13 @@ components:
           x-protobuf-name: incomplete
           x-protobuf-number: 5
           x-protobuf-type: bool
+        not_found:
+          description: The `ids` for which the dead-letter queue has no item.
+          type: array
+          items: {type: string}
+          x-protobuf-name: notFound
+          x-protobuf-number: 300
+          x-protobuf-type: repeated string
     RedriveCount:
       type: object
       x-protobuf-message: querator.RedriveCount
@@ -5149,6 +5397,13 @@ components:
           x-protobuf-name: note
           x-protobuf-number: 3
           x-protobuf-type: string
+        not_resumable:
+          description: The number of items that stay because they cannot be resumed. `note` says why.
+          type: integer
+          format: int32
+          x-protobuf-name: notResumable
+          x-protobuf-number: 300
+          x-protobuf-type: int32
     Redrive:
       type: object
       x-protobuf-message: querator.Redrive
@@ -5254,6 +5509,18 @@ components:
           x-protobuf-name: waitingAtStart
           x-protobuf-number: 260
           x-protobuf-type: int32
+        resume:
+          description: If true, each item continues at the step at which it died, and stays in the dead-letter queue if its progress has expired. If false, it starts again without its checkpoints and signals. By default, only items that have checkpoints are resumed.
+          type: boolean
+          x-protobuf-name: resume
+          x-protobuf-number: 300
+          x-protobuf-type: bool
+        parent:
+          description: Selects the parts of the item with this origin.
+          type: string
+          x-protobuf-name: parent
+          x-protobuf-number: 301
+          x-protobuf-type: string
     RedrivesListRequest:
       type: object
       x-protobuf-message: querator.RedrivesListRequest
@@ -7747,6 +8014,19 @@ components:
           x-protobuf-name: ids
           x-protobuf-number: 3
           x-protobuf-type: repeated string
+        delay:
+          description: Moves waiting or delayed items to this long from now, instead of running them at once.
+          type: string
+          x-protobuf-name: delay
+          x-protobuf-number: 300
+          x-protobuf-type: string
+        enqueue_at:
+          description: Like `delay`, but as a point in time.
+          type: string
+          format: date-time
+          x-protobuf-name: enqueueAt
+          x-protobuf-number: 301
+          x-protobuf-type: google.protobuf.Timestamp
     StorageItemsRunResponse:
       type: object
       x-protobuf-message: querator.StorageItemsRunResponse
@@ -7758,6 +8038,13 @@ components:
           items: {type: string}
           x-protobuf-name: skipped
           x-protobuf-number: 1
+          x-protobuf-type: repeated string
+        not_found:
+          description: Those ids in `skipped` for which no item was found.
+          type: array
+          items: {type: string}
+          x-protobuf-name: notFound
+          x-protobuf-number: 300
           x-protobuf-type: repeated string
     StorageItemsFindRequest:
       type: object
@@ -7784,6 +8071,12 @@ components:
           default: 10s
           x-protobuf-name: requestTimeout
           x-protobuf-number: 3
+          x-protobuf-type: string
+        alias:
+          description: The item's alias, in place of `id`. If several items have it, the newest one is meant.
+          type: string
+          x-protobuf-name: alias
+          x-protobuf-number: 300
           x-protobuf-type: string
     QueueItem:
       type: object
@@ -7814,6 +8107,18 @@ components:
           type: string
           x-protobuf-name: seen
           x-protobuf-number: 140
+          x-protobuf-type: string
+        status:
+          description: '`waiting_for_parts`, `waiting_for_signal`, `sleeping`, `cancelling` or `cancelled`, and otherwise equal to `state`.'
+          type: string
+          x-protobuf-name: status
+          x-protobuf-number: 300
+          x-protobuf-type: string
+        dead_queue:
+          description: For an item that was dead-lettered, the queue that has its payload.
+          type: string
+          x-protobuf-name: deadQueue
+          x-protobuf-number: 301
           x-protobuf-type: string
     StorageItemsSearchRequest:
       type: object
@@ -8274,6 +8579,51 @@ components:
           x-protobuf-name: producedAt
           x-protobuf-number: 266
           x-protobuf-type: google.protobuf.Timestamp
+        alias:
+          description: The name that the producer gave the item.
+          type: string
+          x-protobuf-name: alias
+          x-protobuf-number: 300
+          x-protobuf-type: string
+        events:
+          description: The item's latest splits, deaths and redrives, oldest first. Its failed attempts are in `failures`.
+          type: array
+          items: {$ref: '#/components/schemas/ItemEvent'}
+          x-protobuf-name: events
+          x-protobuf-number: 301
+          x-protobuf-type: repeated querator.ItemEvent
+        require_success:
+          description: Whether the item's last split requires its parts to succeed.
+          type: boolean
+          x-protobuf-name: requireSuccess
+          x-protobuf-number: 302
+          x-protobuf-type: bool
+        part_queues:
+          description: The queues to which the item has sent parts.
+          type: array
+          items: {type: string}
+          x-protobuf-name: partQueues
+          x-protobuf-number: 303
+          x-protobuf-type: repeated string
+        until:
+          description: The names of the signals for which the item is waiting.
+          type: array
+          items: {type: string}
+          x-protobuf-name: until
+          x-protobuf-number: 304
+          x-protobuf-type: repeated string
+        has_checkpoints:
+          description: Whether the item has checkpoints or signals. A dead letter had them when it died.
+          type: boolean
+          x-protobuf-name: hasCheckpoints
+          x-protobuf-number: 305
+          x-protobuf-type: bool
+        gather:
+          description: The `gather` of the item's last split.
+          type: string
+          x-protobuf-name: gather
+          x-protobuf-number: 306
+          x-protobuf-type: string
     Quota:
       description: The limits of a namespace; 0 means no limit. Calls that exceed a limit are rejected. Nodes exchange their usage once a second, so a limit can be exceeded by one second's traffic.
       type: object
@@ -9394,6 +9744,31 @@ components:
           x-protobuf-name: requestTimeout
           x-protobuf-number: 7
           x-protobuf-type: string
+        require_success:
+          description: A part that is dead-lettered does not count as ended, so the item keeps waiting until that part is redriven.
+          type: boolean
+          x-protobuf-name: requireSuccess
+          x-protobuf-number: 300
+          x-protobuf-type: bool
+        until:
+          description: In place of `parts`, the names of signals. The item waits until one of them exists or `timeout` passes. Its step, memo and last join stay unchanged.
+          type: array
+          items: {type: string}
+          x-protobuf-name: until
+          x-protobuf-number: 301
+          x-protobuf-type: repeated string
+        sleep:
+          description: Like `until`, but the item waits only for `timeout`.
+          type: boolean
+          x-protobuf-name: sleep
+          x-protobuf-number: 302
+          x-protobuf-type: bool
+        gather:
+          description: The name of the checkpoint in which the worker will store the combined results of the parts.
+          type: string
+          x-protobuf-name: gather
+          x-protobuf-number: 303
+          x-protobuf-type: string
     QueuePartsRequest:
       type: object
       x-protobuf-message: querator.QueuePartsRequest
@@ -9429,6 +9804,12 @@ components:
           x-protobuf-name: limit
           x-protobuf-number: 4
           x-protobuf-type: int32
+        open:
+          description: Lists the parts that have not ended, instead of those that have.
+          type: boolean
+          x-protobuf-name: open
+          x-protobuf-number: 300
+          x-protobuf-type: bool
     QueuePartsResponse:
       type: object
       x-protobuf-message: querator.QueuePartsResponse
@@ -9441,6 +9822,13 @@ components:
           x-protobuf-name: items
           x-protobuf-number: 1
           x-protobuf-type: repeated querator.QueuePart
+        skipped_queues:
+          description: The queues whose parts are left out because the caller may not read them.
+          type: array
+          items: {type: string}
+          x-protobuf-name: skippedQueues
+          x-protobuf-number: 300
+          x-protobuf-type: repeated string
     QueuePart:
       type: object
       x-protobuf-message: querator.QueuePart
@@ -9481,6 +9869,25 @@ components:
           x-protobuf-name: origin
           x-protobuf-number: 6
           x-protobuf-type: string
+        queue_name:
+          description: The queue to which the part was sent.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 300
+          x-protobuf-type: string
+        attempts:
+          description: How often an open part has been leased.
+          type: integer
+          format: int32
+          x-protobuf-name: attempts
+          x-protobuf-number: 301
+          x-protobuf-type: int32
+        progress:
+          description: The progress that the worker of an open part has last reported.
+          type: string
+          x-protobuf-name: progress
+          x-protobuf-number: 302
+          x-protobuf-type: string
     QueueWaitRequest:
       type: object
       x-protobuf-message: querator.QueueWaitRequest
@@ -9511,6 +9918,12 @@ components:
           type: string
           x-protobuf-name: seen
           x-protobuf-number: 4
+          x-protobuf-type: string
+        alias:
+          description: The item's alias, in place of `id`. If several items have it, the newest one is meant.
+          type: string
+          x-protobuf-name: alias
+          x-protobuf-number: 300
           x-protobuf-type: string
     Subscription:
       description: Copies the completed items that a queue keeps into another queue.
@@ -9628,6 +10041,305 @@ components:
           x-protobuf-name: items
           x-protobuf-number: 1
           x-protobuf-type: repeated querator.Subscription
+    ItemEvent:
+      description: An entry in an item's history.
+      type: object
+      x-protobuf-message: querator.ItemEvent
+      additionalProperties: false
+      properties:
+        kind:
+          description: '`split`, `died`, `redriven` or `resumed`.'
+          type: string
+          x-protobuf-name: kind
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        at:
+          description: When it happened.
+          type: string
+          format: date-time
+          x-protobuf-name: at
+          x-protobuf-number: 2
+          x-protobuf-type: google.protobuf.Timestamp
+        step:
+          description: The item's step afterwards.
+          type: integer
+          format: int32
+          x-protobuf-name: step
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        reason:
+          description: For a death, the `dead_reason`.
+          type: string
+          x-protobuf-name: reason
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        parts:
+          description: For a split, the number of parts.
+          type: integer
+          format: int32
+          x-protobuf-name: parts
+          x-protobuf-number: 5
+          x-protobuf-type: int32
+    QueueCancelRequest:
+      type: object
+      x-protobuf-message: querator.QueueCancelRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          description: The name of the queue.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        ids:
+          description: The ids that `queue.produce` returned.
+          type: array
+          items: {type: string, format: ksuid}
+          maxItems: 1000
+          x-protobuf-name: ids
+          x-protobuf-number: 2
+          x-protobuf-type: repeated string
+        alias:
+          description: The alias of one item, in place of `ids`.
+          type: string
+          x-protobuf-name: alias
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        reason:
+          description: Why the items are cancelled. It becomes their `error`, and is passed to running handlers.
+          type: string
+          x-protobuf-name: reason
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        request_timeout:
+          description: How long the call may take.
+          type: string
+          x-protobuf-name: requestTimeout
+          x-protobuf-number: 5
+          x-protobuf-type: string
+    QueueCancelResponse:
+      type: object
+      x-protobuf-message: querator.QueueCancelResponse
+      additionalProperties: false
+      properties:
+        items:
+          description: One entry for each id, in the order of the request.
+          type: array
+          items: {$ref: '#/components/schemas/QueueCancelledItem'}
+          x-protobuf-name: items
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.QueueCancelledItem
+        skipped_queues:
+          description: The queues in which parts keep running because the caller may not cancel there.
+          type: array
+          items: {type: string}
+          x-protobuf-name: skippedQueues
+          x-protobuf-number: 2
+          x-protobuf-type: repeated string
+    QueueCancelledItem:
+      type: object
+      x-protobuf-message: querator.QueueCancelledItem
+      additionalProperties: false
+      properties:
+        id:
+          description: The id from the request, or the origin of the item that has the alias.
+          type: string
+          x-protobuf-name: id
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        state:
+          description: '`cancelled`, `cancelling` while a worker holds the item, `completed` or `dead` if it had already ended, or `gone` if it is unknown.'
+          type: string
+          x-protobuf-name: state
+          x-protobuf-number: 2
+          x-protobuf-type: string
+    QueueCheckpointRequest:
+      type: object
+      x-protobuf-message: querator.QueueCheckpointRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          description: The name of the queue.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        id:
+          description: The id of the leased item.
+          type: string
+          format: ksuid
+          x-protobuf-name: id
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        name:
+          description: The name of the step, of 1 to 256 bytes.
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        value:
+          description: Text of up to 64 KiB.
+          type: string
+          x-protobuf-name: value
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        replace:
+          description: Overwrites a stored value. Otherwise the first write wins.
+          type: boolean
+          x-protobuf-name: replace
+          x-protobuf-number: 5
+          x-protobuf-type: bool
+        rejected:
+          description: Records that the step has rejected the item. `value` is then the error message.
+          type: boolean
+          x-protobuf-name: rejected
+          x-protobuf-number: 6
+          x-protobuf-type: bool
+        timed_out:
+          description: Records that the wait for the signal `name` has timed out, unless that signal exists.
+          type: boolean
+          x-protobuf-name: timedOut
+          x-protobuf-number: 7
+          x-protobuf-type: bool
+        request_timeout:
+          description: How long the call may take.
+          type: string
+          x-protobuf-name: requestTimeout
+          x-protobuf-number: 8
+          x-protobuf-type: string
+    Checkpoint:
+      description: 'A named value of an item: the outcome of a step, or a signal.'
+      type: object
+      x-protobuf-message: querator.Checkpoint
+      additionalProperties: false
+      properties:
+        name:
+          description: The name of the step or signal.
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        value:
+          description: The stored value.
+          type: string
+          x-protobuf-name: value
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        created:
+          description: In the response to a write, whether this call has stored the value.
+          type: boolean
+          x-protobuf-name: created
+          x-protobuf-number: 3
+          x-protobuf-type: bool
+        at:
+          description: When the value was stored.
+          type: string
+          format: date-time
+          x-protobuf-name: at
+          x-protobuf-number: 4
+          x-protobuf-type: google.protobuf.Timestamp
+        signal:
+          description: Whether this is a signal. A signal and a step can have the same name.
+          type: boolean
+          x-protobuf-name: signal
+          x-protobuf-number: 5
+          x-protobuf-type: bool
+        rejected:
+          description: The step has rejected the item, and `value` is the error message.
+          type: boolean
+          x-protobuf-name: rejected
+          x-protobuf-number: 6
+          x-protobuf-type: bool
+        timed_out:
+          description: The wait for this signal timed out before the signal was sent.
+          type: boolean
+          x-protobuf-name: timedOut
+          x-protobuf-number: 7
+          x-protobuf-type: bool
+    QueueSignalRequest:
+      type: object
+      x-protobuf-message: querator.QueueSignalRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          description: The name of the queue.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        id:
+          description: The id that `queue.produce` returned.
+          type: string
+          format: ksuid
+          x-protobuf-name: id
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        alias:
+          description: The item's alias, in place of `id`. If several items have it, the newest one is meant.
+          type: string
+          x-protobuf-name: alias
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        name:
+          description: The name of the signal, of 1 to 256 bytes.
+          type: string
+          x-protobuf-name: name
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        value:
+          description: Text of up to 64 KiB.
+          type: string
+          x-protobuf-name: value
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        request_timeout:
+          description: How long the call may take.
+          type: string
+          x-protobuf-name: requestTimeout
+          x-protobuf-number: 6
+          x-protobuf-type: string
+    QueueCheckpointsRequest:
+      type: object
+      x-protobuf-message: querator.QueueCheckpointsRequest
+      additionalProperties: false
+      properties:
+        queue_name:
+          description: The name of the queue.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        id:
+          description: The item's origin or current id.
+          type: string
+          format: ksuid
+          x-protobuf-name: id
+          x-protobuf-number: 2
+          x-protobuf-type: string
+        pivot:
+          description: The `next` of the previous page.
+          type: string
+          x-protobuf-name: pivot
+          x-protobuf-number: 3
+          x-protobuf-type: string
+    QueueCheckpointsResponse:
+      type: object
+      x-protobuf-message: querator.QueueCheckpointsResponse
+      additionalProperties: false
+      properties:
+        items:
+          description: One page of the item's steps and signals, in no particular order.
+          type: array
+          items: {$ref: '#/components/schemas/Checkpoint'}
+          x-protobuf-name: items
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.Checkpoint
+        next:
+          description: The `pivot` of the next page. Absent on the last page.
+          type: string
+          x-protobuf-name: next
+          x-protobuf-number: 2
+          x-protobuf-type: string
     Protobuf:
       type: string
       format: binary

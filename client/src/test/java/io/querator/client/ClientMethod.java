@@ -12,6 +12,7 @@ import io.querator.client.message.AccessMeRequest;
 import io.querator.client.message.AccessMeResponse;
 import io.querator.client.message.AccessOverviewRequest;
 import io.querator.client.message.AccessOverviewResponse;
+import io.querator.client.message.Checkpoint;
 import io.querator.client.message.ClusterNodeRequest;
 import io.querator.client.message.DeadOverviewRequest;
 import io.querator.client.message.DeadOverviewResponse;
@@ -27,6 +28,11 @@ import io.querator.client.message.PartitionsListResponse;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.Push;
 import io.querator.client.message.PushDeleteRequest;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.client.message.QueueCheckpointsRequest;
+import io.querator.client.message.QueueCheckpointsResponse;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExplainRequest;
@@ -53,6 +59,7 @@ import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
@@ -177,6 +184,26 @@ record ClientMethod<Q extends Message>(
             QueueWaitRequest.newBuilder().setQueueName("q").setId("a").build(),
             QueueItem.newBuilder().setState("completed").build(),
             QueratorClient::waitFor),
+        new ClientMethod<>(
+            Call.QUEUE_CANCEL,
+            QueueCancelRequest.newBuilder().setQueueName("q").build(),
+            QueueCancelResponse.newBuilder().addSkippedQueues("p").build(),
+            QueratorClient::cancel),
+        new ClientMethod<>(
+            Call.QUEUE_CHECKPOINT,
+            QueueCheckpointRequest.newBuilder().setQueueName("q").build(),
+            Checkpoint.newBuilder().setName("n").build(),
+            QueratorClient::checkpoint),
+        new ClientMethod<>(
+            Call.QUEUE_SIGNAL,
+            QueueSignalRequest.newBuilder().setQueueName("q").build(),
+            Checkpoint.newBuilder().setName("n").build(),
+            QueratorClient::signal),
+        new ClientMethod<>(
+            Call.QUEUE_CHECKPOINTS,
+            QueueCheckpointsRequest.newBuilder().setQueueName("q").build(),
+            QueueCheckpointsResponse.newBuilder().setNext("n").build(),
+            QueratorClient::checkpoints),
         command(
             Call.SUBSCRIPTIONS_PUT,
             Subscription.newBuilder().setQueueName("q").setTo("t").build(),

@@ -5,10 +5,11 @@ package io.querator.cluster;
 public enum Release {
   V0_1(2),
   V0_2(5),
-  V0_3(6);
+  V0_3(6),
+  V0_4(7);
 
   /// The version of this build.
-  public static final Release CURRENT = V0_3;
+  public static final Release CURRENT = V0_4;
 
   private final int featureLevel;
 
