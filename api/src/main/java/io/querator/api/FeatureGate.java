@@ -6,6 +6,7 @@ import io.querator.api.queue.RetryRules;
 import io.querator.api.schedule.ScheduleChecks;
 import io.querator.api.work.ItemFlows;
 import io.querator.client.Call;
+import io.querator.client.JobFields;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
 import io.querator.client.SqsFields;
@@ -35,9 +36,7 @@ import java.util.function.Predicate;
 /// during a rolling upgrade. An older node would ignore the fields that it does not know, and
 /// silently do something else than the client asked for.
 ///
-/// A new call, or a new field that an owner must understand, needs one line in [#of]. If an older
-/// node that receives the request itself must not ignore the field, also add it to the client's
-/// [io.querator.client.NewFields].
+/// A new call needs one line in [#of]. [JobFields] recognizes a new field by its number.
 public final class FeatureGate {
   /// Refuses nothing.
   public static final FeatureGate OPEN = new FeatureGate(_ -> true);
@@ -64,6 +63,7 @@ public final class FeatureGate {
     gate.addVersion03();
     gate.addChains();
     gate.addSqsFields();
+    gate.addJobCalls();
     for (Call<QueueInfo, ?> call : List.of(Call.QUEUES_CREATE, Call.QUEUES_UPDATE)) {
       gate.addQueueSettings(call, service.queues());
     }
@@ -203,6 +203,14 @@ public final class FeatureGate {
     }
   }
 
+  private void addJobCalls() {
+    for (Call<?, ?> call :
+        List.of(
+            Call.QUEUE_CANCEL, Call.QUEUE_CHECKPOINT, Call.QUEUE_CHECKPOINTS, Call.QUEUE_SIGNAL)) {
+      addCalls(Release.V0_4, call.path().substring("/v1/".length()) + " cannot be used", call);
+    }
+  }
+
   private void addChains() {
     Release since = Release.V0_3;
     String done = "done cannot be used";
@@ -283,15 +291,21 @@ public final class FeatureGate {
 
   /// @throws ReplyException if a node is too old for the request
   <Q extends Message> void check(Call<Q, ?> call, Q request) {
-    List<Rule> rules = byPath.get(call.path());
-    if (rules == null || supported.test(Release.CURRENT)) {
+    if (supported.test(Release.CURRENT)) {
       return;
     }
-    for (Rule rule : rules) {
+    for (Rule rule : byPath.getOrDefault(call.path(), List.of())) {
       if (!supported.test(rule.since()) && rule.isUsedBy().test(request)) {
-        throw Refusals.invalid(
-            RefusalCode.TOO_OLD, rule.refusal() + "; a node of the cluster is too old");
+        throw tooOld(rule.refusal());
       }
     }
+    Optional<String> field = JobFields.usedBy(request);
+    if (field.isPresent() && !supported.test(Release.V0_4)) {
+      throw tooOld(field.get() + " cannot be used");
+    }
+  }
+
+  private static ReplyException tooOld(String refusal) {
+    return Refusals.invalid(RefusalCode.TOO_OLD, refusal + "; a node of the cluster is too old");
   }
 }

@@ -65,21 +65,25 @@ final class HttpTransport {
     if (!route.key().isEmpty()) {
       headers.put(Placement.ROUTE_HEADER, route.key());
     }
-    Optional<String> newField = NewFields.usedBy(request);
-    headers.put("Content-Type", newField.isPresent() ? NewFields.CONTENT_TYPE : PROTOBUF);
+    Optional<String> jobField = JobFields.usedBy(request);
+    Optional<String> newField = jobField.or(() -> NewFields.usedBy(request));
+    String newType = jobField.isPresent() ? JobFields.CONTENT_TYPE : NewFields.CONTENT_TYPE;
+    headers.put("Content-Type", newField.isPresent() ? newType : PROTOBUF);
     Attempt<A> attempt =
         exchange(
             Request.to(uri, headers, request.toByteArray(), answerBytesMax),
             timeout,
             call.answer() instanceof QueueLeaseResponse,
             response -> read(call.answer(), uri, response));
-    return newField.isPresent() && refusesContentType(attempt) ? tooOld(newField.get()) : attempt;
+    return newField.isPresent() && refusesContentType(attempt, newType)
+        ? tooOld(newField.get())
+        : attempt;
   }
 
-  private static boolean refusesContentType(Attempt<?> attempt) {
+  private static boolean refusesContentType(Attempt<?> attempt, String type) {
     return attempt instanceof Failure<?> failure
         && failure.answer().code() == ReplyCode.CLIENT_CONTENT_ERROR.code()
-        && failure.answer().message().contains(NewFields.CONTENT_TYPE);
+        && failure.answer().message().contains(type);
   }
 
   /// The refusal that a new node gives while an older node is in its cluster.

@@ -177,6 +177,11 @@ public final class Partition {
     return loop.usesBatches();
   }
 
+  /// Whether the partition has stored something that 0.3.0 would misread.
+  public boolean usesJobFormat() {
+    return loop.usesJobFormat();
+  }
+
   /// Whether the partition has had kept items, follow-ups or parts.
   public boolean usesChains() {
     return loop.usesChains();

@@ -17,8 +17,6 @@ record FieldTable(
     boolean repeated,
     SerializedString jsonName,
     @Nullable MessageTable message) {
-  /// Fields from this number on go only to clients that asked for them.
-  static final int FIRST_OPTIONAL = 100;
 
   static FieldTable of(FieldDescriptor field) {
     FieldKind kind = FieldKind.of(field);
@@ -30,10 +28,6 @@ record FieldTable(
         field.isRepeated() && kind != FieldKind.MAP,
         new SerializedString(field.getJsonName()),
         kind == FieldKind.MESSAGE ? MessageTable.of(field.getMessageType()) : null);
-  }
-
-  boolean optional() {
-    return number >= FIRST_OPTIONAL;
   }
 
   /// @throws IllegalStateException if the field holds no message

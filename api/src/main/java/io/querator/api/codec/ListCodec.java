@@ -42,8 +42,8 @@ public final class ListCodec<E extends Message> {
     return list;
   }
 
-  public ListWriter<E> json(boolean optionalFields) {
-    return new JsonWriter(optionalFields);
+  public ListWriter<E> json(Fields fields) {
+    return new JsonWriter(fields);
   }
 
   public ListWriter<E> protobuf() {
@@ -51,17 +51,17 @@ public final class ListCodec<E extends Message> {
   }
 
   final class JsonWriter extends ListWriter<E> {
-    private final boolean optionalFields;
+    private final Fields fields;
     private boolean empty = true;
 
-    private JsonWriter(boolean optionalFields) {
-      this.optionalFields = optionalFields;
+    private JsonWriter(Fields fields) {
+      this.fields = fields;
     }
 
     @Override
     public void add(E element) {
       separate();
-      Encoded json = elements.encodeJson(element, optionalFields);
+      Encoded json = elements.encodeJson(element, fields);
       write(json.buffer(), json.length());
     }
 
@@ -69,7 +69,7 @@ public final class ListCodec<E extends Message> {
     public void addTo(E element, OutputStream out) throws IOException {
       separate();
       takeTo(out);
-      elements.writeJson(element.toByteArray(), optionalFields, out);
+      elements.writeJson(element.toByteArray(), fields, out);
     }
 
     private void separate() {

@@ -114,21 +114,19 @@ public final class MessageCodec<M extends Message> {
     return new Decoded<>(parse(rest.buffer(), rest.position()), listed);
   }
 
-  /// @param optionalFields whether to write the fields that not every client knows, those numbered
-  ///   from 100 on
-  public Encoded encodeJson(M message, boolean optionalFields) {
+  public Encoded encodeJson(M message, Fields fields) {
     byte[] wire = message.toByteArray();
     ByteSink sink = new ByteSink(64 + wire.length + wire.length / 2);
-    writeJsonInMemory(wire, optionalFields, sink);
+    writeJsonInMemory(wire, fields, sink);
     return sink.encoded();
   }
 
   /// Like [#encodeJson], for a large message. Escapes can make JSON six times as large as the
   /// message, so the text is generated twice: once for its length, and once while it is sent.
-  public Writable streamJson(M message, boolean optionalFields) {
+  public Writable streamJson(M message, Fields fields) {
     byte[] wire = message.toByteArray();
     ByteCounter counter = new ByteCounter();
-    writeJsonInMemory(wire, optionalFields, counter);
+    writeJsonInMemory(wire, fields, counter);
     return new Writable() {
       @Override
       public int length() {
@@ -142,7 +140,7 @@ public final class MessageCodec<M extends Message> {
 
       @Override
       public void writeTo(OutputStream out) throws IOException {
-        writeJson(wire, optionalFields, out);
+        writeJson(wire, fields, out);
       }
     };
   }
@@ -161,18 +159,17 @@ public final class MessageCodec<M extends Message> {
     }
   }
 
-  private void writeJsonInMemory(byte[] wire, boolean optionalFields, OutputStream out) {
+  private void writeJsonInMemory(byte[] wire, Fields fields, OutputStream out) {
     try {
-      writeJson(wire, optionalFields, out);
+      writeJson(wire, fields, out);
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory", e);
     }
   }
 
-  void writeJson(byte[] wire, boolean optionalFields, OutputStream out) throws IOException {
+  void writeJson(byte[] wire, Fields fields, OutputStream out) throws IOException {
     try (JsonGenerator json = JSON.createGenerator(out)) {
-      new WireToJson(new WireReader(wire, wire.length), json, optionalFields)
-          .message(table, wire.length);
+      new WireToJson(new WireReader(wire, wire.length), json, fields).message(table, wire.length);
     }
   }
 

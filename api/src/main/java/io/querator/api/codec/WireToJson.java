@@ -17,15 +17,14 @@ final class WireToJson {
 
   private final WireReader in;
   private final JsonGenerator json;
-  private final boolean optionalFields;
+  private final Fields fields;
   private final byte[] time = new byte[TimestampText.LENGTH_MAX];
   private char[] digits = NO_CHARS;
 
-  /// @param optionalFields whether to write the fields that not every client knows
-  WireToJson(WireReader in, JsonGenerator json, boolean optionalFields) {
+  WireToJson(WireReader in, JsonGenerator json, Fields fields) {
     this.in = in;
     this.json = json;
-    this.optionalFields = optionalFields;
+    this.fields = fields;
   }
 
   @SuppressWarnings("ReferenceEquality") // a table has one entry per field
@@ -39,7 +38,7 @@ final class WireToJson {
         close(open);
         open = null;
       }
-      if (field == null || (field.optional() && !optionalFields)) {
+      if (field == null || !fields.includes(field)) {
         in.skip(tag);
         continue;
       }

@@ -27,7 +27,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < MESSAGES; i++) {
       Message message = messages.next();
 
-      Encoded json = codec(message).encodeJson(message, true);
+      Encoded json = codec(message).encodeJson(message, Fields.ALL);
 
       Message.Builder read = message.newBuilderForType();
       JsonFormat.parser().merge(text(json), read);
@@ -41,7 +41,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < MESSAGES; i++) {
       Message message = messages.next();
 
-      String json = text(codec(message).encodeJson(message, true));
+      String json = text(codec(message).encodeJson(message, Fields.ALL));
 
       String expected = withFewerEscapes(reference.print(message));
       assertThat(withFewerEscapes(json)).as("seed %d, message %d", seed, i).isEqualTo(expected);
@@ -55,7 +55,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < 300; i++) {
       Message message = line.addProduced(Integer.MIN_VALUE).addFailed(0).addWaited(i * i).build();
 
-      assertThat(text(codec(message).encodeJson(message, true)))
+      assertThat(text(codec(message).encodeJson(message, Fields.ALL)))
           .isEqualTo(reference.print(message));
     }
   }
@@ -77,7 +77,7 @@ class MessageCodecOracleTest {
     for (int i = 0; i < MESSAGES; i++) {
       Message message = messages.next();
       MessageCodec<Message> codec = codec(message);
-      Encoded json = codec.encodeJson(message, true);
+      Encoded json = codec.encodeJson(message, Fields.ALL);
       Encoded protobuf = codec.encodeProtobuf(message);
 
       Message fromJson = codec.decodeJson(json.buffer(), json.length(), ALL).message();

@@ -524,7 +524,7 @@ class MessageCodecTest {
     QueueProduceRequest message =
         QueueProduceRequest.newBuilder().setQueueName("q").setIdempotencyKey("k").build();
 
-    Encoded with = produce.encodeJson(message, true);
+    Encoded with = produce.encodeJson(message, Fields.ALL);
 
     assertThat(write(produce, message)).isEqualTo("{\"queue_name\":\"q\"}");
     assertThat(text(with)).isEqualTo("{\"queue_name\":\"q\",\"idempotency_key\":\"k\"}");
@@ -554,7 +554,7 @@ class MessageCodecTest {
   }
 
   private static <M extends Message> String write(MessageCodec<M> codec, M message) {
-    return text(codec.encodeJson(message, false));
+    return text(codec.encodeJson(message, Fields.ORIGINAL));
   }
 
   private static String text(Encoded json) {

@@ -2,6 +2,7 @@ package io.querator.benchmarks.micro;
 
 import com.google.protobuf.ByteString;
 import io.querator.api.codec.Encoded;
+import io.querator.api.codec.Fields;
 import io.querator.api.codec.ListGate;
 import io.querator.api.codec.MessageCodec;
 import io.querator.client.message.QueueProduceItem;
@@ -55,7 +56,7 @@ public class CodecBenchmark {
               .setBytes(ByteString.copyFrom(payload)));
     }
     request = builder.build();
-    json = bytes(CODEC.encodeJson(request, false));
+    json = bytes(CODEC.encodeJson(request, Fields.ORIGINAL));
     protobuf = bytes(CODEC.encodeProtobuf(request));
   }
 
@@ -75,7 +76,7 @@ public class CodecBenchmark {
 
   @Benchmark
   public Object encodeJson() {
-    return CODEC.encodeJson(request, false);
+    return CODEC.encodeJson(request, Fields.ORIGINAL);
   }
 
   @Benchmark

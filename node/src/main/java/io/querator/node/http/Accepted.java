@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingDouble;
 import com.google.protobuf.Message;
 import io.querator.api.ReplyException;
 import io.querator.api.codec.Encoded;
+import io.querator.api.codec.Fields;
 import io.querator.api.codec.ListCodec;
 import io.querator.api.codec.ListWriter;
 import io.querator.api.codec.MessageCodec;
@@ -82,7 +83,14 @@ public record Accepted(BodyFormat format, boolean optionalFields, boolean optedI
     };
   }
 
-  Accepted withAllFields() {
+  Fields jsonFields() {
+    if (optedIn) {
+      return Fields.ALL;
+    }
+    return optionalFields ? Fields.OF_VERSION_0_3 : Fields.ORIGINAL;
+  }
+
+  Accepted withOptionalFields() {
     return new Accepted(format, true, optedIn);
   }
 
@@ -97,14 +105,14 @@ public record Accepted(BodyFormat format, boolean optionalFields, boolean optedI
 
   public <M extends Message> Encoded encode(MessageCodec<M> codec, M message) {
     return switch (format) {
-      case JSON -> codec.encodeJson(message, optionalFields);
+      case JSON -> codec.encodeJson(message, jsonFields());
       case PROTOBUF -> codec.encodeProtobuf(message);
     };
   }
 
   public <E extends Message> ListWriter<E> write(ListCodec<E> codec) {
     return switch (format) {
-      case JSON -> codec.json(optionalFields);
+      case JSON -> codec.json(jsonFields());
       case PROTOBUF -> codec.protobuf();
     };
   }

@@ -9,6 +9,7 @@ import io.querator.api.ReplyException;
 import io.querator.api.codec.Decoded;
 import io.querator.api.codec.ListGate;
 import io.querator.api.codec.MessageCodec;
+import io.querator.client.JobFields;
 import io.querator.client.NewFields;
 import io.querator.client.ReplyCode;
 import java.util.Locale;
@@ -79,7 +80,7 @@ enum BodyFormat {
     }
     return switch (firstRange(header).strip().toLowerCase(Locale.ROOT)) {
       case "", "*/*", "application/*", "application/json" -> JSON;
-      case "application/protobuf", NewFields.CONTENT_TYPE -> PROTOBUF;
+      case "application/protobuf", NewFields.CONTENT_TYPE, JobFields.CONTENT_TYPE -> PROTOBUF;
       default -> null;
     };
   }

@@ -45,7 +45,7 @@ final class CallRoute<Q extends Message, A extends Message> {
           Call.QUEUE_NEXT.path());
 
   /// These calls were added after the published API but reuse its messages. No old client makes
-  /// them, so their responses always have all fields.
+  /// them, so their responses always have all fields of version 0.3.0.
   private static final Set<String> LATER_CALLS =
       Set.of(Call.QUEUE_NEXT.path(), Call.STORAGE_ITEMS_FIND.path(), Call.QUEUE_WAIT.path());
 
@@ -86,7 +86,7 @@ final class CallRoute<Q extends Message, A extends Message> {
 
   /// Makes the call. The body of the answer is empty if it has been streamed.
   Answer answer(Exchange exchange, Accepted wanted) {
-    Accepted accepted = later ? wanted.withAllFields() : wanted;
+    Accepted accepted = later ? wanted.withOptionalFields() : wanted;
     RequestContext context = exchange.context(accepted);
     ListAnswer<Message> list =
         lists == null ? null : new ListAnswer<>(accepted.write(lists), accepted, exchange);
@@ -115,7 +115,7 @@ final class CallRoute<Q extends Message, A extends Message> {
 
   /// Makes a call that another node has sent as a frame. A list is not streamed.
   Answer answer(Frame frame, Accepted wanted, RequestContext context, RequestMemory memory) {
-    Accepted accepted = later ? wanted.withAllFields() : wanted;
+    Accepted accepted = later ? wanted.withOptionalFields() : wanted;
     context.withAccepted(true, accepted.optionalFields(), accepted.optedIn());
     A answer = api.readAndCall(call, () -> read(frame, context, memory), context);
     return Answer.success(accepted.encode(answers, answer), wanted, context.placement());
@@ -123,7 +123,7 @@ final class CallRoute<Q extends Message, A extends Message> {
 
   private Writable encode(A answer, Accepted accepted) {
     return accepted.format() == BodyFormat.JSON && answer.getSerializedSize() > BUFFERED_BYTES_MAX
-        ? answers.streamJson(answer, accepted.optionalFields())
+        ? answers.streamJson(answer, accepted.jsonFields())
         : accepted.encode(answers, answer);
   }
 

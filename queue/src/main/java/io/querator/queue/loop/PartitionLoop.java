@@ -168,6 +168,11 @@ public final class PartitionLoop {
     return publisher.usesBatches();
   }
 
+  /// Whether the partition has stored something that 0.3.0 would misread. Thread-safe.
+  public boolean usesJobFormat() {
+    return publisher.usesJobFormat();
+  }
+
   /// Whether the partition has had kept items, follow-ups or parts. Thread-safe.
   public boolean usesChains() {
     return publisher.usesChains();

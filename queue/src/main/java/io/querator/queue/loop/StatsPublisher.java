@@ -24,6 +24,7 @@ final class StatsPublisher {
   private volatile @Nullable DelayedItems delayed;
   private volatile boolean usesBatches;
   private volatile boolean usesChains;
+  private volatile boolean usesJobFormat;
   private volatile boolean sendsDead;
   private volatile PendingWork pending = PendingWork.NONE;
   private volatile long nextReturn = Long.MAX_VALUE;
@@ -50,6 +51,10 @@ final class StatsPublisher {
 
   OptionalLong freeSince() {
     return freeSince;
+  }
+
+  boolean usesJobFormat() {
+    return usesJobFormat;
   }
 
   boolean usesBatches() {
@@ -87,6 +92,9 @@ final class StatsPublisher {
         && memory != null
         && (memory.transfers.usesBatches() || memory.chains.isInUse())) {
       usesBatches = true;
+    }
+    if (!usesJobFormat && memory != null && memory.usesJobFormat()) {
+      usesJobFormat = true;
     }
     if (!usesChains && memory != null && memory.chains.isInUse()) {
       usesChains = true;

@@ -20,6 +20,7 @@ import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.ReleaseRecord;
 import io.querator.storage.state.SqsNames;
+import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -66,6 +67,9 @@ public final class MemoryLoader {
     List<StoredLease> stored = rows(() -> store.leases(opened));
     OptionalLong seal = Seal.among(stored);
     if (seal.isEmpty()) {
+      if (opened.mayHaveState() && !store.state(opened, StateKind.JOB_FORMAT, "", 1).isEmpty()) {
+        memory.markJobFormat();
+      }
       List<StoredLease> leases = new ArrayList<>(stored);
       leases.removeIf(memory.layout::load);
       leases.removeIf(memory.limit.versionRecord::load);

@@ -48,6 +48,7 @@ public final class PartitionMemory {
   public final ChainMemory chains;
   public final HeadCaches heads;
   public final LeaseMemory leaseMemory;
+  private boolean usesJobFormat;
   public final TransferState transfers = new TransferState();
 
   public final LocalLimit limit = new LocalLimit();
@@ -387,6 +388,15 @@ public final class PartitionMemory {
 
   public List<ItemHead> withoutCleared(List<ItemHead> rows) {
     return rows.stream().filter(head -> !isCleared(head)).toList();
+  }
+
+  /// Whether the partition has a [io.querator.storage.state.JobFormatMark].
+  public boolean usesJobFormat() {
+    return usesJobFormat;
+  }
+
+  public void markJobFormat() {
+    usesJobFormat = true;
   }
 
   /// Releases the memory and lease budgets. This object must not be used afterwards.

@@ -26,6 +26,7 @@ import io.querator.storage.item.Move;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.ImportRecord;
+import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import java.util.ArrayList;
@@ -100,6 +101,14 @@ public final class ItemMoves {
     this.totals = totals;
     this.now = now;
     chain = new ChainTurn(store, this);
+  }
+
+  /// Locks version 0.3.0 out, because this turn stores something that it would misread.
+  public void useJobFormat() {
+    if (!memory.usesJobFormat()) {
+      memory.markJobFormat();
+      changes.putState(new JobFormatMark().encode());
+    }
   }
 
   public TurnRows rows() {

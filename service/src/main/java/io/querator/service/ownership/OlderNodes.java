@@ -5,6 +5,7 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.Release;
 import io.querator.cluster.member.ClusterMember;
+import io.querator.queue.Partition;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A 0.1.0 node has no flow control, so it would neither lease items from subqueues nor enforce
 /// limits. A 0.2.0 node has no transfer batches, so it can neither accept a batch nor open a
-/// partition that has sent or received one, or that keeps items.
+/// partition that has sent or received one, or that keeps items. A 0.3.0 node cannot open a
+/// partition that has stored a cancellation, an alias or a checkpoint.
 ///
 /// This rule cannot be part of the ownership table, because seed nodes of older versions must
 /// compute the same table. Each process is drained only once, so that an operator can undrain it in
@@ -68,6 +70,8 @@ public final class OlderNodes {
     drainOlderThan(Release.V0_3, OlderNodes::usesBatches, "transfer batches");
     drainOlderThan(
         Release.V0_3, queue -> queue.record().definition().push() != null, "push delivery");
+    drainOlderThan(
+        Release.V0_4, queue -> anyOpen(queue, Partition::usesJobFormat), "the stored jobs");
   }
 
   private void drainOlderThan(Release release, Predicate<ServedQueue> uses, String feature) {
@@ -92,11 +96,14 @@ public final class OlderNodes {
   }
 
   /// Checks only the partitions that are open on this node, because every node runs this check.
+  private static boolean anyOpen(ServedQueue queue, Predicate<Partition> uses) {
+    return queue.partitions().stream()
+        .map(PartitionSlot::partitionNow)
+        .anyMatch(partition -> partition != null && uses.test(partition));
+  }
+
   private static boolean usesBatches(ServedQueue queue) {
-    return queue.settings().keeping().keeps()
-        || queue.partitions().stream()
-            .map(PartitionSlot::partitionNow)
-            .anyMatch(partition -> partition != null && partition.usesBatches());
+    return queue.settings().keeping().keeps() || anyOpen(queue, Partition::usesBatches);
   }
 
   private static boolean usesFlow(ServedQueue queue) {

@@ -65,7 +65,7 @@ final class Commit {
       try {
         if (holding.cleanUp().hasRoom()) {
           if (!batch.state().isEmpty()) {
-            holding.allowState();
+            holding.allowState(batch.state());
           }
           return TurnDocuments.of(batch, holding);
         }

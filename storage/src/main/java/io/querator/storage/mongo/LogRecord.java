@@ -64,8 +64,11 @@ sealed interface LogRecord {
     /// The format of a partition once a turn has changed its state records.
     static final int STATE_FORMAT = 3;
 
+    /// The format of a partition that has a [io.querator.storage.state.JobFormatMark].
+    static final int JOB_FORMAT = 4;
+
     /// The highest format that this version can read.
-    static final int FORMAT = STATE_FORMAT;
+    static final int FORMAT = JOB_FORMAT;
 
     /// Returns a format that versions without support for a base refuse to open, if there is a
     /// base. They would delete the copied data as uncommitted.

@@ -5,6 +5,7 @@ import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.LowWater;
+import io.querator.storage.state.StateChanges;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
@@ -103,11 +104,12 @@ final class OpenEpoch {
   /// Raises the format before the partition's first change of state, so that older versions refuse
   /// to open the partition. This needs no fence. A new owner reads the opening after it has seen
   /// the last turn, so it finds the raised format if that turn or an earlier one changed state.
-  void allowState() {
-    if (!hasState()) {
-      new PartitionLog(documents).raiseFormat(opening.number(), LogRecord.Open.STATE_FORMAT);
+  void allowState(StateChanges changes) {
+    int needed = changes.marksJobFormat() ? LogRecord.Open.JOB_FORMAT : LogRecord.Open.STATE_FORMAT;
+    if (format() < needed) {
+      new PartitionLog(documents).raiseFormat(opening.number(), needed);
       synchronized (this) {
-        format = LogRecord.Open.STATE_FORMAT;
+        format = needed;
       }
     }
   }

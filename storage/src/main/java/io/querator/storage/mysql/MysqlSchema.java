@@ -34,6 +34,9 @@ final class MysqlSchema {
   /// The first version that has the `state` table. Older programs can run until it is first used.
   static final int WITH_STATE = 3;
 
+  /// The first version that knows cancellations, aliases and checkpoints. It changes no table.
+  static final int WITH_JOBS = 4;
+
   private static final int LOCK_SECONDS = 60;
   private static final int LOCK_NAME_MAX = 64;
 
@@ -50,7 +53,8 @@ final class MysqlSchema {
     return List.of(
         new Step(1, 1, List.of(fence(), lease(), key(), due(), lowWater(), queue(mariadb))),
         new Step(WITH_ACCESS, 1, List.of(access(mariadb), accessUse(mariadb))),
-        new Step(WITH_STATE, 1, List.of(state())));
+        new Step(WITH_STATE, 1, List.of(state())),
+        new Step(WITH_JOBS, 1, List.of()));
   }
 
   private String fence() {

@@ -315,7 +315,7 @@ final class TurnText {
     }
     addStateEntries(changes.puts());
     chunks(changes.deletes()).forEach(this::addStateDeletes);
-    addLockOut();
+    addLockOut(changes);
   }
 
   private void addStateEntries(List<StateEntry> entries) {
@@ -347,17 +347,17 @@ final class TurnText {
 
   /// Raises the partition's format and the schema's oldest reader. That happens in the turn's
   /// transaction, so no backup or replica has state without the lock-out.
-  private void addLockOut() {
+  private void addLockOut(StateChanges changes) {
+    boolean jobs = changes.marksJobFormat();
+    int format = jobs ? Fence.JOB_FORMAT : Fence.STATE_FORMAT;
+    int oldestReader = jobs ? MysqlSchema.WITH_JOBS : MysqlSchema.WITH_STATE;
     statement("UPDATE ");
-    text.add(tables.fence()).add(" SET format = ").add(Fence.STATE_FORMAT);
-    text.add(" WHERE partition_key = ")
-        .add(partition)
-        .add(" AND format < ")
-        .add(Fence.STATE_FORMAT);
+    text.add(tables.fence()).add(" SET format = ").add(format);
+    text.add(" WHERE partition_key = ").add(partition).add(" AND format < ").add(format);
     end();
     statement("UPDATE ");
-    text.add(tables.schemaVersion()).add(" SET oldest_reader = ").add(MysqlSchema.WITH_STATE);
-    text.add(" WHERE oldest_reader < ").add(MysqlSchema.WITH_STATE);
+    text.add(tables.schemaVersion()).add(" SET oldest_reader = ").add(oldestReader);
+    text.add(" WHERE oldest_reader < ").add(oldestReader);
     end();
   }
 

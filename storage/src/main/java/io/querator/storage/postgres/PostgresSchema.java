@@ -27,6 +27,9 @@ final class PostgresSchema {
   /// The first version that has the `state` table. Older programs can run until it is first used.
   static final int WITH_STATE = 4;
 
+  /// The first version that knows cancellations, aliases and checkpoints. It changes no table.
+  static final int WITH_JOBS = 5;
+
   private static final List<Step> STEPS =
       List.of(
           new Step(
@@ -161,7 +164,8 @@ final class PostgresSchema {
               ) WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.05, autovacuum_vacuum_threshold = 1000);
               COMMENT ON TABLE ${s}.state IS
                 'State records of partitions; the kind defines the format of key and value';
-              """));
+              """),
+          new Step(WITH_JOBS, 1, "SELECT 1"));
 
   private static final int CURRENT = STEPS.getLast().version();
 

@@ -24,7 +24,7 @@ import java.util.Collections;
 /// `f` also finds no row on a server other than the one that raised the epoch. The statement checks
 /// this itself, because behind a pooler a connection can outlive a failover.
 ///
-/// Unneeded CTEs are omitted in groups, so a table has at most 128 distinct statements, and only a
+/// Unneeded CTEs are omitted in groups, so a table has at most 192 distinct statements, and only a
 /// few in practice.
 final class TurnStatement {
   /// The groups of CTEs that are included or omitted together.
@@ -208,6 +208,7 @@ final class TurnStatement {
   /// The partition's first change of state also raises its format and the schema's oldest reader.
   /// That happens in the same statement, so no backup or standby has state without the lock-out.
   private void appendState(StringBuilder sql) {
+    boolean jobs = batch.state().marksJobFormat();
     sql.append(
         """
         , s AS (INSERT INTO %1$s (partition, kind, key, value) SELECT ?, unnest(?), unnest(?), unnest(?) FROM f
@@ -222,8 +223,8 @@ final class TurnStatement {
                 tables.state(),
                 tables.fence(),
                 tables.schemaVersion(),
-                Fence.STATE_FORMAT,
-                PostgresSchema.WITH_STATE));
+                jobs ? Fence.JOB_FORMAT : Fence.STATE_FORMAT,
+                jobs ? PostgresSchema.WITH_JOBS : PostgresSchema.WITH_STATE));
   }
 
   void bind(Parameters parameters) throws SQLException {

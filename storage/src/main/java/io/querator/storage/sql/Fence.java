@@ -17,8 +17,11 @@ public record Fence(
   /// The format of a partition once a turn has changed its `state` table.
   public static final int STATE_FORMAT = 2;
 
+  /// The format of a partition that has a [io.querator.storage.state.JobFormatMark].
+  public static final int JOB_FORMAT = 3;
+
   /// The highest format that this version can open.
-  public static final int FORMAT = STATE_FORMAT;
+  public static final int FORMAT = JOB_FORMAT;
 
   /// Whether `claim` holds the partition, or may take it over, with this version of the program.
   boolean mayBeHeldBy(Claim claim) {

@@ -34,6 +34,11 @@ public record StateChanges(List<StateEntry> puts, List<StateKey> deletes) {
     return puts.isEmpty() && deletes.isEmpty();
   }
 
+  /// Whether these changes write the [JobFormatMark].
+  public boolean marksJobFormat() {
+    return puts.stream().anyMatch(entry -> entry.key().equals(JobFormatMark.KEY));
+  }
+
   /// The keys that are put or deleted.
   public Set<StateKey> keys() {
     return isEmpty() ? Set.of() : keys(puts, deletes);

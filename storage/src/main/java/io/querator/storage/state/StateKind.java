@@ -19,7 +19,10 @@ public enum StateKind implements StoredKind {
   CHAIN_SUMMARY(5),
 
   /// How far one subscription has copied this partition's kept items.
-  SUBSCRIPTION_CURSOR(6);
+  SUBSCRIPTION_CURSOR(6),
+
+  /// See [JobFormatMark].
+  JOB_FORMAT(7);
 
   private final int number;
 

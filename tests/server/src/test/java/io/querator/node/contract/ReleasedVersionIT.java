@@ -277,7 +277,7 @@ final class ReleasedVersionIT {
       assertThat(node.awaitEnd()).isNotZero();
       assertThat(node.output())
           .contains(
-              "schema querator has version 4, which needs at least version 4 of this program; it has 3");
+              "schema querator has version 5, which needs at least version 4 of this program; it has 3");
     }
   }
 
