@@ -47,7 +47,16 @@ record SplitHandler(
     List<FollowUp> parts = followUps.parts(queue, request.getPartsList(), context);
     checkGroups(ids, id, request.getPartsList());
     Command.Split command =
-        new Command.Split(id, new SplitRequest(parts, request.getMemo(), Micros.of(timeout)));
+        new Command.Split(
+            id,
+            new SplitRequest(
+                parts,
+                request.getMemo(),
+                Micros.of(timeout),
+                request.getRequireSuccess(),
+                request.getGather(),
+                List.of(),
+                false));
     if (!Refusals.value(slot.index(), queue.complete(slot, command, deadline))) {
       throw refusedIds.explain(ids, List.of(id));
     }

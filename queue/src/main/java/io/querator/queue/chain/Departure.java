@@ -42,6 +42,6 @@ final class Departure {
 
   /// Whether the item's join, if it has one, is no longer needed.
   boolean leavesJoin() {
-    return ending != null || split != null;
+    return ending != null || (split != null && !split.isWait());
   }
 }

@@ -116,6 +116,9 @@ final class DepartureEffects {
   }
 
   private ItemChain split(String origin, ItemChain chain, long position, SplitRequest request) {
+    if (request.isWait()) {
+      return chain.with(new ItemChain.Wait(position, request.until()));
+    }
     List<FollowUp> parts = request.parts();
     if (!parts.isEmpty()) {
       joins.put(
@@ -123,10 +126,30 @@ final class DepartureEffects {
           new JoinRecord(++memory.chains.lastJoin, parts.size(), 0, 0));
     }
     for (int i = 0; i < parts.size(); i++) {
-      send(parts.get(i), origin, new ItemChain.Part(memory.key().bits(), position, i));
+      send(
+          parts.get(i),
+          origin,
+          new ItemChain.Part(memory.key().bits(), position, i, request.requireSuccess()));
     }
-    int step = chain.split() == null ? 1 : chain.split().step() + 1;
-    return chain.with(new ItemChain.Split(step, request.memo(), position, parts.size(), 0, 0));
+    int step = chain.step() + 1;
+    List<String> earlier = chain.split() == null ? List.of() : chain.split().queues();
+    List<String> queues =
+        Stream.concat(earlier.stream(), parts.stream().map(part -> part.target().queue()))
+            .distinct()
+            .toList();
+    return chain
+        .with(
+            new ItemChain.Split(
+                step,
+                request.memo(),
+                position,
+                parts.size(),
+                0,
+                0,
+                queues,
+                request.requireSuccess(),
+                request.gather()))
+        .plus(new ItemChain.Event(ItemChain.Event.SPLIT, moves.now, step, "", parts.size()));
   }
 
   private void send(FollowUp item, String origin, ItemChain.@Nullable Part part) {

@@ -5,10 +5,31 @@ import java.util.List;
 /// How a worker splits an item.
 ///
 /// @param timeoutMicros how long the item waits for its parts, or 0 for the queue's expire timeout
-
-public record SplitRequest(List<FollowUp> parts, String memo, long timeoutMicros) {
+/// @param requireSuccess whether the item keeps waiting for a part that is dead-lettered
+/// @param gather the name of the checkpoint for the combined results, or empty
+/// @param until the signals for which the item waits, in place of parts
+/// @param sleep whether the item waits only for the timeout
+public record SplitRequest(
+    List<FollowUp> parts,
+    String memo,
+    long timeoutMicros,
+    boolean requireSuccess,
+    String gather,
+    List<String> until,
+    boolean sleep) {
   public SplitRequest {
     parts = List.copyOf(parts);
+    until = List.copyOf(until);
+  }
+
+  /// Creates a split whose parts may fail.
+  public SplitRequest(List<FollowUp> parts, String memo, long timeoutMicros) {
+    this(parts, memo, timeoutMicros, false, "", List.of(), false);
+  }
+
+  /// Whether this is a wait, which leaves the item's step, memo and last join unchanged.
+  public boolean isWait() {
+    return sleep || !until.isEmpty();
   }
 
   public long bytes() {

@@ -20,20 +20,29 @@ import org.jspecify.annotations.Nullable;
 /// @param failures the last failed attempts, oldest first
 /// @param ending null unless this is a kept item
 /// @param send null unless the row is on its way to another partition
+/// @param events the last splits, deaths and redrives, oldest first
+/// @param lastWait the item's last wait for signals or for a time, or null. See [#waitAt]
+/// @param hadCheckpoints whether a dead letter had checkpoints in the queue in which it died
 public record ItemChain(
     @Nullable Parent parent,
     @Nullable Part part,
     @Nullable Split split,
     List<Failure> failures,
     @Nullable Ending ending,
-    @Nullable Send send) {
-  public static final ItemChain NONE = new ItemChain(null, null, null, List.of(), null, null);
+    @Nullable Send send,
+    List<Event> events,
+    @Nullable Wait lastWait,
+    boolean hadCheckpoints) {
+  public static final ItemChain NONE =
+      new ItemChain(null, null, null, List.of(), null, null, List.of(), null, false);
 
   private static final String FIELD = "chain";
   private static final int FAILURES_MAX = 10;
+  private static final int EVENTS_MAX = 20;
 
   public ItemChain {
     failures = List.copyOf(failures);
+    events = List.copyOf(events);
   }
 
   /// The item whose completion, split or subscription has created this item.
@@ -44,17 +53,59 @@ public record ItemChain(
   /// @param partition the key of the parent's partition
   /// @param join the position at which the parent waits for its parts
   /// @param number the index among the parts, from 0
-  public record Part(long partition, long join, int number) {}
+  /// @param required whether the join keeps waiting for the part while it is a dead letter
+  public record Part(long partition, long join, int number, boolean required) {}
 
   /// @param step how often the item has split
   /// @param join the position at which the item waits, or has waited, for these parts
   /// @param completed like `failed`, this is stored only when the item ends. Until then, the counts
   ///   are in a [io.querator.storage.state.JoinRecord]
+  /// @param queues the queues to which this split and all earlier ones have sent parts. Version
+  ///   0.3.0 did not store them
+  /// @param requireSuccess whether the parts are [Part#required]
+  /// @param gather the name of the checkpoint for the combined results, or empty
   @JsonInclude(JsonInclude.Include.ALWAYS)
-  public record Split(int step, String memo, long join, int total, int completed, int failed) {
-    public Split withCounts(int nowCompleted, int nowFailed) {
-      return new Split(step, memo, join, total, nowCompleted, nowFailed);
+  public record Split(
+      int step,
+      String memo,
+      long join,
+      int total,
+      int completed,
+      int failed,
+      List<String> queues,
+      boolean requireSuccess,
+      String gather) {
+    public Split {
+      queues = List.copyOf(queues);
     }
+
+    public Split withCounts(int nowCompleted, int nowFailed) {
+      return new Split(
+          step, memo, join, total, nowCompleted, nowFailed, queues, requireSuccess, gather);
+    }
+  }
+
+  /// A wait for signals, or a sleep.
+  ///
+  /// @param position the position at which the item waits. The record is stale after a move
+  /// @param signals the names of the signals, or empty for a sleep
+  @JsonInclude(JsonInclude.Include.ALWAYS)
+  public record Wait(long position, List<String> signals) {
+    public Wait {
+      signals = List.copyOf(signals);
+    }
+  }
+
+  /// An entry in an item's history.
+  ///
+  /// @param step the item's step afterwards
+  /// @param reason why the item died, or empty
+  /// @param parts the number of parts of a split, or 0
+  public record Event(String kind, long at, int step, String reason, int parts) {
+    public static final String SPLIT = "split";
+    public static final String DIED = "died";
+    public static final String REDRIVEN = "redriven";
+    public static final String RESUMED = "resumed";
   }
 
   public record Failure(int attempt, long at, String error) {}
@@ -105,33 +156,65 @@ public record ItemChain(
 
   /// Returns the chain of a row that is sent to another partition.
   public static ItemChain sent(@Nullable Parent parent, @Nullable Part part, Send send) {
-    return new ItemChain(parent, part, null, List.of(), null, send);
+    return new ItemChain(parent, part, null, List.of(), null, send, List.of(), null, false);
   }
 
   /// Returns the chain of a sent item in its target queue.
   public ItemChain arrived() {
-    return new ItemChain(parent, part, null, List.of(), null, null);
+    return new ItemChain(parent, part, null, List.of(), null, null, List.of(), null, false);
   }
 
   /// Returns the chain of a redriven item. It is no longer a part, and starts again at step 0.
   public ItemChain revived() {
-    return new ItemChain(parent, null, null, failures, null, null);
+    return new ItemChain(parent, null, null, failures, null, null, events, null, false);
   }
 
   public ItemChain with(Split given) {
-    return new ItemChain(parent, part, given, failures, ending, send);
+    return new ItemChain(
+        parent, part, given, failures, ending, send, events, lastWait, hadCheckpoints);
   }
 
   public ItemChain with(Ending given) {
-    return new ItemChain(parent, part, split, failures, given, send);
+    return new ItemChain(
+        parent, part, split, failures, given, send, events, lastWait, hadCheckpoints);
+  }
+
+  public ItemChain with(Wait given) {
+    return new ItemChain(
+        parent, part, split, failures, ending, send, events, given, hadCheckpoints);
+  }
+
+  /// Returns a copy in which [#hadCheckpoints] is true.
+  public ItemChain withCheckpoints() {
+    return new ItemChain(parent, part, split, failures, ending, send, events, lastWait, true);
   }
 
   public ItemChain plus(Failure failure) {
-    List<Failure> last =
-        Stream.concat(failures.stream(), Stream.of(failure))
-            .skip(Math.max(0, failures.size() + 1 - FAILURES_MAX))
-            .toList();
-    return new ItemChain(parent, part, split, last, ending, send);
+    List<Failure> last = append(failures, failure, FAILURES_MAX);
+    return new ItemChain(parent, part, split, last, ending, send, events, lastWait, hadCheckpoints);
+  }
+
+  public ItemChain plus(Event event) {
+    List<Event> last = append(events, event, EVENTS_MAX);
+    return new ItemChain(
+        parent, part, split, failures, ending, send, last, lastWait, hadCheckpoints);
+  }
+
+  private static <T> List<T> append(List<T> list, T last, int max) {
+    return Stream.concat(list.stream(), Stream.of(last))
+        .skip(Math.max(0, list.size() + 1 - max))
+        .toList();
+  }
+
+  /// Returns how often the item has split.
+  public int step() {
+    return split == null ? 0 : split.step();
+  }
+
+  /// Returns the wait that the item began at `position`, or null. An item of a group does not move
+  /// when its wait ends, so the caller must also check that such an item is still delayed.
+  public @Nullable Wait waitAt(long position) {
+    return lastWait != null && lastWait.position() == position ? lastWait : null;
   }
 
   /// Whether an encoded [ItemExtra] may have a [#split]. This is much cheaper than decoding it.

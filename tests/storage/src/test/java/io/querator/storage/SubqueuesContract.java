@@ -232,11 +232,15 @@ abstract class SubqueuesContract extends ContractPart {
     Opened opened = opened();
     ItemChain.Failure failure = new ItemChain.Failure(1, NOW, "a \"quoted\" error");
     ItemChain first =
-        ItemChain.NONE.plus(failure).with(new ItemChain.Split(1, "memo", at(opened, 2), 3, 2, 1));
+        ItemChain.NONE
+            .plus(failure)
+            .with(
+                new ItemChain.Split(
+                    1, "memo", at(opened, 2), 3, 2, 1, List.of("parts"), true, "film"));
     ItemChain last =
         first
             .plus(failure)
-            .with(new ItemChain.Split(2, "", Long.MIN_VALUE + 1, 0, 0, 0))
+            .with(new ItemChain.Split(2, "", Long.MIN_VALUE + 1, 0, 0, 0, List.of(), false, ""))
             .with(ItemChain.Ending.completed("é\n😀"));
     long kept = ChainRows.kept(Long.MAX_VALUE);
     committed(batch(opened).items(scheduled(opened, 1, Subqueue.MIN)));
