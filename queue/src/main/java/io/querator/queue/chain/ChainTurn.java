@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Adds kept items, follow-ups and joins to a turn. Owned by the partition loop; lives for one
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// In a partition that has never used these features, nothing is recorded or read.
 public final class ChainTurn {
   private static final int EXTRAS_MAX = 1_000;
+  private static final int KEPT_EXTRAS_MAX = 250;
 
   /// A turn that reads no more than this does not wait for memory behind large items.
   private static final long UNRESERVED_BYTES_MAX = 256 << 10;
@@ -51,6 +53,7 @@ public final class ChainTurn {
   private final Map<Long, Departure> departures = new LinkedHashMap<>();
 
   private final List<PartReport> reports = new ArrayList<>();
+  private final List<ItemHead> deletedKept = new ArrayList<>();
   private @Nullable Joins joins;
 
   public ChainTurn(PartitionStore store, ItemMoves moves) {
@@ -184,8 +187,12 @@ public final class ChainTurn {
     }
   }
 
+  /// Deletes a kept row, and with it the job's [Attachments].
   public void deleteKept(ItemHead head) {
     new ChainWriter(moves).removeKept(head);
+    if (Attachments.mayExist(memory)) {
+      deletedKept.add(head);
+    }
   }
 
   /// Copies items for subscriptions and deletes old rows, if that is due. Must be called before the
@@ -240,9 +247,32 @@ public final class ChainTurn {
     extras(unread)
         .forEach((position, extra) -> requireNonNull(departures.get(position)).extra = extra);
     new DepartureEffects(moves, reader(), joins()).write(departures.values());
+    if (Attachments.mayExist(memory)) {
+      releaseAttachments();
+    }
     departures.clear();
     joins().write(moves.changes);
     chains.writeSummary(moves.changes);
+  }
+
+  private void releaseAttachments() {
+    Attachments attachments = new Attachments(moves, joins());
+    attachments.release(
+        departures.values().stream()
+            .filter(one -> one.isLastRow(moves.settings))
+            .map(one -> new Attachments.LastRow(one.origin(memory.key()), one.head, one.extra()))
+            .toList());
+    for (List<ItemHead> page :
+        deletedKept.stream().gather(Gatherers.windowFixed(KEPT_EXTRAS_MAX)).toList()) {
+      Map<Long, ItemExtra> extras = extras(page.stream().map(ItemHead::position).toList());
+      List<Attachments.LastRow> rows = new ArrayList<>();
+      for (ItemHead head : page) {
+        ItemExtra extra = requireNonNull(extras.get(head.position()));
+        rows.add(new Attachments.LastRow(extra.origin(), head, extra));
+      }
+      attachments.release(rows);
+    }
+    deletedKept.clear();
   }
 
   /// Returns items that are being leased, with the counts of their parts. May block.

@@ -2,6 +2,10 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.ItemId;
+import io.querator.queue.QueueSettings;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -43,5 +47,19 @@ final class Departure {
   /// Whether the item's join, if it has one, is no longer needed.
   boolean leavesJoin() {
     return ending != null || (split != null && !split.isWait());
+  }
+
+  /// Returns the item's first id.
+  String origin(PartitionKey partition) {
+    return extra().origin().isEmpty() ? ItemId.of(partition, head).toString() : extra().origin();
+  }
+
+  /// Whether the job ends here and leaves no kept row.
+  boolean isLastRow(QueueSettings settings) {
+    boolean isKept =
+        move != null
+            && (ChainRows.isKept(move.dueAt())
+                || (move.dueAt() == ItemHead.NEVER && settings.keeping().keeps()));
+    return ending != null && !isKept;
   }
 }

@@ -59,7 +59,7 @@ final class KeptSweep {
       long passed = chains.subscriptions.skipUpTo(last, moves, reader);
       old.stream()
           .filter(row -> row.isKept() && Position.number(row.position()) <= passed)
-          .forEach(new ChainWriter(moves)::removeKept);
+          .forEach(moves.chain::deleteKept);
       chains.keptFrom = Math.max(chains.keptFrom, passed + 1);
       more |= passed < last;
     }

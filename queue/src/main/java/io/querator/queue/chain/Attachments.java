@@ -1,0 +1,29 @@
+package io.querator.queue.chain;
+
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import java.util.List;
+
+/// Releases the records that are attached to a job, in the commit in which its last row leaves the
+/// partition. That row is either its kept record, or an item that ends without one. Owned by the
+/// partition loop; lives for one turn.
+record Attachments(ItemMoves moves, Joins joins) {
+  /// The last row of a job, as it was stored.
+  record LastRow(String origin, ItemHead head, ItemExtra extra) {}
+
+  /// Whether a job of this partition may have attachments. If not, kept rows are deleted unread.
+  static boolean mayExist(PartitionMemory memory) {
+    return memory.usesJobFormat();
+  }
+
+  /// May block.
+  void release(List<LastRow> rows) {
+    // The alias
+
+    // The results of parts
+
+    // The checkpoints
+  }
+}
