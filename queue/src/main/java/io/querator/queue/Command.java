@@ -15,6 +15,7 @@ import io.querator.queue.inspect.ItemLocation;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.inspect.Lineup;
 import io.querator.queue.memory.LowWaterMarks;
+import io.querator.queue.suspend.BlockedJoins;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.waiting.LeaseAnswer;
@@ -27,6 +28,7 @@ import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.BatchId;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.PartReport;
 import io.querator.storage.state.SubscriptionCursor;
 import io.querator.storage.state.TransferSender;
 import java.util.List;
@@ -196,6 +198,24 @@ public sealed interface Command<R> {
 
   /// Starts to watch the row at `position`; see [ItemWatches#watch].
   record Watch(long position) implements Command<CompletableFuture<Boolean>> {}
+
+  /// Returns the positions of the items with a group that wait for their parts.
+  record JoinsInGroups() implements Command<List<Long>> {}
+
+  /// Replaces the blocked joins in the partition's statistics.
+  record ReportBlocked(BlockedJoins blocked) implements Command<Boolean> {}
+
+  /// Fails parts that cannot report for themselves. Parts that have already ended are ignored.
+  record FailParts(List<PartReport> reports) implements Command<Boolean> {
+    public FailParts {
+      reports = List.copyOf(reports);
+    }
+
+    @Override
+    public int items() {
+      return reports.size();
+    }
+  }
 
   /// Returns the cursors of the queue's subscriptions in this partition.
   record Cursors() implements Command<List<SubscriptionCursor>> {}

@@ -307,7 +307,7 @@ final class LargeItemsTest {
       long join =
           loop.storedRows().stream().filter(ItemHead::isScheduled).toList().getLast().position();
       PartReport report =
-          new PartReport(id.toString(), join, 0, "", ItemChain.Ending.completed(""), "");
+          new PartReport(id.toString(), join, 0, "", ItemChain.Ending.completed(""), "", "", 0);
       reports.add(
           new Transfer(Transfer.Reason.REPORT, target, new TransferItem("", report.encode())));
     }

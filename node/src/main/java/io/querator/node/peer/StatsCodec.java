@@ -6,6 +6,7 @@ import io.querator.queue.PendingWork;
 import io.querator.queue.RetryCounts;
 import io.querator.queue.chain.ChainStats;
 import io.querator.queue.inspect.LeaseHolder;
+import io.querator.queue.suspend.SuspendedStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
@@ -53,6 +54,9 @@ final class StatsCodec {
     }
     if (stats.headSince() != PartitionReport.NEVER) {
       message.setOldest(Math.max(0, now - stats.headSince()));
+    }
+    if (!stats.chains().suspended().equals(SuspendedStats.NONE)) {
+      message.setSuspended(JoinCodec.message(stats.chains().suspended()));
     }
     PartitionReport.Flow flow = stats.flow();
     if (flow != null) {
@@ -150,7 +154,8 @@ final class StatsCodec {
             message.getWaitsFor(),
             0,
             message.getMissed(),
-            message.getBehind()),
+            message.getBehind(),
+            JoinCodec.stats(message.getSuspended())),
         pending(message, now));
   }
 

@@ -4,6 +4,7 @@ import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.suspend.SuspendedItems;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.OpenResult.Opened;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// items or joins. Owned by the partition loop.
 
 public final class ChainMemory {
+  public final SuspendedItems suspended;
   public final ItemWatches watches = new ItemWatches();
   public final ClearProgress cleared = new ClearProgress();
 
@@ -42,6 +44,7 @@ public final class ChainMemory {
 
   public ChainMemory(PartitionMemory memory) {
     this.memory = memory;
+    suspended = new SuspendedItems(memory);
   }
 
   /// Reads the stored state. Blocks.
@@ -67,6 +70,9 @@ public final class ChainMemory {
         memory.lanes.load(store, opened);
       }
       subscriptions.load(store, opened);
+      if (lastJoin > 0 || memory.usesJobFormat()) {
+        suspended.load(store);
+      }
     }
   }
 
@@ -119,6 +125,7 @@ public final class ChainMemory {
       return Long.MIN_VALUE;
     }
     long next = joinSweep.nextStep(this);
+    next = Math.min(next, suspended.nextStep());
     if (isOutdated(settings)) {
       return next;
     }
@@ -142,6 +149,12 @@ public final class ChainMemory {
     }
     long behind = subscriptions.behindMicros(memory.turnBegan() + memory.clockOffset);
     return new ChainStats(
-        kept, outgoing, memory.lanes.waitsFor(), totals.copied, totals.missed, behind);
+        kept,
+        outgoing,
+        memory.lanes.waitsFor(),
+        totals.copied,
+        totals.missed,
+        behind,
+        suspended.stats());
   }
 }

@@ -1,5 +1,7 @@
 package io.querator.queue.chain;
 
+import io.querator.queue.suspend.SuspendedStats;
+
 /// The statistics of a partition's kept and outgoing rows, or their sum for several partitions.
 ///
 /// @param outgoing the follow-ups, parts, copies and reports that have not been delivered yet
@@ -8,8 +10,14 @@ package io.querator.queue.chain;
 /// @param missed likewise, the items that were deleted before a subscription could copy them
 /// @param behindMicros how far the slowest subscription is behind
 public record ChainStats(
-    long kept, long outgoing, String waitsFor, long copied, long missed, long behindMicros) {
-  public static final ChainStats NONE = new ChainStats(0, 0, "", 0, 0, 0);
+    long kept,
+    long outgoing,
+    String waitsFor,
+    long copied,
+    long missed,
+    long behindMicros,
+    SuspendedStats suspended) {
+  public static final ChainStats NONE = new ChainStats(0, 0, "", 0, 0, 0, SuspendedStats.NONE);
 
   public ChainStats plus(ChainStats other) {
     return other.equals(NONE)
@@ -20,7 +28,8 @@ public record ChainStats(
             waitsFor.isEmpty() ? other.waitsFor : waitsFor,
             copied + other.copied,
             missed + other.missed,
-            Math.max(behindMicros, other.behindMicros));
+            Math.max(behindMicros, other.behindMicros),
+            suspended.plus(other.suspended));
   }
 
   /// Returns the number of rows, which count towards quotas and keep a queue from being empty.

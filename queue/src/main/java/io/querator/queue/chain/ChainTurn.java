@@ -162,8 +162,7 @@ public final class ChainTurn {
       moves.deadLetterOutgoing(row, send.queue(), reason);
       writer.left(row);
       if (chain.part() != null) {
-        writer.report(
-            chain.parent(), chain.part(), "", ItemChain.Ending.failed(ItemMoves.text(reason)), "");
+        writer.report(chain, "", ItemChain.Ending.failed(ItemMoves.text(reason)), "");
       }
     }
   }
@@ -201,6 +200,7 @@ public final class ChainTurn {
     if (!chains.isInUse()) {
       return;
     }
+    chains.suspended.step(store, moves.now);
     if (!chains.isOutdated(moves.settings)) {
       chains.definedAt = moves.settings.scope().version();
       chains.subscriptions.step(moves, reader(), targets);

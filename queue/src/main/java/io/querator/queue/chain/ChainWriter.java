@@ -1,5 +1,7 @@
 package io.querator.queue.chain;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.Micros;
@@ -30,14 +32,14 @@ record ChainWriter(ItemMoves moves) {
   /// Reports the end of a part to its parent.
   ///
   /// @param origin the first id of the part, or empty if it never reached its queue
-  void report(
-      ItemChain.Parent parent,
-      ItemChain.Part part,
-      String origin,
-      ItemChain.Ending ending,
-      String error) {
+  void report(ItemChain chain, String origin, ItemChain.Ending ending, String error) {
+    ItemChain.Parent parent = requireNonNull(chain.parent(), "parent");
+    ItemChain.Part part = requireNonNull(chain.part(), "part");
+    String queue = chain.send() == null ? moves.settings.queue() : chain.send().queue();
+    int parts = chain.split() == null ? 0 : chain.split().total();
     PartReport report =
-        new PartReport(parent.origin(), part.join(), part.number(), origin, ending, error);
+        new PartReport(
+            parent.origin(), part.join(), part.number(), origin, ending, error, queue, parts);
     ItemChain.Send send = new ItemChain.Send(parent.queue(), part.partition(), 0, 0, null, false);
     ItemExtra extra = ItemExtra.NONE.with(ItemChain.sent(null, null, send));
     addToLane(

@@ -13,6 +13,7 @@ import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
+import io.querator.storage.item.PartTargets;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.FinishedJoinRecord;
 import io.querator.storage.state.JoinRecord;
@@ -63,6 +64,7 @@ final class DepartureEffects {
 
   private void write(Departure departure) {
     ItemExtra before = departure.extra();
+    memory.chains.suspended.remove(departure.head, before.chain());
     String origin = before.origin();
     if (origin.isEmpty()) {
       origin = ItemId.of(memory.key(), departure.head).toString();
@@ -107,6 +109,7 @@ final class DepartureEffects {
     Move move = requireNonNull(departure.move);
     ItemChain chain =
         departure.split == null ? before : split(origin, before, move.to(), departure.split);
+    memory.chains.suspended.add(departure.head.after(move), chain);
     if (!chain.equals(departure.extra().chain())) {
       amend(move, move.dueAt(), chain);
     }
@@ -148,7 +151,9 @@ final class DepartureEffects {
                 0,
                 queues,
                 request.requireSuccess(),
-                request.gather()))
+                request.gather(),
+                PartTargets.of(
+                    position, parts.stream().map(part -> part.anchor().bits()).toList())))
         .plus(new ItemChain.Event(ItemChain.Event.SPLIT, moves.now, step, "", parts.size()));
   }
 
@@ -168,8 +173,7 @@ final class DepartureEffects {
     boolean isDeadLetter =
         !extra.death().equals(ItemExtra.Death.NONE) || !extra.redrivenTo().isEmpty();
     if (chain.parent() != null && chain.part() != null && !isDeadLetter) {
-      writer.report(
-          chain.parent(), chain.part(), origin, ending, ending.isCompleted() ? "" : error);
+      writer.report(chain, origin, ending, ending.isCompleted() ? "" : error);
     }
     departure.then.forEach(item -> send(item, origin, null));
     Move move = departure.move;

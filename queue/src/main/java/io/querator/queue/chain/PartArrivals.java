@@ -2,13 +2,18 @@ package io.querator.queue.chain;
 
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ChainRows;
+import io.querator.storage.item.Due;
+import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.PartReport;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Adds the reports about ended parts to their joins. Owned by the partition loop; lives for one
 /// turn.
@@ -27,6 +32,7 @@ record PartArrivals(ItemMoves moves, Joins joins) {
                     .map(PartReport::join)
                     .filter(at -> !moves.changes.writes(at))
                     .toList());
+    Set<Long> results = storedResults(reports);
     List<ItemHead> complete = new ArrayList<>();
     for (PartReport report : reports) {
       KeyHash hash = JoinRecord.hash(report.parent(), report.join());
@@ -35,9 +41,13 @@ record PartArrivals(ItemMoves moves, Joins joins) {
       if (before == null || before.ended() == before.total() || head == null || !waits(head)) {
         continue;
       }
+      long dueAt = ChainRows.partResult(before.number(), report.part());
+      if (!results.add(dueAt)) {
+        continue;
+      }
       JoinRecord after = before.plus(report.ending().isCompleted());
       joins.put(hash, after);
-      long dueAt = ChainRows.partResult(after.number(), report.part());
+
       new ChainWriter(moves).insert(dueAt, report.encode(), moves.now, ChainWriter.NO_EXPIRY, 0);
       moves.memory.chains.watches.changed(head.position());
       if (after.ended() == after.total()) {
@@ -45,6 +55,24 @@ record PartArrivals(ItemMoves moves, Joins joins) {
       }
     }
     return complete;
+  }
+
+  /// Returns the due times of the results that these reports would repeat. A part is reported twice
+  /// if [io.querator.queue.Command.FailParts] crosses its own report. One of the two reports is
+  /// then a failure without an origin, so a join without failures needs no read.
+  private Set<Long> storedResults(List<PartReport> reports) {
+    List<DueRange> ranges = new ArrayList<>();
+    for (PartReport report : reports) {
+      JoinRecord join = joins.get(JoinRecord.hash(report.parent(), report.join()));
+      if (join != null && (join.failed() > 0 || report.origin().isEmpty())) {
+        long dueAt = ChainRows.partResult(join.number(), report.part());
+        ranges.add(new DueRange(new Due(dueAt, Long.MIN_VALUE), dueAt));
+      }
+    }
+    return moves.rows().firsts(ranges, 1).stream()
+        .flatMap(List::stream)
+        .map(row -> row.due().dueAt())
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /// An item of a group does not move when its timeout ends. Only its delay ends.

@@ -1,5 +1,6 @@
 package io.querator.queue.flow;
 
+import io.querator.queue.suspend.SuspendedGroups;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
 import java.util.ArrayList;
@@ -35,6 +36,8 @@ public final class Groups {
     /// The number of the group's markers whose delay has not ended.
     private int delays;
   }
+
+  public final SuspendedGroups suspended = new SuspendedGroups();
 
   private final Map<Long, Group> byKey = new HashMap<>();
   private final Map<Long, GroupHeadMarker> markers = new HashMap<>();
@@ -226,6 +229,7 @@ public final class Groups {
 
   private void delayEnded(GroupHeadMarker marker) {
     group(marker.head()).delays--;
+    suspended.delayEnded(marker.head().position());
     retrying -= marker.hasFailed() ? 1 : 0;
   }
 

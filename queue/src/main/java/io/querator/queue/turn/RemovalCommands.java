@@ -42,6 +42,7 @@ public final class RemovalCommands {
     }
     if (clear.scheduled()) {
       memory.clearNotQueued();
+      memory.chains.suspended.clearScheduled();
     }
     memory.chains.watches.allChanged();
     moves.changes.lowWater(memory.lowWater());

@@ -276,6 +276,12 @@ public final class Turn {
           case Command.Complete complete -> leased.complete(complete);
           case Command.Split split -> leased.split(split);
           case Command.Watch(var position) -> memory().chains.watches.watch(position);
+          case Command.JoinsInGroups _ -> memory().chains.suspended.joinsInGroups();
+          case Command.ReportBlocked(var blocked) -> memory().chains.suspended.report(blocked);
+          case Command.FailParts(var reports) -> {
+            reports.forEach(moves.chain::arrived);
+            yield true;
+          }
           case Command.Cursors _ -> memory().chains.cursors();
           case Command.Retry retry -> leased.retry(retry);
           case Command.Release release -> leased.release(release);

@@ -74,14 +74,26 @@ public record ItemChain(
       int failed,
       List<String> queues,
       boolean requireSuccess,
-      String gather) {
+      String gather,
+      PartTargets targets) {
     public Split {
+      // Version 0.3.0 neither writes nor replaces the targets.
+      targets = targets == null || targets.join() != join ? PartTargets.UNKNOWN : targets;
       queues = List.copyOf(queues);
     }
 
     public Split withCounts(int nowCompleted, int nowFailed) {
       return new Split(
-          step, memo, join, total, nowCompleted, nowFailed, queues, requireSuccess, gather);
+          step,
+          memo,
+          join,
+          total,
+          nowCompleted,
+          nowFailed,
+          queues,
+          requireSuccess,
+          gather,
+          targets);
     }
   }
 

@@ -12,8 +12,17 @@ import io.querator.storage.item.ItemContent;
 /// @param origin the first id of the part, or empty if it never reached its queue
 /// @param error the part's last error, or empty
 
+/// @param queue the part's queue, or empty if version 0.3.0 has written the report
+/// @param parts the number of parts of the part's own last split, or 0
 public record PartReport(
-    String parent, long join, int part, String origin, ItemChain.Ending ending, String error) {
+    String parent,
+    long join,
+    int part,
+    String origin,
+    ItemChain.Ending ending,
+    String error,
+    String queue,
+    int parts) {
   public ItemContent encode() {
     return new ItemContent("", "", "", StoredJson.write(this));
   }

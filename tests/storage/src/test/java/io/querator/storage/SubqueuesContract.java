@@ -18,6 +18,7 @@ import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.PageLimit;
+import io.querator.storage.item.PartTargets;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
@@ -236,11 +237,22 @@ abstract class SubqueuesContract extends ContractPart {
             .plus(failure)
             .with(
                 new ItemChain.Split(
-                    1, "memo", at(opened, 2), 3, 2, 1, List.of("parts"), true, "film"));
+                    1,
+                    "memo",
+                    at(opened, 2),
+                    3,
+                    2,
+                    1,
+                    List.of("parts"),
+                    true,
+                    "film",
+                    PartTargets.of(at(opened, 2), List.of(7L, 8L, 7L))));
     ItemChain last =
         first
             .plus(failure)
-            .with(new ItemChain.Split(2, "", Long.MIN_VALUE + 1, 0, 0, 0, List.of(), false, ""))
+            .with(
+                new ItemChain.Split(
+                    2, "", Long.MIN_VALUE + 1, 0, 0, 0, List.of(), false, "", PartTargets.UNKNOWN))
             .with(ItemChain.Ending.completed("é\n😀"));
     long kept = ChainRows.kept(Long.MAX_VALUE);
     committed(batch(opened).items(scheduled(opened, 1, Subqueue.MIN)));
