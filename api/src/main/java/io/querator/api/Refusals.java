@@ -26,6 +26,8 @@ public final class Refusals {
   private static final String INTERNAL_ERROR = "internal error, try your request again";
   private static final String NOT_FINISHED =
       "request timeout; the request was not finished in time, try again";
+  private static final String SEARCH_TOO_LONG =
+      "request timeout; there are too many items to search for one that has moved, ";
   private static final String REDRIVE_RUNNING =
       "' is under way, wait for its end or use redrives.stop";
 
@@ -126,9 +128,11 @@ public final class Refusals {
 
   /// Returns the error for a call that timed out while it scanned a partition for a moved item.
   public static ReplyException searchTooLong(String advice) {
-    return retry(
-        RefusalCode.NOT_FINISHED,
-        "request timeout; there are too many items to search for one that has moved, " + advice);
+    return retry(RefusalCode.NOT_FINISHED, SEARCH_TOO_LONG + advice);
+  }
+
+  public static boolean isSearchTooLong(ReplyException refusal) {
+    return refusal.text().startsWith(SEARCH_TOO_LONG);
   }
 
   public static ReplyException overloaded() {

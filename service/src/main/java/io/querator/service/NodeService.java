@@ -24,6 +24,7 @@ import io.querator.service.catalog.QueueDefinitions;
 import io.querator.service.catalog.QueueUpdater;
 import io.querator.service.catalog.RevertedDefinitions;
 import io.querator.service.catalog.StoredPartitions;
+import io.querator.service.job.JobLocator;
 import io.querator.service.lease.ReadyHints;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.lease.WaitingClients;
@@ -101,6 +102,7 @@ public final class NodeService implements AutoCloseable {
   private final CatalogueFollower follower;
   private final QueueDefinitions definitions;
   private final ItemReader items;
+  private final JobLocator jobs;
   private final OrphanCleaner orphanCleaner;
   private final WarmUp warmUp;
   private final DroppedItems droppedItems;
@@ -162,6 +164,7 @@ public final class NodeService implements AutoCloseable {
     stats = new ClusterStats(peers, clock, heartbeats::unavailable);
     losses = new HistoryLosses(clock);
     items = new ItemReader(clock, pools.deliveries());
+    jobs = new JobLocator(peers, pools.deliveries(), clock);
 
     droppedItems = new DroppedItems(queues, clock);
     BatchSupport batches = new BatchSupport(this::featureLevels, clock);
@@ -469,6 +472,10 @@ public final class NodeService implements AutoCloseable {
 
   public ItemReader items() {
     return items;
+  }
+
+  public JobLocator jobs() {
+    return jobs;
   }
 
   public TransferCalls transfers() {

@@ -3,13 +3,17 @@ package io.querator.service;
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
+import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
+import io.querator.service.job.Job;
+import io.querator.service.job.JobQuery;
 import io.querator.service.lease.WaitingCall;
+import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
@@ -17,6 +21,7 @@ import io.querator.service.stats.StorageTrouble;
 import io.querator.service.stats.WorkHistory;
 import io.querator.storage.PartitionKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -105,5 +110,11 @@ public final class NoPeers implements Peers {
   @Override
   public Outcome<Boolean> checkEmpty(Target target, long deadline) {
     return new Outcome.Done<>(false);
+  }
+
+  @Override
+  public Outcome<Map<ItemId, Job>> locate(
+      NodeId owner, PartitionSlot slot, JobQuery query, long deadline) {
+    return new NotExecuted<>(Reason.MOVED);
   }
 }

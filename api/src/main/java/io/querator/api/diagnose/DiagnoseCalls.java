@@ -6,11 +6,9 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.item.FindItemHandler;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.push.LocalPush;
-import io.querator.api.route.Address;
 import io.querator.api.route.Routes;
 import io.querator.api.schedule.ScheduleHandlers;
 import io.querator.client.Call;
-import io.querator.client.message.QueueExplainRequest;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.service.NodeService;
 import java.time.Duration;
@@ -36,8 +34,6 @@ public final class DiagnoseCalls {
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
     ExplainItemHandler item = new ExplainItemHandler(service, queues, deadlines);
-    Address<QueueExplainRequest> itemAddress =
-        Address.of(QueueExplainRequest::getQueueName, item::partition, ExplainItemHandler.TIMEOUT);
     FailuresHandler summaries =
         new FailuresHandler(service, queues, deadlines, routes, SUMMARY_TIMEOUT);
     PushReports pushes = new PushReports(service.queues(), routes, push);
@@ -47,7 +43,7 @@ public final class DiagnoseCalls {
             queues,
             new Lineups(service, routes.onNodes(Call.QUEUE_EXPLAIN, Lineups.TIMEOUT)),
             new ShownSchedules(schedules),
-            routes.toOwner(Call.QUEUE_EXPLAIN, itemAddress, item),
+            item.routed(routes),
             new FindItemHandler(queues, deadlines, routes),
             summaries,
             outboxes,

@@ -3,6 +3,7 @@ package io.querator.api.diagnose;
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.outbox.OutboxReports;
@@ -138,7 +139,7 @@ public record ExplainHandler(
     try {
       found = item.handle(request, context);
     } catch (ReplyException e) {
-      if (e.code() != ReplyCode.RETRY_REQUEST) {
+      if (e.code() != ReplyCode.RETRY_REQUEST || Refusals.isSearchTooLong(e)) {
         throw e;
       }
       return notServed(request, context, e);

@@ -6,19 +6,22 @@ import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.ItemSearches;
+import io.querator.api.job.JobRoutes;
+import io.querator.api.route.PartitionCall;
+import io.querator.api.route.Routes;
+import io.querator.client.Call;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueLineup;
 import io.querator.client.message.QueueReason;
+import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
-import io.querator.queue.Partition;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
-import io.querator.service.browse.ItemTracker;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -28,35 +31,29 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Handles `queue.explain` for one item, on the owner of the item's partition.
-public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadlines deadlines)
-    implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
+public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadlines deadlines) {
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private static final int NOWHERE = -1;
-
-  /// Returns the index of the partition that the item's id names, or [#NOWHERE] if the queue has no
-  /// such partition.
-  public int partition(QueueExplainRequest request) {
-    ServedQueue queue = queues.queues().find(request.getQueueName());
-    try {
-      PartitionSlot slot =
-          queue == null ? null : queue.partition(ItemId.parse(request.getId()).partition());
-      return slot == null ? NOWHERE : slot.index();
-    } catch (ItemId.MalformedException e) {
-      // The handler then runs on this node, and rejects the id.
-      return NOWHERE;
-    }
+  /// Returns the handler for clients and for other nodes.
+  CallHandler<QueueExplainRequest, QueueExplainResponse> routed(Routes routes) {
+    PartitionCall<QueueExplainRequest, QueueExplainResponse> part =
+        routes.onPartitions(Call.QUEUE_EXPLAIN, QueueExplainRequest::getQueueName, this::explainIn);
+    return (request, context) -> {
+      if (context.caller().forwarded() != null) {
+        return part.handle(request, context);
+      }
+      ServedQueue queue = queues.find(request.getQueueName(), context.access());
+      return new JobRoutes(service)
+          .partitionOf(queue, ItemSearches.id(request.getId()), context, TIMEOUT)
+          .map(slot -> part.on(queue, slot, request, context, TIMEOUT))
+          .orElseGet(() -> answer(queue, ItemReason.gone(queue.settings().deadQueue())).build());
+    };
   }
 
-  @Override
-  public QueueExplainResponse handle(QueueExplainRequest request, RequestContext context) {
-    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+  private QueueExplainResponse explainIn(
+      ServedQueue queue, PartitionSlot slot, QueueExplainRequest request, RequestContext context) {
     ItemId id = ItemSearches.id(request.getId());
     QueueDefinition definition = queue.record().definition();
-    PartitionSlot slot = queue.partition(id.partition());
-    if (slot == null) {
-      return answer(queue, ItemReason.gone(definition.deadQueue())).build();
-    }
     long deadline = deadlines.of(context, TIMEOUT);
     long now = Micros.of(service.clock().instant());
     Optional<ListedItem> tracked = tracked(queue, slot, id, deadline);
@@ -67,6 +64,12 @@ public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadli
     Optional<ItemLocation> found =
         Refusals.value(
             slot.index(), located(queue, slot, tracked.map(ListedItem::id).orElse(id), deadline));
+    if (found.isEmpty()
+        && tracked.isPresent()
+        && now < deadline
+        && hasMoved(queue, slot, tracked.get(), deadline)) {
+      return explainIn(queue, slot, request, context);
+    }
     QueueExplainResponse.Builder answer =
         answer(queue, ItemReason.of(found, slot.index(), definition.deadQueue(), now));
     if (found.orElse(null) instanceof ItemLocation.InSubqueue subqueue) {
@@ -83,14 +86,22 @@ public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadli
         .addReasons(reason);
   }
 
-  /// Finds an item that has moved or ended, if its partition records that.
+  private boolean hasMoved(ServedQueue queue, PartitionSlot slot, ListedItem item, long deadline) {
+    return Refusals.value(slot.index(), service.items().find(queue, slot, item.id(), deadline))
+        .isEmpty();
+  }
+
   private Optional<ListedItem> tracked(
       ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
-    Partition partition = slot.partitionNow();
-    return partition != null && partition.usesChains()
-        ? Refusals.value(
-            slot.index(), new ItemTracker(service.items()).find(queue, slot, id, deadline))
-        : Optional.empty();
+    // A partition that is failing says so at once, whereas a read would wait for its storage.
+    var _ =
+        Refusals.value(slot.index(), queue.call(slot, new Command.Describe(new long[0]), deadline));
+    try {
+      return JobRoutes.value(
+          slot.index(), service.jobs().in(queue, slot, deadline).read(id, service.items()));
+    } catch (StorageException.Unavailable | StorageException.Fenced e) {
+      throw Refusals.notExecuted(slot.index(), Reason.FAILING);
+    }
   }
 
   private Outcome<Optional<ItemLocation>> located(

@@ -5,36 +5,117 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.job.JobRoutes;
+import io.querator.api.route.PartitionCall;
+import io.querator.api.route.Routes;
+import io.querator.client.Call;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItemsDeleteRequest;
-import io.querator.queue.Command.Delete;
+import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.service.ServedQueue;
-import io.querator.service.browse.ItemFinder;
+import io.querator.service.job.Job;
+import io.querator.service.job.PartitionJobs;
 import io.querator.service.routing.PartitionSlot;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
 
 /// Handles `storage/items.delete`.
-public record DeleteItemsHandler(QueueLookup queues, Deadlines deadlines, ItemFinder finder)
-    implements CallHandler<StorageItemsDeleteRequest, Reply> {
-  private static final String ADVICE = "ask storage/items.find for its present id";
+final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest, Reply> {
+  private final QueueLookup queues;
+  private final Deadlines deadlines;
+  private final JobRoutes jobs;
+  private final PartitionCall<StorageItemsDeleteRequest, Reply> partition;
+
+  DeleteItemsHandler(QueueLookup queues, Deadlines deadlines, Routes routes) {
+    this.queues = queues;
+    this.deadlines = deadlines;
+    jobs = new JobRoutes(queues.service());
+    partition =
+        routes.onPartitions(
+            Call.STORAGE_ITEMS_DELETE, StorageItemsDeleteRequest::getQueueName, this::deleteIn);
+  }
+
+  /// The part that the owner of one partition executes.
+  CallHandler<StorageItemsDeleteRequest, Reply> part() {
+    return partition;
+  }
 
   @Override
   public Reply handle(StorageItemsDeleteRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    PartitionSlot slot = QueueLookup.partition(queue, request.getPartition());
+    PartitionSlot named = QueueLookup.partition(queue, request.getPartition());
+    List<ItemId> ids = ids(request);
+    BiFunction<PartitionSlot, Set<String>, List<String>> delete =
+        (slot, some) ->
+            partition
+                .on(
+                    queue,
+                    slot,
+                    request.toBuilder()
+                        .setPartition(slot.index())
+                        .clearIds()
+                        .addAllIds(some)
+                        .build(),
+                    context)
+                .getNotFoundList();
+    if (!follows(queue, context) || !jobs.needsLookup(queue)) {
+      return reply(ids, IdsByPartition.of(queue, ids, named).change(delete), context);
+    }
+    Map<ItemId, Job> found = jobs.locate(queue, ids, context, ItemSearches.TIMEOUT);
+    Set<ItemId> deleted =
+        queue.settings().keeping().keeps()
+            ? withOrigins(queue, found).change(delete)
+            : IdsByPartition.follow(
+                found, rest -> jobs.locate(queue, rest, context, ItemSearches.TIMEOUT), delete);
+    return reply(ids, deleted, context);
+  }
+
+  /// A job that was redriven into another partition may have left a kept record at its origin.
+  private static IdsByPartition withOrigins(ServedQueue queue, Map<ItemId, Job> found) {
+    IdsByPartition parts = new IdsByPartition();
+    found.forEach((id, job) -> {
+      parts.add(job.slot(), id);
+      parts.add(Objects.requireNonNullElse(queue.partition(id.partition()), job.slot()), id);
+    });
+    return parts;
+  }
+
+  private Reply deleteIn(
+      ServedQueue queue,
+      PartitionSlot slot,
+      StorageItemsDeleteRequest request,
+      RequestContext context) {
+    List<ItemId> ids = ids(request);
+    if (!follows(queue, context)) {
+      Refusals.value(
+          slot.index(), queue.call(slot, new Command.Delete(ids), deadlines.byDefault(context)));
+      return Refusals.DONE;
+    }
+    PartitionJobs here =
+        queues.service().jobs().in(queue, slot, deadlines.of(context, ItemSearches.TIMEOUT));
+    return reply(ids, JobRoutes.value(slot.index(), here.delete(ids)), context);
+  }
+
+  /// Whether ids may be origins. Other clients of other queues expect that unknown ids are cheap,
+  /// so they get no search for moved items.
+  private static boolean follows(ServedQueue queue, RequestContext context) {
+    return context.optedIn() || queue.settings().keeping().keeps();
+  }
+
+  private static List<ItemId> ids(StorageItemsDeleteRequest request) {
     if (request.getIdsCount() == 0) {
       throw Refusals.invalid("ids is invalid; cannot be empty");
     }
-    List<ItemId> ids = request.getIdsList().stream().map(ItemSearches::id).toList();
-    if (context.optedIn() || queue.settings().keeping().keeps()) {
-      // Other clients of other queues expect that unknown ids are cheap, so they get no search for
-      // moved items.
-      long deadline = deadlines.of(context, ItemSearches.TIMEOUT);
-      ItemSearches.value(slot.index(), finder.delete(queue, slot, ids, deadline), ADVICE);
-    } else {
-      Refusals.value(slot.index(), queue.call(slot, new Delete(ids), deadlines.byDefault(context)));
-    }
-    return Refusals.DONE;
+    return request.getIdsList().stream().map(ItemSearches::id).toList();
+  }
+
+  private static Reply reply(List<ItemId> ids, Set<ItemId> deleted, RequestContext context) {
+    return context.optedIn()
+        ? Refusals.DONE.toBuilder().addAllNotFound(IdsByPartition.without(ids, deleted)).build()
+        : Refusals.DONE;
   }
 }

@@ -1,13 +1,13 @@
 package io.querator.api.item;
 
-import static java.util.Objects.requireNonNull;
-
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
+import io.querator.api.job.JobMessages;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
@@ -16,25 +16,23 @@ import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.service.ServedQueue;
-import io.querator.service.browse.ItemFinder;
 import io.querator.service.browse.ListedItem;
+import io.querator.service.job.Job;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.storage.item.ItemHead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Handles `storage/items.find`. An id names the partition that issued it, and the item stays in
-/// that partition unless it is dead-lettered.
+/// Handles `storage/items.find`.
 public final class FindItemHandler implements CallHandler<StorageItemsFindRequest, QueueItem> {
-  private static final String ADVICE = "give a longer request_timeout";
-
+  private final JobRoutes jobs;
   private final QueueLookup queues;
   private final Deadlines deadlines;
   private final PartitionCall<StorageItemsFindRequest, QueueItem> partition;
 
   public FindItemHandler(QueueLookup queues, Deadlines deadlines, Routes routes) {
     this.queues = queues;
+    jobs = new JobRoutes(queues.service());
     this.deadlines = deadlines;
     partition =
         routes.onPartitions(
@@ -49,15 +47,41 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
   @Override
   public QueueItem handle(StorageItemsFindRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    ItemId id = ItemSearches.id(request.getId());
-    Duration timeout = timeout(request);
-    for (PartitionSlot slot : candidates(queue, id)) {
-      QueueItem found = partition.on(queue, slot, request, context, timeout);
-      if (found.hasItem()) {
-        return found;
-      }
+    if (!request.getAlias().isEmpty()) {
+      return locateAndRead(queue, request, context)
+          .orElseThrow(
+              () -> Refusals.invalid("invalid alias; '" + request.getAlias() + "' does not exist"));
     }
-    throw Refusals.invalid("invalid storage id; '" + id + "' does not exist");
+    ItemId id = ItemSearches.id(request.getId());
+    Optional<QueueItem> found =
+        jobs.needsLookup(queue)
+            ? locateAndRead(queue, request, context)
+            : candidates(queue, id).stream()
+                .map(slot -> partition.on(queue, slot, request, context, timeout(request)))
+                .filter(QueueItem::hasItem)
+                .findFirst();
+    return found.orElseThrow(
+        () -> Refusals.invalid("invalid storage id; '" + id + "' does not exist"));
+  }
+
+  /// Starts again if the job moves between the two steps.
+  private Optional<QueueItem> locateAndRead(
+      ServedQueue queue, StorageItemsFindRequest request, RequestContext context) {
+    Duration timeout = timeout(request);
+    do {
+      Job job =
+          jobs.locate(queue, request.getId(), request.getAlias(), context, timeout).orElse(null);
+      if (job == null) {
+        return Optional.empty();
+      }
+      StorageItemsFindRequest part =
+          request.toBuilder().clearAlias().setId(job.id().toString()).build();
+      QueueItem found = partition.on(queue, job.slot(), part, context, timeout);
+      if (found.hasItem()) {
+        return Optional.of(found);
+      }
+    } while (!context.time().left(timeout).isZero());
+    throw Refusals.searchTooLong(JobRoutes.LONGER_TIMEOUT);
   }
 
   private static Duration timeout(StorageItemsFindRequest request) {
@@ -77,39 +101,13 @@ public final class FindItemHandler implements CallHandler<StorageItemsFindReques
       StorageItemsFindRequest request,
       RequestContext context) {
     Outcome<Optional<ListedItem>> outcome =
-        new ItemFinder(queues.reader(queue, context), deadlines.clock())
-            .find(
-                queue,
-                slot,
-                ItemSearches.id(request.getId()),
-                deadlines.of(context, timeout(request)));
-    return ItemSearches.value(slot.index(), outcome, ADVICE)
-        .map(item -> message(slot, item))
+        queues
+            .service()
+            .jobs()
+            .in(queue, slot, deadlines.of(context, timeout(request)))
+            .read(ItemSearches.id(request.getId()), queues.reader(queue, context));
+    return ItemSearches.value(slot.index(), outcome, JobRoutes.LONGER_TIMEOUT)
+        .map(item -> JobMessages.of(queue, slot, item))
         .orElse(QueueItem.getDefaultInstance());
-  }
-
-  static QueueItem message(PartitionSlot slot, ListedItem item) {
-    return QueueItem.newBuilder()
-        .setPartition(slot.index())
-        .setState(state(item))
-        .setItem(StorageItems.of(item))
-        .build();
-  }
-
-  private static String state(ListedItem item) {
-    ItemHead head = item.item().head();
-    if (item.partsUntil() != null) {
-      return "split";
-    }
-    return switch (head.state()) {
-      case KEPT ->
-          requireNonNull(item.item().extra().chain().ending()).isCompleted() ? "completed" : "dead";
-      case QUEUED -> item.lease() == null ? "waiting" : "leased";
-      case DELAYED -> "scheduled";
-      case REDRIVEN -> "redriven";
-      case DEAD -> "dead";
-      case OUTGOING, PART_RESULT, CRON_SCHEDULE ->
-          throw new IllegalStateException("expected an item but found " + head);
-    };
   }
 }

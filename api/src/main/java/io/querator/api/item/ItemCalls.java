@@ -10,12 +10,9 @@ import io.querator.api.route.Address;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.message.StorageItem;
-import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsListRequest;
-import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.service.NodeService;
-import io.querator.service.browse.ItemFinder;
 import io.querator.service.browse.ItemReader;
 
 /// Registers the calls that list, search, import, run and delete stored items.
@@ -30,17 +27,6 @@ public final class ItemCalls {
           StorageItemsImportRequest::getQueueName,
           StorageItemsImportRequest::getPartition,
           Deadlines.DEFAULT);
-  private static final Address<StorageItemsDeleteRequest> DELETE =
-      Address.of(
-          StorageItemsDeleteRequest::getQueueName,
-          StorageItemsDeleteRequest::getPartition,
-          Deadlines.DEFAULT);
-
-  private static final Address<StorageItemsRunRequest> RUN =
-      Address.of(
-          StorageItemsRunRequest::getQueueName,
-          StorageItemsRunRequest::getPartition,
-          Deadlines.DEFAULT);
 
   private ItemCalls() {}
 
@@ -48,7 +34,8 @@ public final class ItemCalls {
       CallHandlers.Builder calls, NodeService service, Routes routes, Quotas quotas) {
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
-    ItemFinder finder = new ItemFinder(service.items(), service.clock());
+    DeleteItemsHandler delete = new DeleteItemsHandler(queues, deadlines, routes);
+    RunItemsHandler run = new RunItemsHandler(queues, deadlines, routes);
     FindItemHandler find = new FindItemHandler(queues, deadlines, routes);
     SearchItemsHandler search = new SearchItemsHandler(queues, deadlines, routes, service.stats());
     WaitHandler wait = new WaitHandler(queues, deadlines, routes, quotas);
@@ -66,15 +53,8 @@ public final class ItemCalls {
                 Call.STORAGE_ITEMS_IMPORT,
                 IMPORT,
                 new ImportItemsHandler(queues, deadlines, service.admission())))
-        .on(
-            Call.STORAGE_ITEMS_DELETE,
-            routes.toOwner(
-                Call.STORAGE_ITEMS_DELETE,
-                DELETE,
-                new DeleteItemsHandler(queues, deadlines, finder)))
-        .on(
-            Call.STORAGE_ITEMS_RUN,
-            routes.toOwner(Call.STORAGE_ITEMS_RUN, RUN, new RunItemsHandler(queues, deadlines)))
+        .on(Call.STORAGE_ITEMS_DELETE, delete, delete.part())
+        .on(Call.STORAGE_ITEMS_RUN, run, run.part())
         .on(Call.STORAGE_ITEMS_FIND, find, find.part())
         .on(Call.QUEUE_WAIT, wait, wait.part())
         .on(Call.QUEUE_PARTS, parts, parts.part())

@@ -27,7 +27,7 @@ public final class ItemSearches {
   ///
   /// @param advice what the client should do if the search has timed out
   /// @throws io.querator.api.ReplyException if the search has failed
-  static <R> R value(int partition, Outcome<R> outcome, String advice) {
+  public static <R> R value(int partition, Outcome<R> outcome, String advice) {
     if (outcome instanceof NotExecuted<R>(var reason) && reason == Reason.TIMEOUT) {
       throw Refusals.searchTooLong(advice);
     }

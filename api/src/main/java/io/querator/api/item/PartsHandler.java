@@ -8,6 +8,7 @@ import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
@@ -19,7 +20,6 @@ import io.querator.queue.ItemId;
 import io.querator.queue.Partition;
 import io.querator.queue.chain.ChainReader;
 import io.querator.service.ServedQueue;
-import io.querator.service.browse.ItemTracker;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.state.PartReport;
@@ -58,10 +58,10 @@ final class PartsHandler implements CallHandler<QueuePartsRequest, QueuePartsRes
     if (request.getPivot() < 0) {
       throw Refusals.invalid("pivot is invalid; cannot be negative");
     }
-    PartitionSlot slot = queue.partition(id.partition());
-    if (slot == null) {
-      throw missing(id);
-    }
+    PartitionSlot slot =
+        new JobRoutes(queues.service())
+            .partitionOf(queue, id, context, ItemSearches.TIMEOUT)
+            .orElseThrow(() -> missing(id));
     return partition.on(queue, slot, request, context, ItemSearches.TIMEOUT);
   }
 
@@ -70,9 +70,13 @@ final class PartsHandler implements CallHandler<QueuePartsRequest, QueuePartsRes
     ItemId id = ItemSearches.id(request.getId());
     long deadline = deadlines.of(context, ItemSearches.TIMEOUT);
     ListedItem item =
-        Refusals.value(
+        JobRoutes.value(
                 slot.index(),
-                new ItemTracker(queues.reader(queue, context)).find(queue, slot, id, deadline))
+                queues
+                    .service()
+                    .jobs()
+                    .in(queue, slot, deadline)
+                    .read(id, queues.reader(queue, context)))
             .filter(found -> found.item().head().isUnfinished())
             .orElseThrow(() -> missing(id));
     Partition open = slot.partition(deadline);

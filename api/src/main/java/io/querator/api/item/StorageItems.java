@@ -63,7 +63,7 @@ public final class StorageItems {
         .toList();
   }
 
-  static StorageItem of(ListedItem listed) {
+  public static StorageItem of(ListedItem listed) {
     ItemHead head = listed.item().head();
     LeaseState lease = listed.lease();
     StorageItem.Builder item =

@@ -7,9 +7,12 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
 import io.querator.api.field.KeepFields;
+import io.querator.api.job.JobMessages;
+import io.querator.api.job.JobRoutes;
 import io.querator.api.quota.NamespaceQuota;
 import io.querator.api.quota.QuotaKind;
 import io.querator.api.quota.Quotas;
@@ -28,8 +31,10 @@ import io.querator.queue.Outcome;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.service.ServedQueue;
-import io.querator.service.browse.ItemTracker;
+import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
+import io.querator.service.job.Job;
+import io.querator.service.job.PartitionJobs;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
@@ -51,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// The node that receives the call asks the owner of the item's partition for up to [#SLICE] at a
 /// time, so that the call follows a failover. The owner reads the item once, and again only when
 /// the partition loop reports a change. A call holds no large item while it waits, and reads such
-/// an item again when its time is over.
+/// an item again when its time is over. An alias that no job has yet is polled for.
 final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   private static final Duration SLICE = Duration.ofSeconds(20);
 
@@ -63,6 +68,12 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
+  /// The pause between two lookups of an unknown alias is a quarter of the time waited so far,
+  /// within these bounds.
+  private static final Duration ALIAS_PAUSE_MIN = Duration.ofMillis(25);
+
+  private static final Duration ALIAS_PAUSE_MAX = Duration.ofSeconds(1);
+
   /// The largest response that a waiting call keeps without a reservation.
   private static final int KEPT_BYTES_MAX = 2 << 10;
 
@@ -72,6 +83,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   private final QueueLookup queues;
   private final Deadlines deadlines;
   private final Quotas quotas;
+  private final JobRoutes jobs;
 
   private final PartitionCall<QueueWaitRequest, QueueItem> partition;
   private final Semaphore places = new Semaphore(WAITING_MAX);
@@ -80,6 +92,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
     this.queues = queues;
     this.deadlines = deadlines;
     this.quotas = quotas;
+    jobs = new JobRoutes(queues.service());
     partition = routes.onPartitions(Call.QUEUE_WAIT, QueueWaitRequest::getQueueName, this::waitIn);
   }
 
@@ -91,7 +104,11 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   @Override
   public QueueItem handle(QueueWaitRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    ItemId id = ItemSearches.id(request.getId());
+    if (request.getAlias().isEmpty()) {
+      var _ = ItemSearches.id(request.getId());
+    } else {
+      AliasFields.checkLookup(request.getId(), request.getAlias(), queue);
+    }
     Duration timeout =
         Durations.upTo("request timeout", request.getRequestTimeout(), Limits.REQUEST_TIMEOUT_MAX);
     KeepFields.checkKeeps(queue.name(), queue.settings().keeping());
@@ -105,7 +122,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
         throw Quotas.exceeded(namespace, quota, QuotaKind.WAITING);
       }
       try {
-        return await(queue, id, request, timeout, context);
+        return await(queue, request, timeout, context);
       } finally {
         if (quota != null) {
           quota.waited();
@@ -117,36 +134,33 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
   }
 
   private QueueItem await(
-      ServedQueue queue,
-      ItemId id,
-      QueueWaitRequest request,
-      Duration timeout,
-      RequestContext context) {
+      ServedQueue queue, QueueWaitRequest request, Duration timeout, RequestContext context) {
     context.releaseBody();
     AtomicBoolean left = watchClient(timeout, context);
     while (true) {
-      PartitionSlot slot = queue.partition(id.partition());
-      if (slot == null) {
-        return gone(0, id);
-      }
-      Duration rest = context.time().left(timeout);
-      Duration slice = rest.compareTo(SLICE) < 0 ? rest : SLICE;
-      QueueWaitRequest part =
-          request.toBuilder().setRequestTimeout(GoDuration.format(slice)).build();
-      // A timeout counts from the start of the whole call.
-      Duration spent = Duration.ofNanos(System.nanoTime() - context.time().begunNanos());
       try {
-        QueueItem item =
-            partition.on(queue, slot, part, context, spent.plus(slice).plus(READ_TIMEOUT));
+        QueueItem item = waitOnce(queue, request, timeout, context);
         context
             .access()
             .recheck(queue.record().namespace(), queue.name(), deadlines.clock().instant());
-        if (isAnswer(item, request) || left.get() || context.time().left(timeout).isZero()) {
+        boolean mayArrive = isGone(item) && !request.getAlias().isEmpty();
+        if ((isAnswer(item, request) && !mayArrive)
+            || left.get()
+            || context.time().left(timeout).isZero()) {
           return item;
         }
         context.memory().shrinkTo(MemoryPool.costOf(request.getSerializedSize()));
+        if (mayArrive) {
+          long pause =
+              Math.clamp(
+                  spent(context).toNanos() / 4,
+                  ALIAS_PAUSE_MIN.toNanos(),
+                  ALIAS_PAUSE_MAX.toNanos());
+          LockSupport.parkNanos(Math.min(pause, context.time().left(timeout).toNanos()));
+        }
       } catch (ReplyException e) {
         if (e.code() != ReplyCode.RETRY_REQUEST
+            || Refusals.isSearchTooLong(e)
             || left.get()
             || queue.isClosed()
             || context.time().left(timeout).isZero()) {
@@ -155,6 +169,56 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
         LockSupport.parkNanos(RETRY_PAUSE.toNanos());
       }
     }
+  }
+
+  /// Waits for up to one slice in the partition that has the job. The partition in the id is tried
+  /// without a lookup, because the job is nearly always there.
+  private QueueItem waitOnce(
+      ServedQueue queue, QueueWaitRequest request, Duration timeout, RequestContext context) {
+    boolean byId = request.getAlias().isEmpty();
+    PartitionSlot slot =
+        byId ? queue.partition(ItemSearches.id(request.getId()).partition()) : null;
+    QueueItem item =
+        slot == null ? gone(0, request.getId()) : waitOn(queue, slot, request, timeout, context);
+    boolean mayBeElsewhere = slot == null ? jobs.isSupported() : jobs.needsLookup(queue);
+    if (!mayBeElsewhere || !(isGone(item) || item.getState().equals("dead"))) {
+      return item;
+    }
+    Job job =
+        jobs.locate(
+                queue,
+                request.getId(),
+                request.getAlias(),
+                context,
+                spent(context).plus(READ_TIMEOUT))
+            .orElse(null);
+    if (job == null || (!isGone(item) && job.id().toString().equals(item.getItem().getId()))) {
+      return item;
+    }
+    QueueWaitRequest byOrigin =
+        request.toBuilder().clearAlias().setId(job.origin().toString()).build();
+    return waitOn(queue, job.slot(), byOrigin, timeout, context);
+  }
+
+  private QueueItem waitOn(
+      ServedQueue queue,
+      PartitionSlot slot,
+      QueueWaitRequest request,
+      Duration timeout,
+      RequestContext context) {
+    Duration rest = context.time().left(timeout);
+    Duration slice = rest.compareTo(SLICE) < 0 ? rest : SLICE;
+    QueueWaitRequest part = request.toBuilder().setRequestTimeout(GoDuration.format(slice)).build();
+    return partition.on(queue, slot, part, context, spent(context).plus(slice).plus(READ_TIMEOUT));
+  }
+
+  /// A timeout counts from the start of the whole call, so this time must be added to it.
+  private static Duration spent(RequestContext context) {
+    return Duration.ofNanos(System.nanoTime() - context.time().begunNanos());
+  }
+
+  private static boolean isGone(QueueItem item) {
+    return item.getState().equals("gone");
   }
 
   private static AtomicBoolean watchClient(Duration timeout, RequestContext context) {
@@ -176,13 +240,14 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
     long until =
         now() + Micros.of(Durations.upTo("request timeout", request.getRequestTimeout(), SLICE));
     Reservation memory = queues.memory(queue, context);
-    ItemTracker tracker = new ItemTracker(queues.reader(queue, context));
+    ItemReader items = queues.reader(queue, context);
     while (true) {
       Look look =
           look(
+              queue,
               slot,
               id,
-              watch(tracker, queue, slot, id),
+              watch(items, queue, slot, id),
               item -> isAnswer(item, request) || now() >= until);
       try {
         if (look.isFinal()) {
@@ -205,24 +270,29 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
       @Nullable QueueItem item, boolean isFinal, CompletableFuture<Boolean> changed) {}
 
   private static Look look(
+      ServedQueue queue,
       PartitionSlot slot,
       ItemId id,
-      Outcome<Optional<ItemTracker.Watched>> read,
+      Outcome<Optional<PartitionJobs.Watched>> read,
       Predicate<QueueItem> endsWait) {
-    ItemTracker.Watched found = Refusals.value(slot.index(), read).orElse(null);
+    PartitionJobs.Watched found = JobRoutes.value(slot.index(), read).orElse(null);
     if (found == null) {
-      return new Look(gone(slot.index(), id), true, new CompletableFuture<>());
+      return new Look(gone(slot.index(), id.toString()), true, new CompletableFuture<>());
     }
-    QueueItem item = message(slot, found.item());
+    QueueItem item = message(queue, slot, found.item());
     boolean isFinal = endsWait.test(item);
     boolean isKept = isFinal || item.getSerializedSize() <= KEPT_BYTES_MAX;
     return new Look(isKept ? item : null, isFinal, found.changed());
   }
 
-  private Outcome<Optional<ItemTracker.Watched>> watch(
-      ItemTracker tracker, ServedQueue queue, PartitionSlot slot, ItemId id) {
+  private Outcome<Optional<PartitionJobs.Watched>> watch(
+      ItemReader items, ServedQueue queue, PartitionSlot slot, ItemId id) {
     try {
-      return tracker.watch(queue, slot, id, now() + Micros.of(READ_TIMEOUT));
+      return queues
+          .service()
+          .jobs()
+          .in(queue, slot, now() + Micros.of(READ_TIMEOUT))
+          .watch(id, items);
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
       return new Outcome.NotExecuted<>(Outcome.Reason.FAILING);
     }
@@ -243,14 +313,14 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
     return Micros.of(deadlines.clock().instant());
   }
 
-  private static QueueItem message(PartitionSlot slot, ListedItem listed) {
-    QueueItem.Builder item = FindItemHandler.message(slot, listed).toBuilder();
+  private static QueueItem message(ServedQueue queue, PartitionSlot slot, ListedItem listed) {
+    QueueItem.Builder item = JobMessages.of(queue, slot, listed).toBuilder();
     StorageItem.Builder fields = item.getItemBuilder().clearPayload();
     QueuePartCounts parts = fields.getParts();
     String facts =
         "%s %d %d %d %s"
             .formatted(
-                item.getState(),
+                item.getStatus(),
                 fields.getStep(),
                 parts.getCompleted(),
                 parts.getFailed(),
@@ -259,11 +329,12 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
         .build();
   }
 
-  private static QueueItem gone(int partition, ItemId id) {
+  private static QueueItem gone(int partition, String id) {
     return QueueItem.newBuilder()
         .setPartition(partition)
         .setState("gone")
-        .setItem(StorageItem.newBuilder().setId(id.toString()))
+        .setStatus("gone")
+        .setItem(StorageItem.newBuilder().setId(id))
         .build();
   }
 }

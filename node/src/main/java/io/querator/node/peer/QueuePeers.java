@@ -16,6 +16,7 @@ import io.querator.node.peer.Interests.Waiting;
 import io.querator.node.peer.message.Wire;
 import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
+import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -27,9 +28,12 @@ import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
+import io.querator.service.job.Job;
+import io.querator.service.job.JobQuery;
 import io.querator.service.lease.InterestSchedule;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.routing.PartitionRouter;
+import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
@@ -349,7 +353,23 @@ public final class QueuePeers implements Peers, AutoCloseable {
         "unchecked") // RemoteCommands pairs each command with the reader of its result.
     Outcome<R> outcome =
         (Outcome<R>) send(target.owner(), RemoteCommands.encode(target, command), deadline);
-    // If the owner is stopping, the caller should wait for the next one.
+    return movedIfStopping(outcome);
+  }
+
+  @Override
+  public Outcome<Map<ItemId, Job>> locate(
+      NodeId owner, PartitionSlot slot, JobQuery query, long deadline) {
+    Wire.LocateJobs message = JobCodec.message(slot, query, deadline - Micros.of(clock.instant()));
+    RemoteCommands.Outgoing<?> request =
+        new RemoteCommands.Outgoing<>(
+            Release.V0_4, QueueSubject.LOCATE_JOBS, message, answer -> JobCodec.jobs(slot, answer));
+    @SuppressWarnings("unchecked") // That is what JobCodec.jobs returns.
+    Outcome<Map<ItemId, Job>> outcome = (Outcome<Map<ItemId, Job>>) send(owner, request, deadline);
+    return movedIfStopping(outcome);
+  }
+
+  /// If the owner is stopping, the caller should wait for the next one.
+  private static <R> Outcome<R> movedIfStopping(Outcome<R> outcome) {
     boolean stops =
         outcome instanceof NotExecuted<R>(var reason)
             && (reason == Reason.SHUTDOWN || reason == Reason.LEFT);

@@ -82,6 +82,7 @@ public final class QueueServer {
     for (QueueSubject<?, Wire.CommandOutcome> subject : QueueSubject.COMMANDS) {
       on(subject, (asker, message) -> execute(RemoteCommands.decode(message), asker.deadline()));
     }
+    on(QueueSubject.LOCATE_JOBS, (_, message) -> locate(message));
     on(QueueSubject.IS_EMPTY, (_, message) -> isEmpty(message));
     on(QueueSubject.STATS, (_, message) -> stats(message));
     on(QueueSubject.HOLDERS, this::holders);
@@ -264,6 +265,16 @@ public final class QueueServer {
           queue.produceIn(slot, produce, deadline).outcome(), AffinityCodec::message);
     }
     return incoming.answer(slot.call(incoming.command(), deadline));
+  }
+
+  private Wire.CommandOutcome locate(Wire.LocateJobs message) {
+    ServedQueue queue = queue(message.getPartition());
+    PartitionSlot slot = here(message.getPartition());
+    long deadline = in(Micros.duration(message.getTimeout()));
+    return JobCodec.message(
+        queue == null || slot == null
+            ? new NotExecuted<>(Reason.MOVED)
+            : service.jobs().in(queue, slot, deadline).answer(JobCodec.query(message)));
   }
 
   private Wire.IsEmptyAnswer isEmpty(Wire.IsEmpty message) {

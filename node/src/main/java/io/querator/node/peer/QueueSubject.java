@@ -71,6 +71,8 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
   static final QueueSubject<Wire.FindKey, Wire.CommandOutcome> FIND_KEY =
       command("queue/find-key", Wire.FindKey.getDefaultInstance());
 
+  static final QueueSubject<Wire.LocateJobs, Wire.CommandOutcome> LOCATE_JOBS =
+      command("queue/locate-jobs", Wire.LocateJobs.getDefaultInstance());
   static final QueueSubject<Wire.IsEmpty, Wire.IsEmptyAnswer> IS_EMPTY =
       new QueueSubject<>(
           "queue/is-empty",
@@ -135,6 +137,7 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
                   YIELD,
                   INTEREST,
                   HINT,
+                  LOCATE_JOBS,
                   IS_EMPTY,
                   STATS,
                   HOLDERS,

@@ -37,6 +37,7 @@ public final class ChainMemory {
   long lastJoin;
   long finishedJoins;
   long definedAt;
+  private long locatedFrom;
 
   private final PartitionMemory memory;
   private boolean inUse;
@@ -64,6 +65,7 @@ public final class ChainMemory {
       lastJoin = summary.lastJoin();
       finishedJoins = summary.finishedJoins();
       definedAt = summary.definedAt();
+      locatedFrom = summary.locatedFrom();
       cleared.subqueues = summary.clearedSubqueues();
       cleared.notQueued = summary.clearedNotQueued();
       if (outgoing > 0) {
@@ -88,6 +90,15 @@ public final class ChainMemory {
     memory.expect(ChainRows.MIN);
   }
 
+  /// Records whether the rows that the current turn writes get locations.
+  void writesLocations(boolean writes) {
+    if (!writes) {
+      locatedFrom = 0;
+    } else if (locatedFrom == 0) {
+      locatedFrom = memory.lastNumber() + 1;
+    }
+  }
+
   void writeSummary(TurnChanges changes) {
     ChainSummary summary =
         new ChainSummary(
@@ -99,7 +110,8 @@ public final class ChainMemory {
             finishedJoins,
             definedAt,
             cleared.subqueues,
-            cleared.notQueued);
+            cleared.notQueued,
+            locatedFrom);
     if (!summary.equals(stored)) {
       stored = summary;
       changes.putState(summary.encode());

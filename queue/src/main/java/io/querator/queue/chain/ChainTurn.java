@@ -61,6 +61,7 @@ public final class ChainTurn {
     this.moves = moves;
     memory = moves.memory;
     chains = memory.chains;
+    chains.writesLocations(moves.settings.keeping().keeps());
     if (moves.settings.keeping().keeps()) {
       chains.use();
     }

@@ -192,7 +192,9 @@ final class DepartureEffects {
       ItemExtra kept = new ItemExtra(extra.headers(), origin, error, ItemExtra.Death.NONE);
       deadLettered.put(
           move.from(),
-          new KeptCopy(departure.head, kept.with(extra.flow()).with(chain.with(ending))));
+          new KeptCopy(
+              departure.head,
+              kept.with(extra.flow()).with(extra.alias()).with(chain.with(ending))));
     }
   }
 

@@ -20,6 +20,7 @@ import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.LocationRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -291,6 +292,11 @@ public final class IncomingItems {
     long expireAt = moves.now + moves.settings.expireMicros();
     ItemHead head = insertQueued(item.content(), moves.now, expireAt, item.sourceId());
     moves.rememberSource(item.sourceId(), head.position());
+    String origin =
+        moves.settings.keeping().keeps() ? ItemExtra.decode(item.content().extra()).origin() : "";
+    if (!origin.isEmpty()) {
+      moves.changes.addKey(new LocationRecord(head.position(), head.placedAt()).encode(origin));
+    }
     return head;
   }
 }

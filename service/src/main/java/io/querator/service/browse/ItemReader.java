@@ -199,7 +199,7 @@ public final class ItemReader {
   /// Reserves the memory for one row, and reads its content if that was left out.
   ///
   /// @return empty if the row has been deleted in the meantime
-  Outcome<Optional<StoredItem>> withContent(
+  public Outcome<Optional<StoredItem>> withContent(
       ServedQueue queue, Partition partition, StoredItem row) {
     try (ReadMemory memory = new ReadMemory(pool, queue.account(), callers)) {
       if (!memory.reserve(List.of(row.head()))) {

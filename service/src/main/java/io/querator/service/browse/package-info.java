@@ -1,4 +1,4 @@
-/// Lists, finds and deletes items by reading the storage outside the partition loop.
+/// Lists, reads and clears items by reading the storage outside the partition loop.
 ///
 /// Read [ItemReader] first.
 @NullMarked

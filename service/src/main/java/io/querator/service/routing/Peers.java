@@ -3,10 +3,13 @@ package io.querator.service.routing;
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
+import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
+import io.querator.service.job.Job;
+import io.querator.service.job.JobQuery;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
@@ -14,6 +17,7 @@ import io.querator.service.stats.StorageTrouble;
 import io.querator.service.stats.WorkHistory;
 import io.querator.storage.PartitionKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -126,4 +130,7 @@ public interface Peers {
   /// Returns whether a remote partition is known for certain to have no items, see
   /// [PartitionSlot#checkEmpty].
   Outcome<Boolean> checkEmpty(Target target, long deadline);
+
+  /// Looks for jobs in a remote partition, see [io.querator.service.job.PartitionJobs#answer].
+  Outcome<Map<ItemId, Job>> locate(NodeId owner, PartitionSlot slot, JobQuery query, long deadline);
 }

@@ -38,7 +38,8 @@ public record ItemExtra(
     int isolatedAttempt,
     ItemAttributes attributes,
     FirstTimes firstTimes,
-    ItemChain chain) {
+    ItemChain chain,
+    ItemAlias alias) {
   public static final ItemExtra NONE = of(Map.of());
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -78,7 +79,8 @@ public record ItemExtra(
         0,
         ItemAttributes.NONE,
         FirstTimes.NONE,
-        ItemChain.NONE);
+        ItemChain.NONE,
+        ItemAlias.NONE);
   }
 
   /// Why and when an item was dead-lettered.
@@ -127,7 +129,8 @@ public record ItemExtra(
         json.path(ISOLATED_ATTEMPT).asInt(),
         ItemAttributes.read(json),
         FirstTimes.read(json),
-        ItemChain.read(json));
+        ItemChain.read(json),
+        ItemAlias.read(json));
   }
 
   /// Returns the subqueue in which an item waits, or [ItemHead#READY]. Dead-lettered items wait in
@@ -174,7 +177,8 @@ public record ItemExtra(
         isolatedAttempt,
         attributes,
         firstTimes,
-        chain);
+        chain,
+        alias);
   }
 
   public ItemExtra with(ItemFlow given) {
@@ -189,7 +193,8 @@ public record ItemExtra(
         isolatedAttempt,
         attributes,
         firstTimes,
-        chain);
+        chain,
+        alias);
   }
 
   public ItemExtra with(ItemAttributes given) {
@@ -204,7 +209,8 @@ public record ItemExtra(
         isolatedAttempt,
         given,
         firstTimes,
-        chain);
+        chain,
+        alias);
   }
 
   public ItemExtra with(FirstTimes given) {
@@ -219,7 +225,8 @@ public record ItemExtra(
         isolatedAttempt,
         attributes,
         given,
-        chain);
+        chain,
+        alias);
   }
 
   public ItemExtra with(ItemChain given) {
@@ -234,6 +241,23 @@ public record ItemExtra(
         isolatedAttempt,
         attributes,
         firstTimes,
+        given,
+        alias);
+  }
+
+  public ItemExtra with(ItemAlias given) {
+    return new ItemExtra(
+        headers,
+        origin,
+        error,
+        death,
+        redrivenTo,
+        releases,
+        flow,
+        isolatedAttempt,
+        attributes,
+        firstTimes,
+        chain,
         given);
   }
 
@@ -250,7 +274,8 @@ public record ItemExtra(
         attempt,
         attributes,
         firstTimes,
-        chain);
+        chain,
+        alias);
   }
 
   /// Returns a copy for an item that is being redriven to `queue`.
@@ -266,7 +291,8 @@ public record ItemExtra(
         isolatedAttempt,
         attributes,
         firstTimes,
-        chain);
+        chain,
+        alias);
   }
 
   /// Returns the metadata that a redriven item has in its target queue.
@@ -282,7 +308,8 @@ public record ItemExtra(
         0,
         attributes,
         FirstTimes.NONE,
-        chain.revived());
+        chain.revived(),
+        alias);
   }
 
   /// Returns a copy with `more` added to the release count.
@@ -298,7 +325,8 @@ public record ItemExtra(
         isolatedAttempt,
         attributes,
         firstTimes,
-        chain);
+        chain,
+        alias);
   }
 
   /// @return null if all fields have their defaults
@@ -315,6 +343,7 @@ public record ItemExtra(
       headers.forEach(given::put);
     }
     attributes.write(json);
+    alias.write(json);
     return json.isEmpty() ? null : write(json);
   }
 

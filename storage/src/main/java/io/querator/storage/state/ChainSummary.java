@@ -15,6 +15,8 @@ import io.querator.storage.encoding.StoredJson;
 ///   deleted
 /// @param clearedNotQueued likewise for the other cleared rows that are not ready
 
+/// @param locatedFrom the position number from which every unfinished item that has moved has a
+///   [LocationRecord], or 0 if the queue has no `keep`
 public record ChainSummary(
     long kept,
     long keptFrom,
@@ -24,7 +26,8 @@ public record ChainSummary(
     long finishedJoins,
     long definedAt,
     long clearedSubqueues,
-    long clearedNotQueued) {
+    long clearedNotQueued,
+    long locatedFrom) {
   private static final StateKey KEY = new StateKey(StateKind.CHAIN_SUMMARY, "summary");
 
   public StateEntry encode() {

@@ -27,6 +27,8 @@ public enum KeyKind implements StoredKind {
 
   /// See [LocationRecord].
   LOCATION('o', 0xFFFF_FFF1),
+  /// See [AliasRecord].
+  ALIAS('a', 0xFFFF_FFF2),
 
   /// See [UniqueRecord].
   UNIQUE_KEY('k', 0xFFFF_FFFC),

@@ -1,4 +1,4 @@
-package io.querator.service.browse;
+package io.querator.service.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A kept item must not be reported before its commit is durable.
 @Timeout(120)
-class ItemTrackerTest {
+class KeptDurabilityTest {
   private final MemoryPartitionStore store = new MemoryPartitionStore(InstantSource.system());
 
   /// Completes when the commit that keeps the item can be read.
@@ -180,8 +180,8 @@ class ItemTrackerTest {
 
   private boolean isKept(ServedQueue queue, ItemId id, long deadline) {
     reader = Thread.currentThread();
-    return new ItemTracker(service.node.items()).watch(queue, slot(queue), id, deadline)
-            instanceof Outcome.Done<Optional<ItemTracker.Watched>>(var found)
+    return service.node.jobs().in(queue, slot(queue), deadline).watch(id, service.node.items())
+            instanceof Outcome.Done<Optional<PartitionJobs.Watched>>(var found)
         && found.orElseThrow().item().item().head().isKept();
   }
 

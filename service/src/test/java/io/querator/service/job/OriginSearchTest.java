@@ -1,4 +1,4 @@
-package io.querator.service.browse;
+package io.querator.service.job;
 
 import static io.querator.storage.Samples.NOW;
 import static io.querator.storage.Samples.batch;
@@ -20,12 +20,14 @@ import io.querator.storage.item.ItemExtra.Death;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.Position;
+import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,17 +93,15 @@ class OriginSearchTest {
           }
         };
     return new OriginSearch(
-        KEY,
         new FaultyPartitionStore(store, faults, _ -> false),
         opened,
         List.of(origin),
-        () -> Instant.EPOCH,
-        deadline);
+        new PositionRange(origin.position(), Long.MAX_VALUE),
+        new ScanLimit(new Semaphore(1), () -> Instant.EPOCH, deadline));
   }
 
-  private Done<List<ItemId>> present() {
-    return new Done<>(
-        store.heads(opened, new long[] {at}).stream().map(head -> ItemId.of(KEY, head)).toList());
+  private Done<List<Long>> present() {
+    return new Done<>(List.of(at));
   }
 
   @ParameterizedTest

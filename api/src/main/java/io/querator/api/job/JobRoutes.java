@@ -1,0 +1,83 @@
+package io.querator.api.job;
+
+import io.querator.api.Refusals;
+import io.querator.api.RequestContext;
+import io.querator.api.field.AliasFields;
+import io.querator.api.field.Deadlines;
+import io.querator.api.item.ItemSearches;
+import io.querator.cluster.Release;
+import io.querator.queue.ItemId;
+import io.querator.queue.Outcome;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.job.Job;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.service.routing.Placed;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds the partition and the current id of a job for a call, on any node. The methods throw
+/// [io.querator.api.ReplyException] with 454 if a partition is unavailable or a scan gives up. Each
+/// `timeout` counts from the start of the call.
+public record JobRoutes(NodeService service) {
+  public static final String LONGER_TIMEOUT = "give a longer request_timeout";
+  private static final String USE_FIND = "ask storage/items.find for its present id";
+
+  /// Whether all nodes can answer the `locate` methods. The other methods always work.
+  public boolean isSupported() {
+    return service.clusterSupports(Release.V0_4);
+  }
+
+  /// Returns the jobs that exist, by the given origins or current ids.
+  public Map<ItemId, Job> locate(
+      ServedQueue queue, Collection<ItemId> ids, RequestContext context, Duration timeout) {
+    Placed<Map<ItemId, Job>> found = service.jobs().locate(queue, ids, deadline(context, timeout));
+    return value(found.partition(), found.outcome());
+  }
+
+  /// Validates the fields `id` and `alias` of a request, and returns the job that they name.
+  public Optional<Job> locate(
+      ServedQueue queue, String id, String alias, RequestContext context, Duration timeout) {
+    long deadline = deadline(context, timeout);
+    if (alias.isEmpty()) {
+      Placed<Map<ItemId, Job>> found =
+          service.jobs().locate(queue, List.of(ItemSearches.id(id)), deadline);
+      return ItemSearches.value(found.partition(), found.outcome(), LONGER_TIMEOUT)
+          .values()
+          .stream()
+          .findAny();
+    }
+    AliasFields.checkLookup(id, alias, queue);
+    Placed<Optional<Job>> found = service.jobs().locate(queue, alias, deadline);
+    return Refusals.value(found.partition(), found.outcome());
+  }
+
+  /// Returns the only partition that can have the job. The job need not exist there.
+  public Optional<PartitionSlot> partitionOf(
+      ServedQueue queue, ItemId id, RequestContext context, Duration timeout) {
+    if (needsLookup(queue)) {
+      return Optional.ofNullable(locate(queue, List.of(id), context, timeout).get(id))
+          .map(Job::slot);
+    }
+    List<PartitionSlot> slots = queue.partitions();
+    return Optional.ofNullable(
+        slots.size() == 1 && isSupported() ? slots.getFirst() : queue.partition(id.partition()));
+  }
+
+  /// Whether a call should locate its jobs before it turns to their partitions.
+  public boolean needsLookup(ServedQueue queue) {
+    return queue.partitions().size() > 1 && isSupported();
+  }
+
+  /// Returns the result of a lookup in one partition.
+  public static <R> R value(int partition, Outcome<R> outcome) {
+    return ItemSearches.value(partition, outcome, USE_FIND);
+  }
+
+  private long deadline(RequestContext context, Duration timeout) {
+    return new Deadlines(service.clock()).of(context, timeout);
+  }
+}

@@ -1,0 +1,171 @@
+package io.querator.service.job;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.Outcome;
+import io.querator.queue.Outcome.Done;
+import io.querator.queue.Outcome.NotExecuted;
+import io.querator.queue.Outcome.Reason;
+import io.querator.queue.chain.ChainReader;
+import io.querator.service.browse.ItemReader;
+import io.querator.service.browse.ListedItem;
+import io.querator.service.routing.Placed;
+import io.querator.storage.StorageException;
+import io.querator.storage.item.Position;
+import io.querator.storage.item.StoredItem;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Finds, reads and deletes jobs in one partition that this node owns. An id may be an origin or a
+/// current id. All methods block, and fail with [Reason#TIMEOUT] if a scan reaches the deadline.
+/// Except for [#answer], they throw [StorageException] if the storage is unavailable.
+public final class PartitionJobs {
+  private final Supplier<JobSearch> searches;
+
+  /// An item, and a future that completes when it has changed. The caller must complete the future
+  /// when it stops waiting.
+  public record Watched(ListedItem item, CompletableFuture<Boolean> changed) {}
+
+  PartitionJobs(Supplier<JobSearch> searches) {
+    this.searches = searches;
+  }
+
+  /// Returns the jobs that exist, by the given ids.
+  public Outcome<Map<ItemId, Job>> locate(Collection<ItemId> ids) {
+    return run(search -> search.byIds(ids, 0));
+  }
+
+  /// Answers the [JobLocator] of any node. The job for an alias is returned under its origin.
+  public Outcome<Map<ItemId, Job>> answer(JobQuery query) {
+    try {
+      return run(search -> {
+        search.rows.checkStillOpen(); // A read would wait for a storage that is known to be down.
+        return query.alias().isEmpty()
+            ? search.byIds(query.ids(), query.scans() ? 0 : JobSearch.NO_SCAN)
+            : search.byAlias(query.alias()).map(job -> Map.of(job.origin(), job)).orElse(Map.of());
+      });
+    } catch (StorageException.Unavailable | StorageException.Fenced e) {
+      return new NotExecuted<>(Reason.FAILING);
+    }
+  }
+
+  /// Returns the job's live row with its content, or else its latest kept row.
+  public Outcome<Optional<ListedItem>> read(ItemId id, ItemReader items) {
+    return run(search -> follow(search, id, current -> readAt(search.rows, current, items)));
+  }
+
+  /// Like [#read], and also watches the job for changes.
+  public Outcome<Optional<Watched>> watch(ItemId id, ItemReader items) {
+    return run(search ->
+        completed(search.rows, id, items)
+            .or(() -> follow(search, id, current -> watchAt(search.rows, current, items))));
+  }
+
+  /// Deletes all rows of the jobs, whether or not they are leased.
+  ///
+  /// @return the ids for which a row was found
+  public Outcome<Set<ItemId>> delete(Collection<ItemId> ids) {
+    Set<ItemId> deletedRows = new HashSet<>();
+    Outcome<Outcome<Set<ItemId>>> outcome = run(search -> deleteAll(search, ids, deletedRows));
+    Outcome<Set<ItemId>> result =
+        outcome instanceof Done<Outcome<Set<ItemId>>>(var inner) ? inner : failed(outcome);
+    return result instanceof Done<?> || deletedRows.isEmpty()
+        ? result
+        : new Outcome.Unknown<>(true);
+  }
+
+  private static Outcome<Set<ItemId>> deleteAll(
+      JobSearch search, Collection<ItemId> ids, Set<ItemId> deletedRows) {
+    long firstNew = search.rows.describe().lastNumber() + 1;
+    Map<ItemId, Job> found = search.byIds(ids, 0);
+    List<Job> jobs = List.copyOf(found.values());
+    while (!jobs.isEmpty()) {
+      List<ItemId> current = jobs.stream().map(Job::id).distinct().toList();
+      Outcome<Boolean> deleted = search.rows.call(new Command.Delete(current));
+      if (!(deleted instanceof Done<Boolean>)) {
+        return failed(deleted);
+      }
+      deletedRows.addAll(current);
+      // A job may have moved just before the command, and a job that has died can have more rows.
+      List<Job> followed =
+          jobs.stream()
+              .filter(job -> found.containsKey(job.origin()) || job.stage() == Job.Stage.UNFINISHED)
+              .toList();
+      long scanFrom = followed.stream().anyMatch(Job::hasDied) ? 0 : firstNew;
+      jobs =
+          search.byIds(followed.stream().map(Job::origin).toList(), scanFrom).values().stream()
+              .filter(job -> !deletedRows.contains(job.id()))
+              .filter(job ->
+                  found.containsKey(job.origin())
+                      || Position.number(job.id().position()) >= firstNew)
+              .toList();
+    }
+    return new Done<>(found.keySet());
+  }
+
+  private static <R> Outcome<R> failed(Outcome<?> outcome) {
+    return new Placed<>(0, outcome).<R>failed().outcome();
+  }
+
+  private <R> Outcome<R> run(Function<JobSearch, R> lookup) {
+    return LookupException.caught(() -> lookup.apply(searches.get())).outcome();
+  }
+
+  /// Reads the job's row, and searches again if the job has moved in between.
+  private static <T> Optional<T> follow(
+      JobSearch search, ItemId id, Function<ItemId, Optional<T>> read) {
+    Optional<T> item = read.apply(id);
+    while (item.isEmpty()) {
+      Job job = search.byIds(List.of(id), 0).get(id);
+      if (job == null) {
+        break;
+      }
+      search.checkTime();
+      item = read.apply(job.id());
+    }
+    return item;
+  }
+
+  /// A job that was completed in the partition of its origin cannot run again, so the most common
+  /// request for a result takes a single query.
+  private static Optional<Watched> completed(JobRows rows, ItemId id, ItemReader items) {
+    if (!id.partition().equals(rows.slot.key())) {
+      return Optional.empty();
+    }
+    Optional<StoredItem> kept =
+        new ChainReader(rows.store, rows.opened)
+            .kept(id)
+            .filter(row ->
+                row.hasContent() && requireNonNull(row.extra().chain().ending()).isCompleted());
+    kept.ifPresent(row -> rows.confirm(row.head()));
+    return kept.flatMap(row -> rows.value(items.withContent(rows.queue, rows.partition, row)))
+        .map(row -> new ListedItem(ItemId.of(rows.slot.key(), row.head()), row, null, null, null))
+        .map(item -> new Watched(item, new CompletableFuture<>()));
+  }
+
+  private static Optional<ListedItem> readAt(JobRows rows, ItemId id, ItemReader items) {
+    return rows.value(items.find(rows.queue, rows.slot, id, rows.deadline));
+  }
+
+  private static Optional<Watched> watchAt(JobRows rows, ItemId id, ItemReader items) {
+    CompletableFuture<Boolean> changed = rows.value(rows.call(new Command.Watch(id.position())));
+    Optional<ListedItem> item = Optional.empty();
+    try {
+      item = readAt(rows, id, items);
+      return item.map(one -> new Watched(one, changed));
+    } finally {
+      if (item.isEmpty()) {
+        changed.complete(false);
+      }
+    }
+  }
+}
