@@ -226,6 +226,7 @@ export interface RedriveKept {
   no_queue?: number;
   note?: string;
   not_resumable?: number;
+  displaced?: number;
 }
 
 export interface Redrive {

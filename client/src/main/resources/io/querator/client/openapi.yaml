@@ -5404,6 +5404,13 @@ components:
           x-protobuf-name: notResumable
           x-protobuf-number: 300
           x-protobuf-type: int32
+        displaced:
+          description: How many of `not_resumable` cannot return to the partition in which they died. The others have no kept progress.
+          type: integer
+          format: int32
+          x-protobuf-name: displaced
+          x-protobuf-number: 301
+          x-protobuf-type: int32
     Redrive:
       type: object
       x-protobuf-message: querator.Redrive

@@ -69,7 +69,10 @@ final class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> DO_NOT_COPY_ROWS =
       not(
           resideInAnyPackage(
-                  STORAGE + ".state", STORAGE + ".postgres", STORAGE + ".mysql", STORAGE + ".mongo")
+                  STORAGE + ".state..",
+                  STORAGE + ".postgres",
+                  STORAGE + ".mysql",
+                  STORAGE + ".mongo")
               .or(simpleName("QueueCodec")));
 
   /// Calls of, and method references to, the members of `type` whose names match `names`.
@@ -101,7 +104,7 @@ final class ArchitectureTest {
               STORAGE + ".alarm",
               STORAGE + ".catalog",
               STORAGE + ".item",
-              STORAGE + ".state",
+              STORAGE + ".state..",
               STORAGE + ".setting",
               "java..",
               "org.slf4j..",

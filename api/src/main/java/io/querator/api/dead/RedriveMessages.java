@@ -14,11 +14,20 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Converts redrives and their dry runs to API messages.
 final class RedriveMessages {
   private static final String NO_QUEUE_NOTE =
       "the queue that some items died in is not known, does not exist or has another dead queue now; name a queue for them in 'to'";
+
+  private static final String EXPIRED_NOTE =
+      "some items cannot be resumed, because their progress is no longer kept";
+  private static final String DISPLACED_NOTE =
+      "some items cannot be resumed, because they cannot return to the queue and partition in which they died";
+  private static final String RESTART_NOTE =
+      "set 'resume' to false to run them again from the start, which repeats their finished steps";
 
   private RedriveMessages() {}
 
@@ -55,6 +64,12 @@ final class RedriveMessages {
     if (selection.ids() != null) {
       selection.ids().stream().sorted().forEach(message::addIds);
     }
+    if (selection.parent() != null) {
+      message.setParent(selection.parent());
+    }
+    if (selection.resume() != null) {
+      message.setResume(selection.resume());
+    }
     if (progress.endedAt() != null) {
       message.setEndedAt(Timestamps.of(progress.endedAt()));
     }
@@ -72,8 +87,28 @@ final class RedriveMessages {
     return RedriveKept.newBuilder()
         .setLeased(kept.leased())
         .setNoQueue(kept.homeless())
-        .setNote(kept.homeless() == 0 ? "" : NO_QUEUE_NOTE)
+        .setNotResumable(kept.notResumable())
+        .setDisplaced(kept.displaced())
+        .setNote(note(kept))
         .build();
+  }
+
+  private static Kept kept(RedriveKept message) {
+    return new Kept(
+        message.getLeased(),
+        message.getNoQueue(),
+        message.getNotResumable() - message.getDisplaced(),
+        message.getDisplaced());
+  }
+
+  private static String note(Kept kept) {
+    return Stream.of(
+            kept.homeless() == 0 ? "" : NO_QUEUE_NOTE,
+            kept.expired() == 0 ? "" : EXPIRED_NOTE,
+            kept.displaced() == 0 ? "" : DISPLACED_NOTE,
+            kept.notResumable() == 0 ? "" : RESTART_NOTE)
+        .filter(note -> !note.isEmpty())
+        .collect(Collectors.joining("; "));
   }
 
   /// Returns the dry-run response for one partition.
@@ -93,7 +128,7 @@ final class RedriveMessages {
               groups.merge(
                   new Group(count.getKind(), count.getError()), count.getCount(), Integer::sum));
       total += one.getTotal();
-      kept = kept.plus(new Kept(one.getKept().getLeased(), one.getKept().getNoQueue()));
+      kept = kept.plus(kept(one.getKept()));
       incomplete |= one.getIncomplete();
     }
     return response(groups, total, kept, incomplete);

@@ -36,7 +36,9 @@ final class RedriveSelections {
         match.equals(CONTAINS) ? error : null,
         match.equals(CAUSE) ? error : null,
         ids(request.getIdsList()),
-        now.minus(age));
+        now.minus(age),
+        request.getParent().isEmpty() ? null : ItemSearches.id(request.getParent()).toString(),
+        request.hasResume() ? request.getResume() : null);
   }
 
   private static String errorMatch(QueueRedriveRequest request) {

@@ -1,5 +1,7 @@
 package io.querator.api.item;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.UnsafeByteOperations;
 import io.querator.api.CallMemory;
 import io.querator.api.field.Timestamps;
@@ -11,8 +13,10 @@ import io.querator.queue.Command.LeaseState;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.service.browse.ListedItem;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.redrive.JobHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -84,8 +88,9 @@ public final class StorageItems {
     if (head.isScheduled()) {
       item.setEnqueueAt(Timestamps.of(head.delayedUntil()));
     }
+    ItemExtra extra = listed.item().extra();
     if (head.isKept()) {
-      item.setEndedAt(Timestamps.of(head.placedAt()));
+      item.setEndedAt(Timestamps.of(endedAt(head, extra.chain())));
     }
     if (lease != null) {
       item.setProgress(lease.progress());
@@ -93,7 +98,15 @@ public final class StorageItems {
     if (listed.retryAt() != null) {
       item.setRetryAt(Timestamps.of(listed.retryAt()));
     }
-    ItemFields.copy(ItemExtra.decode(listed.item().content().extra()), item);
+    ItemFields.copy(extra, item);
     return item.build();
+  }
+
+  /// A row has the database's time, and a failure has the node's. A death must not appear to come
+  /// before the attempt that caused it.
+  private static long endedAt(ItemHead kept, ItemChain chain) {
+    return requireNonNull(chain.ending()).isCompleted()
+        ? kept.placedAt()
+        : new JobHistory(chain).next(kept.placedAt());
   }
 }

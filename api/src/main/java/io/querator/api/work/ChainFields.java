@@ -20,6 +20,7 @@ final class ChainFields {
         .setParent(fields.getParent())
         .setStep(fields.getStep())
         .setMemo(fields.getMemo())
+        .setGather(fields.getGather())
         .addAllFailures(fields.getFailuresList());
     if (fields.hasPart()) {
       item.setPart(fields.getPart());
@@ -38,7 +39,11 @@ final class ChainFields {
     }
     ItemChain.Split split = chain.split();
     if (split != null) {
-      item.setStep(split.step()).setMemo(split.memo());
+      item.setStep(split.step())
+          .setMemo(split.memo())
+          .setGather(split.gather())
+          .setRequireSuccess(split.requireSuccess())
+          .addAllPartQueues(split.queues());
       item.getPartsBuilder()
           .setTotal(split.total())
           .setCompleted(split.completed())
@@ -50,8 +55,20 @@ final class ChainFields {
           .setAt(Timestamps.of(failure.at()))
           .setError(failure.error());
     }
+    for (ItemChain.Event event : chain.events()) {
+      item.addEventsBuilder()
+          .setKind(event.kind())
+          .setAt(Timestamps.of(event.at()))
+          .setStep(event.step())
+          .setReason(event.reason())
+          .setParts(event.parts());
+    }
     if (chain.ending() != null) {
       item.setResult(chain.ending().result()).setDeadReason(chain.ending().reason());
+      if (chain.ending().isCompleted()
+          && chain.events().stream().anyMatch(ItemChain.Event::isRedrive)) {
+        item.clearError(); // The error of the death is history, and stays in the failures.
+      }
     }
   }
 }

@@ -142,10 +142,7 @@ public final class RedriveCommand extends NodeCommand {
     if (nothing && reportNoMatch() && errors.text().isPresent() && !exact) {
       return ExitStatus.FAILED;
     }
-    boolean all =
-        redrive.hasEndedAt()
-            && !redrive.getStopped()
-            && redrive.getKept().getLeased() + redrive.getKept().getNoQueue() == 0;
+    boolean all = redrive.hasEndedAt() && !redrive.getStopped() && !redrive.hasKept();
     return noWait || all ? ExitStatus.OK : ExitStatus.PARTLY;
   }
 

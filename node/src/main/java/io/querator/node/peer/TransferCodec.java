@@ -69,7 +69,8 @@ final class TransferCodec {
     Wire.BatchDecision.Builder message =
         Wire.BatchDecision.newBuilder()
             .setBatch(message(decision.batch()))
-            .setAccepted(decision.accepted());
+            .setAccepted(decision.accepted())
+            .addAllRefused(decision.refused());
     for (BatchDecision.Run run : decision.runs()) {
       message.addRunsBuilder().setIndex(run.index()).setId(run.id()).setSkipped(run.skipped());
     }
@@ -83,7 +84,8 @@ final class TransferCodec {
         message.getAccepted(),
         message.getRunsList().stream()
             .map(run -> new BatchDecision.Run(run.getIndex(), run.getId(), run.getSkipped()))
-            .toList());
+            .toList(),
+        message.getRefusedList());
   }
 
   private static Wire.Transfer message(Transfer transfer) {

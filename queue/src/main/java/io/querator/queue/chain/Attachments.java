@@ -22,8 +22,6 @@ record Attachments(ItemMoves moves, Joins joins) {
   void release(List<LastRow> rows) {
     // The alias
 
-    // The results of parts
-
     // The checkpoints
   }
 }

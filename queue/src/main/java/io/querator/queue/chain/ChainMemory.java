@@ -28,6 +28,7 @@ public final class ChainMemory {
   final Subscriptions subscriptions = new Subscriptions();
   final KeptSweep keptSweep = new KeptSweep();
   final JoinSweep joinSweep = new JoinSweep();
+  final KeptJoins keptJoins = new KeptJoins();
 
   // The fields of ChainSummary.
   long kept;
@@ -134,6 +135,9 @@ public final class ChainMemory {
       return settings.keeping().keeps() ? Long.MIN_VALUE : Long.MAX_VALUE;
     }
     if (settings.keeping().topic() && !settings.paused() && memory.ready() > 0) {
+      return Long.MIN_VALUE;
+    }
+    if (keptJoins.isDue(this)) {
       return Long.MIN_VALUE;
     }
     long next = joinSweep.nextStep(this);

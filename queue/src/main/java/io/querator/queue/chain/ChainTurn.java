@@ -162,7 +162,9 @@ public final class ChainTurn {
       }
       moves.deadLetterOutgoing(row, send.queue(), reason);
       writer.left(row);
-      if (chain.part() != null) {
+      boolean awaitsRedrive =
+          reason != DropReason.NO_QUEUE && !moves.settings.deadQueue().isEmpty();
+      if (chain.part() != null && !(chain.part().required() && awaitsRedrive)) {
         writer.report(chain, "", ItemChain.Ending.failed(ItemMoves.text(reason)), "");
       }
     }
@@ -218,6 +220,7 @@ public final class ChainTurn {
     if (!chains.isInUse()) {
       return;
     }
+    chains.keptJoins.release(moves, joins());
     if (!reports.isEmpty()) {
       wake.accept(new PartArrivals(moves, joins()).add(reports));
     }
@@ -281,7 +284,8 @@ public final class ChainTurn {
     return joins().withCounts(items);
   }
 
-  private Map<Long, ItemExtra> extras(List<Long> positions) {
+  /// Reads the `extra` of stored rows, by position. Blocks.
+  public Map<Long, ItemExtra> extras(List<Long> positions) {
     long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().toArray();
     Map<Long, ItemExtra> extras = new HashMap<>();
     for (int from = 0; from < sorted.length; from += EXTRAS_MAX) {
@@ -294,7 +298,7 @@ public final class ChainTurn {
     return extras;
   }
 
-  private ChainReader reader() {
+  public ChainReader reader() {
     return new ChainReader(store, memory.opened());
   }
 

@@ -40,10 +40,14 @@ record ChainWriter(ItemMoves moves) {
     PartReport report =
         new PartReport(
             parent.origin(), part.join(), part.number(), origin, ending, error, queue, parts);
-    ItemChain.Send send = new ItemChain.Send(parent.queue(), part.partition(), 0, 0, null, false);
+    report(parent.queue(), part.partition(), report.encode());
+  }
+
+  /// Sends a report to the partition of `queue` that has the key `partition`.
+  void report(String queue, long partition, ItemContent report) {
+    ItemChain.Send send = new ItemChain.Send(queue, partition, 0, 0, null, false);
     ItemExtra extra = ItemExtra.NONE.with(ItemChain.sent(null, null, send));
-    addToLane(
-        ChainRows.lane(ChainRows.REPORTS, send.anchor()), report.encode().with(extra), NO_EXPIRY);
+    addToLane(ChainRows.lane(ChainRows.REPORTS, send.anchor()), report.with(extra), NO_EXPIRY);
   }
 
   private ItemHead addToLane(long lane, ItemContent content, long expireAt) {
@@ -74,6 +78,7 @@ record ChainWriter(ItemMoves moves) {
   void removeKept(ItemHead head) {
     moves.changes.remove(head);
     moves.memory.chains.kept--;
+    moves.memory.chains.keptJoins.deleted(head, moves.memory.chains);
   }
 
   ItemHead insert(long dueAt, ItemContent content, long createdAt, long expireAt, int attempts) {

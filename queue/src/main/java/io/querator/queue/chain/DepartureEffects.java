@@ -15,10 +15,11 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.PartTargets;
 import io.querator.storage.item.StoredItem;
-import io.querator.storage.state.FinishedJoinRecord;
 import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.LocationRecord;
+import io.querator.storage.state.redrive.JobHistory;
+import io.querator.storage.state.redrive.KeptJoinRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -71,16 +72,21 @@ final class DepartureEffects {
     } else {
       moves.changes.removeKey(LocationRecord.hash(origin, departure.head.position()));
     }
-    ItemChain chain = departure.leavesJoin() ? leaveJoin(before) : before.chain();
+    ItemChain chain = departure.leavesJoin() ? leaveJoin(departure) : before.chain();
     if (departure.failure != null) {
       chain =
           chain.plus(
               new ItemChain.Failure(
-                  departure.head.attempts(), moves.now, shortened(departure.failure)));
+                  departure.head.attempts(),
+                  new JobHistory(chain).next(moves.now),
+                  shortened(departure.failure)));
     }
     if (departure.ending == null) {
       stay(departure, origin, chain);
     } else {
+      if (!departure.ending.isCompleted() && !departure.isLastRow(moves.settings)) {
+        chain = new JobHistory(chain).died(moves.now, departure.ending.reason(), memory.key());
+      }
       end(departure, origin, chain, departure.ending);
     }
   }
@@ -91,16 +97,16 @@ final class DepartureEffects {
         : error.substring(0, error.offsetByCodePoints(0, FAILURE_CHARACTERS_MAX));
   }
 
-  /// Deletes the item's join, and returns its chain with the final counts.
-  private ItemChain leaveJoin(ItemExtra item) {
+  /// Deletes the item's join unless the item is kept, and returns its chain with the final counts.
+  private ItemChain leaveJoin(Departure departure) {
+    ItemExtra item = departure.extra();
     KeyHash hash = Joins.of(item);
-    JoinRecord join = hash == null ? null : joins.remove(hash);
-    if (join == null) {
+    JoinRecord join = hash == null ? null : joins.get(hash);
+    if (hash == null || join == null) {
       return item.chain();
     }
-    if (join.ended() > 0) {
-      moves.changes.addKey(new FinishedJoinRecord(join.number()).encode());
-      memory.chains.finishedJoins++;
+    if (departure.ending == null || departure.isLastRow(moves.settings)) {
+      joins.finish(hash, moves);
     }
     return Joins.counted(item.chain(), join);
   }
@@ -122,6 +128,9 @@ final class DepartureEffects {
     if (request.isWait()) {
       return chain.with(new ItemChain.Wait(position, request.until()));
     }
+    if (request.requireSuccess()) {
+      moves.useJobFormat();
+    }
     List<FollowUp> parts = request.parts();
     if (!parts.isEmpty()) {
       joins.put(
@@ -140,8 +149,8 @@ final class DepartureEffects {
         Stream.concat(earlier.stream(), parts.stream().map(part -> part.target().queue()))
             .distinct()
             .toList();
-    return chain
-        .with(
+    ItemChain after =
+        chain.with(
             new ItemChain.Split(
                 step,
                 request.memo(),
@@ -153,8 +162,8 @@ final class DepartureEffects {
                 request.requireSuccess(),
                 request.gather(),
                 PartTargets.of(
-                    position, parts.stream().map(part -> part.anchor().bits()).toList())))
-        .plus(new ItemChain.Event(ItemChain.Event.SPLIT, moves.now, step, "", parts.size()));
+                    position, parts.stream().map(part -> part.anchor().bits()).toList())));
+    return new JobHistory(after).split(moves.now, parts.size());
   }
 
   private void send(FollowUp item, String origin, ItemChain.@Nullable Part part) {
@@ -169,10 +178,7 @@ final class DepartureEffects {
   private void end(Departure departure, String origin, ItemChain chain, ItemChain.Ending ending) {
     ItemExtra extra = departure.extra();
     String error = departure.error.isEmpty() ? extra.error() : departure.error;
-    // A dead letter has reported its end in the queue in which it died.
-    boolean isDeadLetter =
-        !extra.death().equals(ItemExtra.Death.NONE) || !extra.redrivenTo().isEmpty();
-    if (chain.parent() != null && chain.part() != null && !isDeadLetter) {
+    if (chain.parent() != null && chain.part() != null && reports(departure, chain.part())) {
       writer.report(chain, origin, ending, ending.isCompleted() ? "" : error);
     }
     departure.then.forEach(item -> send(item, origin, null));
@@ -182,7 +188,7 @@ final class DepartureEffects {
     }
     if (ChainRows.isKept(move.dueAt())) {
       amend(move, keptAt(origin), chain.with(ending));
-      writer.kept(move.to());
+      kept(move.to(), origin, chain);
       return;
     }
     if (!chain.equals(extra.chain())) {
@@ -195,6 +201,27 @@ final class DepartureEffects {
           new KeptCopy(
               departure.head,
               kept.with(extra.flow()).with(extra.alias()).with(chain.with(ending))));
+    }
+  }
+
+  /// Whether the end of a part is reported to its join. The end of a dead letter never is.
+  private static boolean reports(Departure departure, ItemChain.Part part) {
+    ItemExtra extra = departure.extra();
+    if (!extra.death().equals(ItemExtra.Death.NONE)) {
+      return false;
+    }
+    // A required part that moves to another queue can still run, and reports after that.
+    return part.required()
+        ? departure.move == null || ChainRows.isKept(departure.move.dueAt())
+        : extra.redrivenTo().isEmpty();
+  }
+
+  /// Records that a job gets a kept row, with which the results of its parts stay.
+  private void kept(long position, String origin, ItemChain chain) {
+    writer.kept(position);
+    KeyHash join = chain.split() == null ? null : JoinRecord.hash(origin, chain.split().join());
+    if (join != null && joins.get(join) != null) {
+      moves.changes.addKey(new KeptJoinRecord(position, join).encode());
     }
   }
 
@@ -234,10 +261,9 @@ final class DepartureEffects {
         new ItemContent(content.kind(), content.reference(), content.encoding(), new byte[0]);
     ItemHead head = copy.head();
     long dueAt = keptAt(copy.extra().origin());
-    writer.kept(
-        writer
-            .insert(
-                dueAt, empty.with(copy.extra()), head.createdAt(), head.expireAt(), head.attempts())
-            .position());
+    ItemHead row =
+        writer.insert(
+            dueAt, empty.with(copy.extra()), head.createdAt(), head.expireAt(), head.attempts());
+    kept(row.position(), copy.extra().origin(), copy.extra().chain());
   }
 }

@@ -9,8 +9,8 @@ import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import java.util.List;
 
-/// Deletes the results of parts after their parent has ended or split again. Owned by the partition
-/// loop.
+/// Deletes the results of parts after their parent has split again, or has ended and is no longer
+/// kept. Owned by the partition loop.
 
 final class JoinSweep {
   private static final int JOINS_MAX = 250;

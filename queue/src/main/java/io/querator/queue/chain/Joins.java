@@ -2,10 +2,12 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.FinishedJoinRecord;
 import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -58,9 +60,14 @@ final class Joins {
     changed.add(hash);
   }
 
-  @Nullable JoinRecord remove(KeyHash hash) {
+  /// Deletes a join that was prefetched, and leaves its results to the [JoinSweep].
+  void finish(KeyHash hash, ItemMoves moves) {
     changed.add(hash);
-    return current.remove(hash);
+    JoinRecord join = current.remove(hash);
+    if (join != null && join.ended() > 0) {
+      moves.changes.addKey(new FinishedJoinRecord(join.number()).encode());
+      moves.memory.chains.finishedJoins++;
+    }
   }
 
   /// Writes the joins that have changed. Afterwards the turn may still remove joins and call this

@@ -2,18 +2,21 @@ package io.querator.queue.transfer;
 
 import io.querator.queue.Command;
 import io.querator.queue.chain.FollowUp;
+import io.querator.queue.chain.RedriveArrivals;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunItems;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.AffinityGuard;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.BatchId;
 import io.querator.storage.state.OutboxReceipt;
 import io.querator.storage.state.PartReport;
 import io.querator.storage.state.TransferReceipt;
 import io.querator.storage.state.TransferSender;
+import io.querator.storage.state.redrive.RedriveNotice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,14 +105,37 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
   private BatchDecision add(Command.Accept command) {
     List<Transfer> transfers = command.transfers();
     incoming.prepare(transfers.stream().map(transfer -> transfer.item().content()));
+    RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
+    redriven.prefetch(
+        transfers.stream()
+            .filter(transfer -> transfer.reason() == Transfer.Reason.REDRIVE)
+            .map(Transfer::item));
+    List<Integer> refused = new ArrayList<>();
+    List<RedriveNotice> notices = new ArrayList<>();
     List<BatchDecision.Run> runs = new ArrayList<>();
     List<Command.NewItem> followUps = new ArrayList<>();
     for (int i = 0; i < transfers.size(); i++) {
       TransferItem item = transfers.get(i).item();
+      if (!moves.memory.usesJobFormat() && ItemChain.needsJobFormat(item.content().extra())) {
+        moves.useJobFormat();
+      }
       switch (transfers.get(i).reason()) {
-        case DEAD_LETTER, REDRIVE -> incoming.addTransferred(item);
+        case DEAD_LETTER -> incoming.addTransferred(item);
+        case REDRIVE -> {
+          if (redriven.accepts(item)) {
+            redriven.add(item);
+          } else {
+            refused.add(i);
+          }
+        }
         case FOLLOW_UP -> followUps.add(FollowUp.arrived(item.content()));
-        case REPORT -> moves.chain.arrived(PartReport.decode(item.content()));
+        case REPORT -> {
+          if (RedriveNotice.is(item.content())) {
+            notices.add(RedriveNotice.decode(item.content()));
+          } else {
+            moves.chain.arrived(PartReport.decode(item.content()));
+          }
+        }
         case CRON_RUN -> {
           CronRun.Ended run = new RunItems(moves, incoming).add(item);
           runs.add(new BatchDecision.Run(i, run.id().toString(), run.skipped()));
@@ -119,7 +145,8 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     if (!followUps.isEmpty()) {
       moves.chain.arrived(followUps, incoming);
     }
-    return new BatchDecision(command.batch(), true, runs);
+    redriven.arrivedElsewhere(notices);
+    return new BatchDecision(command.batch(), true, runs, refused);
   }
 
   /// Each new sender removes old receipts of deleted senders, so that they cannot pile up.

@@ -46,8 +46,14 @@ public record OutgoingRow(ItemHead head, Transfer transfer, ItemChain.@Nullable 
   private static OutgoingRow redriven(StoredItem row) {
     ItemExtra extra = row.extra();
     Reason reason = RunLabel.is(row.head().sourceId()) ? Reason.CRON_RUN : Reason.REDRIVE;
-    ItemContent revived = row.content().with(extra.revived());
-    return of(row, reason, TransferTarget.of(extra.redrivenTo()), revived, null);
+    TransferTarget target = TransferTarget.of(extra.redrivenTo());
+    ItemExtra revived = extra.revived();
+    if (target.resumes()) {
+      // The target recognizes a job that it must resume by the progress in its chain.
+      ItemChain resumed = extra.chain().resumed();
+      revived = revived.with(extra.chain().hadCheckpoints() ? resumed.withCheckpoints() : resumed);
+    }
+    return of(row, reason, target, row.content().with(revived), null);
   }
 
   private static OutgoingRow chained(StoredItem row, Reason reason) {

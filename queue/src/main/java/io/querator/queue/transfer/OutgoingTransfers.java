@@ -48,6 +48,7 @@ public final class OutgoingTransfers {
   private final PartitionMemory memory;
   private final TransferState state;
   private final PartitionContext context;
+  private final RefusedJobs refused;
 
   public OutgoingTransfers(Turn turn, ItemMoves moves, PartitionContext context) {
     this.turn = turn;
@@ -55,6 +56,7 @@ public final class OutgoingTransfers {
     this.context = context;
     memory = moves.memory;
     state = memory.transfers;
+    refused = new RefusedJobs(moves);
   }
 
   /// Switches the partition to numbered batches, if all nodes know them. The switch is committed
@@ -62,7 +64,8 @@ public final class OutgoingTransfers {
   ///
   /// @param position of the first row that this turn has queued for a transfer
   public void startBatchesAt(long position) {
-    if (state.start == null && context.transfers().supportsBatches()) {
+    // The older protocol cannot refuse a job that is to be resumed.
+    if (state.start == null && (memory.usesJobFormat() || context.transfers().supportsBatches())) {
       state.start = new TransferStart(position);
       moves.changes.putState(state.start.encode());
     }
@@ -106,6 +109,7 @@ public final class OutgoingTransfers {
     }
     held.sort(Comparator.comparingLong(TransferEvent.Held::position));
     held.forEach(row -> lane.hold(row, context.limits().deadItems()));
+    refused.takeBack(turn.time());
     lane.endTask();
     if (lane.rules.expires() && !lane.pass.unavailable.isEmpty()) {
       expire(lane);
@@ -196,6 +200,7 @@ public final class OutgoingTransfers {
             batch.stored.positions().get(run.index()),
             new CronRun.Ended(ItemId.parse(run.id()), run.skipped()));
       }
+      decision.refused().forEach(index -> refused.add(batch, index));
       remove(lane, List.copyOf(batch.rows.values()), runs);
     } else if (batch.rejected) {
       findRejectedRows(lane, batch);

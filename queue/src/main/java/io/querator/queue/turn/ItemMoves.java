@@ -13,6 +13,7 @@ import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.Trail;
+import io.querator.queue.transfer.TransferTarget;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.AffinityKey;
@@ -457,6 +458,9 @@ public final class ItemMoves {
 
   /// Marks a waiting item for transfer to `queue`, and resets its attempts.
   void redrive(ItemHead head, String queue) {
+    if (TransferTarget.of(queue).resumes()) {
+      useJobFormat();
+    }
     chain.ended(head, ItemChain.Ending.REMOVED, "");
     pin(head, now);
     forgetSource(head);

@@ -160,7 +160,7 @@ public final class Timeouts {
     }
   }
 
-  /// Takes back redriven items whose target queue no longer exists. They are moved only in [#run],
+  /// Takes back redriven items that their target cannot accept. They are moved only in [#run],
   /// because a window refill earlier in the turn would skip their uncommitted positions.
   public void refused(List<ItemHead> redriven) {
     for (ItemHead head : redriven) {

@@ -266,7 +266,8 @@ public final class Turn {
           case Command.AcceptOutbox accept ->
               new IncomingTransfers(moves, incoming, context.transfers()).accept(accept);
           case Command.IsSettled(var target) -> transfers().isSettled(target);
-          case Command.LegacyTakeDead dead -> new LegacyArrivals(moves, incoming).take(dead);
+          case Command.LegacyTakeDead dead ->
+              new LegacyArrivals(moves, incoming, context.transfers()).take(dead);
           case Command.AtAffinityKey<?> atAffinityKey ->
               new AffinityGuard(moves, incoming).take(atAffinityKey, this::value);
           case Command.FindAffinityKeys question ->

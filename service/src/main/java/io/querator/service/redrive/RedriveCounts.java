@@ -29,8 +29,7 @@ public record RedriveCounts(Map<Group, Integer> groups, int total, Kept kept, bo
   static final class Counter {
     private final Map<Group, Integer> groups = new HashMap<>();
     private int total;
-    private int leased;
-    private int homeless;
+    private Kept kept = Kept.NONE;
     private boolean complete = true;
     private final boolean byCause;
 
@@ -48,8 +47,7 @@ public record RedriveCounts(Map<Group, Integer> groups, int total, Kept kept, bo
             groups.merge(group, 1, Integer::sum);
           }
         }
-        case Fate.Leased _ -> leased++;
-        case Fate.NoQueue _ -> homeless++;
+        case Fate.Stays(var count) -> kept = kept.plus(count);
         case Fate.Other _ -> {}
       }
     }
@@ -62,7 +60,7 @@ public record RedriveCounts(Map<Group, Integer> groups, int total, Kept kept, bo
     }
 
     RedriveCounts counts() {
-      return new RedriveCounts(groups, total, new Kept(leased, homeless), complete);
+      return new RedriveCounts(groups, total, kept, complete);
     }
   }
 }

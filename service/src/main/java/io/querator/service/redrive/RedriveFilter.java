@@ -1,6 +1,7 @@
 package io.querator.service.redrive;
 
 import io.querator.queue.ItemId;
+import io.querator.queue.chain.RedriveArrivals;
 import io.querator.queue.transfer.TransferTarget;
 import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
@@ -9,29 +10,42 @@ import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.browse.Selection;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.Redrive;
+import io.querator.storage.catalog.Redrive.Kept;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.redrive.JobHistory;
+import java.time.InstantSource;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which items of a dead-letter queue a redrive sends, and to which queues. Thread-safe.
 ///
 /// @param deadQueue the name of the dead-letter queue
-record RedriveFilter(Queues queues, AdmissionRules admission, String deadQueue, Redrive redrive) {
+record RedriveFilter(
+    Queues queues,
+    AdmissionRules admission,
+    InstantSource clock,
+    String deadQueue,
+    Redrive redrive) {
   /// What the redrive does with an item.
   sealed interface Fate {
     /// The item is not selected.
     record Other() implements Fate {}
 
     /// The item is sent to the queue `to`.
-    record Sent(String to) implements Fate {}
+    ///
+    /// @param target the job's own partition, or null if any partition will do
+    record Sent(String to, @Nullable TransferTarget target) implements Fate {}
 
-    /// The item stays, because it is leased.
-    record Leased() implements Fate {}
-
-    /// The item stays, because its original queue is unknown, no longer exists, or now has another
-    /// dead-letter queue.
-    record NoQueue() implements Fate {}
+    /// The item is selected, but stays in the dead-letter queue.
+    ///
+    /// @param count has a 1 for the reason
+    record Stays(Kept count) implements Fate {}
   }
 
   /// Returns the rows of a partition that may be selected. Items that are named by id are read
@@ -58,20 +72,57 @@ record RedriveFilter(Queues queues, AdmissionRules admission, String deadQueue, 
       return new Fate.Other();
     }
     if (listed.lease() != null) {
-      return new Fate.Leased();
+      return new Fate.Stays(Kept.ONE_LEASED);
     }
     String to = queueOf(listed.item());
-    boolean exists = !to.isEmpty() && !to.equals(deadQueue) && takes(to);
-    return exists ? new Fate.Sent(to) : new Fate.NoQueue();
+    ServedQueue queue = to.isEmpty() || to.equals(deadQueue) ? null : queues.find(to);
+    if (queue == null || !takes(queue)) {
+      return new Fate.Stays(Kept.ONE_HOMELESS);
+    }
+    ItemExtra job = listed.item().extra();
+    if (redrive.selection().resumes(job.chain())) {
+      return resume(job, queue);
+    }
+    TransferTarget target =
+        RedriveArrivals.partitionOf(job, key -> queue.partition(key) != null)
+            .map(queue::partition)
+            .filter(PartitionSlot::isActive)
+            .map(slot -> new TransferTarget(to, slot.index()))
+            .orElse(null);
+    return new Fate.Sent(to, target);
   }
 
-  /// Returns whether items may be sent to the queue `to`. If the redrive names no target, the
-  /// caller's permission was only checked for the queues that use this dead-letter queue. Any other
-  /// queue may belong to someone else who has reused the name of a deleted queue.
-  private boolean takes(String to) {
-    ServedQueue queue = queues.find(to);
-    return queue != null
-        && (!redrive.to().isEmpty() || queue.record().definition().deadQueue().equals(deadQueue));
+  /// Leaves a job untouched if the queue's definition shows that it cannot be resumed. Otherwise
+  /// the job's partition decides, in the commit that accepts the job.
+  private Fate resume(ItemExtra job, ServedQueue queue) {
+    if (TransferTarget.of(job.redrivenTo()).resumedBy().equals(redrive.id())) {
+      return new Fate.Other(); // The job was refused, and was counted when it came back.
+    }
+    ItemChain.Event death = new JobHistory(job.chain()).death().orElse(null);
+    if (death == null) {
+      return new Fate.Stays(Kept.ONE_EXPIRED);
+    }
+    PartitionSlot slot = queue.partition(new PartitionKey(death.partition()));
+    if (slot == null) {
+      return new Fate.Stays(Kept.ONE_DISPLACED);
+    }
+    if (death.at() + Micros.of(queue.settings().keeping().keep()) <= Micros.of(clock.instant())) {
+      return new Fate.Stays(Kept.ONE_EXPIRED);
+    }
+    return slot.isActive()
+            && queue
+                .affinityKeys()
+                .candidates(job.flow().tenant(), job.flow().group())
+                .contains(slot)
+        ? new Fate.Sent(queue.name(), new TransferTarget(queue.name(), slot.index(), redrive.id()))
+        : new Fate.Stays(Kept.ONE_DISPLACED);
+  }
+
+  /// Returns whether items may be sent to `queue`. If the redrive names no target, the caller's
+  /// permission was only checked for the queues that use this dead-letter queue. Any other queue
+  /// may belong to someone else who has reused the name of a deleted queue.
+  private boolean takes(ServedQueue queue) {
+    return !redrive.to().isEmpty() || queue.record().definition().deadQueue().equals(deadQueue);
   }
 
   /// Returns the partition of the queue `to` that should receive items now.

@@ -63,6 +63,7 @@ public record RedriveRecords(Catalogue catalogue, CatalogueFollower follower) {
           .addKeyValue("moved", after.progress().moved())
           .addKeyValue("leased", after.progress().kept().leased())
           .addKeyValue("homeless", after.progress().kept().homeless())
+          .addKeyValue("not_resumable", after.progress().kept().notResumable())
           .log("redrive ended");
     }
   }

@@ -4,13 +4,16 @@ import io.querator.queue.Command;
 import io.querator.queue.Command.RedriveItem;
 import io.querator.queue.Command.Redriven;
 import io.querator.queue.Outcome;
+import io.querator.queue.Partition;
 import io.querator.service.ServedQueue;
 import io.querator.service.redrive.RedriveRecords.Update;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Redrive;
+import io.querator.storage.catalog.Redrive.Kept;
 import io.querator.storage.catalog.Redrive.Progress;
+import io.querator.storage.state.redrive.RefusedResumes;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -93,8 +96,7 @@ final class RedriveRun {
       if (!before.arrived()) {
         return WAITING;
       }
-      var _ = records.update(queue.name(), redrive, this::through);
-      return null;
+      return finish();
     }
     int batch = redrive.rate() == 0 ? BATCH : Math.min(BATCH, redrive.rate());
     RedriveSearch.Found found = search.next((int) Math.min(batch, left()), unavailable, deadline());
@@ -106,6 +108,19 @@ final class RedriveRun {
       return Duration.ZERO;
     }
     return reserve(found.batch().size()) ? send(found) : null;
+  }
+
+  private @Nullable Duration finish() {
+    Partition partition = slot.partition(deadline());
+    if (partition == null) {
+      return LATER;
+    }
+    Kept refused =
+        partition.usesJobFormat()
+            ? RefusedResumes.read(partition.store(), partition.opened(), redrive.id())
+            : Kept.NONE;
+    var _ = records.update(queue.name(), redrive, now -> through(now, refused));
+    return null;
   }
 
   private Duration send(RedriveSearch.Found found) {
@@ -164,8 +179,14 @@ final class RedriveRun {
 
   /// Returns the progress after this partition is finished: the redrive moves on to the next
   /// partition, or ends.
-  private Progress through(Progress now) {
-    Progress through = now.moved(now.moved() - spare).kept(now.kept().plus(search.kept()));
+  ///
+  /// @param refused the jobs that were counted as moved, and have come back
+  private Progress through(Progress now, Kept refused) {
+    // The first partition also ends a redrive whose own partition was dropped.
+    Kept back = slot.index() < now.partition() ? Kept.NONE : refused;
+    Progress through =
+        now.moved(now.moved() - spare - back.notResumable())
+            .kept(now.kept().plus(search.kept()).plus(back));
     int done = Math.max(now.partition(), slot.index());
     return queue.partitions().stream()
         .map(PartitionSlot::index)

@@ -110,13 +110,13 @@ final class RedriveSearch {
 
     private final List<RedriveItem> batch = new ArrayList<>();
 
-    /// The target partition for each queue. A batch uses only one, so that its items stay in order.
+    /// For each queue, the partition for the items that have none of their own there. A batch uses
+    /// only one, so that those items stay in order.
     private final Map<String, String> targets = new HashMap<>();
 
     private @Nullable ItemId last = place.last();
     private int newer = place.newer();
-    private int leased;
-    private int homeless;
+    private Kept kept = place.kept();
     private int examined;
     private boolean enough;
 
@@ -134,11 +134,11 @@ final class RedriveSearch {
       last = item.id();
       newer = filter.isOld(item) ? 0 : newer + 1;
       switch (fate) {
-        case Fate.Sent(var to) when skipped.contains(to) || !accepts(to, unavailable) ->
+        case Fate.Sent(var to, _) when skipped.contains(to) || !accepts(to, unavailable) ->
             skipped.add(to);
-        case Fate.Sent(var to) -> batch.add(new RedriveItem(item.id(), target(to)));
-        case Fate.Leased _ -> leased++;
-        case Fate.NoQueue _ -> homeless++;
+        case Fate.Sent(var to, var own) ->
+            batch.add(new RedriveItem(item.id(), own == null ? target(to) : own.toString()));
+        case Fate.Stays(var count) -> kept = kept.plus(count);
         case Fate.Other _ -> {}
       }
       enough = batch.size() >= max || ++examined >= SCAN_ITEMS_MAX;
@@ -150,7 +150,6 @@ final class RedriveSearch {
     }
 
     private Place place() {
-      Kept kept = place.kept().plus(new Kept(leased, homeless));
       return new Place(last, newer, kept, !enough, Set.copyOf(skipped));
     }
   }

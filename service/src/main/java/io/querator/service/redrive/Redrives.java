@@ -48,7 +48,7 @@ public record Redrives(
   @Override
   public Job start(ServedQueue queue, PartitionSlot slot) {
     Redrive redrive = requireNonNull(queue.record().definition().redrive());
-    RedriveFilter filter = new RedriveFilter(queues, admission, queue.name(), redrive);
+    RedriveFilter filter = new RedriveFilter(queues, admission, clock, queue.name(), redrive);
     RedriveSearch search = new RedriveSearch(queue, slot, filter, items);
     RedriveRun run = new RedriveRun(queue, slot, redrive, search, records, clock);
     return () -> Optional.ofNullable(run.step());
@@ -69,7 +69,7 @@ public record Redrives(
   /// @param byCause whether to group items by the cause of their error rather than by its full text
   public Outcome<RedriveCounts> count(
       ServedQueue queue, PartitionSlot slot, Redrive redrive, boolean byCause) {
-    RedriveFilter filter = new RedriveFilter(queues, admission, queue.name(), redrive);
+    RedriveFilter filter = new RedriveFilter(queues, admission, clock, queue.name(), redrive);
     RedriveCounts.Counter counter = new RedriveCounts.Counter(byCause);
     long end = Micros.of(clock.instant().plus(COUNTING));
     Outcome<Boolean> read =

@@ -137,7 +137,7 @@ class RedrivesTest {
     Progress progress = ended(redrive("", null, 0, 0));
 
     assertThat(progress.moved()).isEqualTo(3);
-    assertThat(progress.kept()).as("whose queue is not known").isEqualTo(new Kept(0, 1));
+    assertThat(progress.kept()).as("whose queue is not known").isEqualTo(Kept.ONE_HOMELESS);
     assertThat(payloads("orders", 2)).containsExactly("a", "b");
     LeasedItem mail = service.lease(service.find("mails"), 1).items().getFirst();
     assertThat(payload(mail)).isEqualTo("c");
@@ -165,7 +165,7 @@ class RedrivesTest {
     Progress progress = ended(redrive("", null, 2, 0));
 
     assertThat(progress.moved()).isEqualTo(2);
-    assertThat(progress.kept()).isEqualTo(new Kept(1, 0));
+    assertThat(progress.kept()).isEqualTo(Kept.ONE_LEASED);
     assertThat(payloads("orders", 2)).containsExactly("b", "c");
     assertThat(total("dead")).isEqualTo(2);
   }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ErrorCause;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.StoredItem;
 import java.time.Instant;
 import java.util.Set;
@@ -70,6 +71,8 @@ public record Redrive(
   /// @param ids the ids that the items have in the dead-letter queue
   /// @param cameBefore excludes items that arrived later, so that an item that fails again is not
   ///   redriven in an endless loop
+  /// @param parent the origin of the job whose parts are selected
+  /// @param resume whether jobs continue where they died. If null, only those with checkpoints do
   @JsonInclude(JsonInclude.Include.NON_NULL) // An empty string differs from null here.
   public record Selection(
       @JsonSetter(nulls = Nulls.SET) @Nullable String kind,
@@ -78,7 +81,9 @@ public record Redrive(
       @JsonSetter(nulls = Nulls.SET) @Nullable String errorContains,
       @JsonSetter(nulls = Nulls.SET) @Nullable String cause,
       @JsonSetter(nulls = Nulls.SET) @Nullable Set<String> ids,
-      @JsonProperty("came_before_micros") Instant cameBefore) {
+      @JsonProperty("came_before_micros") Instant cameBefore,
+      @JsonSetter(nulls = Nulls.SET) @Nullable String parent,
+      @Nullable Boolean resume) {
     public Selection {
       requireNonNull(cameBefore, "cameBefore");
       ids = ids == null ? null : Set.copyOf(ids);
@@ -90,7 +95,17 @@ public record Redrive(
         @Nullable String reference,
         @Nullable String error,
         Instant cameBefore) {
-      this(kind, reference, error, null, null, null, cameBefore);
+      this(kind, reference, error, null, null, null, cameBefore, null, null);
+    }
+
+    /// Whether it has a field that versions before 0.4.0 do not know.
+    public boolean hasJobFields() {
+      return parent != null || resume != null;
+    }
+
+    /// Whether an item must either continue with its progress, or stay where it is.
+    public boolean resumes(ItemChain chain) {
+      return resume == null ? chain.hadCheckpoints() : resume && chain.hasProgress();
     }
 
     /// Whether it has a filter that versions before 0.3.0 do not know.
@@ -101,11 +116,18 @@ public record Redrive(
     public boolean matches(String id, StoredItem item) {
       return isOld(item)
           && (ids == null || ids.contains(id))
+          && (parent == null || isPart(item.extra().chain()))
           && (kind == null || kind.equals(item.content().kind()))
           && (reference == null || reference.equals(item.content().reference()))
           && (error == null || error.equals(item.extra().error()))
           && (errorContains == null || ErrorCause.contains(item.extra().error(), errorContains))
           && (cause == null || ErrorCause.matches(cause, item.extra().error()));
+    }
+
+    private boolean isPart(ItemChain chain) {
+      return chain.part() != null
+          && chain.parent() != null
+          && chain.parent().origin().equals(parent);
     }
 
     public boolean isOld(StoredItem item) {
@@ -153,11 +175,25 @@ public record Redrive(
   ///
   /// @param leased items that a consumer had leased
   /// @param homeless items whose source queue is unknown or no longer exists
-  public record Kept(int leased, int homeless) {
-    public static final Kept NONE = new Kept(0, 0);
+  /// @param expired jobs that cannot be resumed, because their progress is not kept
+  /// @param displaced jobs that cannot be resumed, because they cannot return to their partition
+  public record Kept(int leased, int homeless, int expired, int displaced) {
+    public static final Kept NONE = new Kept(0, 0, 0, 0);
+    public static final Kept ONE_LEASED = new Kept(1, 0, 0, 0);
+    public static final Kept ONE_HOMELESS = new Kept(0, 1, 0, 0);
+    public static final Kept ONE_EXPIRED = new Kept(0, 0, 1, 0);
+    public static final Kept ONE_DISPLACED = new Kept(0, 0, 0, 1);
+
+    public int notResumable() {
+      return expired + displaced;
+    }
 
     public Kept plus(Kept more) {
-      return new Kept(leased + more.leased, homeless + more.homeless);
+      return new Kept(
+          leased + more.leased,
+          homeless + more.homeless,
+          expired + more.expired,
+          displaced + more.displaced);
     }
   }
 }

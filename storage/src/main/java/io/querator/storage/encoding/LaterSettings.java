@@ -27,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param filteredRedrive a redrive with filters that versions before 0.3.0 do not know. It is
 ///   stored under another name, because those versions would ignore the filters and move all items
+/// @param jobRedrive likewise, a redrive with fields that versions before 0.4.0 do not know
 public record LaterSettings(
     @JsonUnwrapped RetryRule retries,
     @JsonUnwrapped Pause pause,
     @JsonProperty("redrive") @Nullable Redrive plainRedrive,
     @Nullable Redrive filteredRedrive,
+    @Nullable Redrive jobRedrive,
     @JsonUnwrapped Flow flow,
     @JsonUnwrapped PauseHistory pauses,
     @JsonUnwrapped QueueOptions options,
@@ -41,12 +43,14 @@ public record LaterSettings(
 
   public static LaterSettings of(QueueDefinition definition) {
     Redrive redrive = definition.redrive();
+    boolean ofJobs = redrive != null && redrive.selection().hasJobFields();
     boolean filtered = redrive != null && redrive.selection().hasNewerFilters();
     return new LaterSettings(
         definition.retries(),
         definition.pause(),
-        filtered ? null : redrive,
-        filtered ? redrive : null,
+        filtered || ofJobs ? null : redrive,
+        filtered && !ofJobs ? redrive : null,
+        ofJobs ? redrive : null,
         definition.flow(),
         definition.pauses(),
         definition.options(),
@@ -56,6 +60,9 @@ public record LaterSettings(
 
   /// The latest redrive, or null.
   public @Nullable Redrive redrive() {
+    if (jobRedrive != null) {
+      return jobRedrive;
+    }
     return filteredRedrive == null ? plainRedrive : filteredRedrive;
   }
 

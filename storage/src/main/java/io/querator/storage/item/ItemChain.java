@@ -113,11 +113,20 @@ public record ItemChain(
   /// @param step the item's step afterwards
   /// @param reason why the item died, or empty
   /// @param parts the number of parts of a split, or 0
-  public record Event(String kind, long at, int step, String reason, int parts) {
+  /// @param partition the key of the partition in which the item died, or 0
+  public record Event(String kind, long at, int step, String reason, int parts, long partition) {
     public static final String SPLIT = "split";
     public static final String DIED = "died";
     public static final String REDRIVEN = "redriven";
     public static final String RESUMED = "resumed";
+
+    public boolean isDeath() {
+      return kind.equals(DIED);
+    }
+
+    public boolean isRedrive() {
+      return kind.equals(REDRIVEN) || kind.equals(RESUMED);
+    }
   }
 
   public record Failure(int attempt, long at, String error) {}
@@ -176,9 +185,21 @@ public record ItemChain(
     return new ItemChain(parent, part, null, List.of(), null, null, List.of(), null, false);
   }
 
-  /// Returns the chain of a redriven item. It is no longer a part, and starts again at step 0.
+  /// Returns the chain of a redriven item that starts again at step 0. Only a required part is
+  /// still a part.
   public ItemChain revived() {
-    return new ItemChain(parent, null, null, failures, null, null, events, null, false);
+    Part required = part != null && part.required() ? part : null;
+    return new ItemChain(parent, required, null, failures, null, null, events, null, false);
+  }
+
+  /// Returns the chain of a redriven item that continues at the step at which it died.
+  public ItemChain resumed() {
+    return split == null ? revived() : revived().with(split);
+  }
+
+  /// Whether a dead letter would repeat work if it started again.
+  public boolean hasProgress() {
+    return split != null || hadCheckpoints;
   }
 
   public ItemChain with(Split given) {
@@ -232,6 +253,16 @@ public record ItemChain(
   /// Whether an encoded [ItemExtra] may have a [#split]. This is much cheaper than decoding it.
   public static boolean mayHaveSplit(byte @Nullable [] extra) {
     return contains(extra, "\"split\"");
+  }
+
+  /// Whether an encoded [ItemExtra] is that of a required part, or of a dead letter that had
+  /// checkpoints. Version 0.3.0 would ignore both facts. Most items are not decoded to find out.
+  public static boolean needsJobFormat(byte @Nullable [] extra) {
+    if (!contains(extra, "\"required\"") && !contains(extra, "\"had_checkpoints\"")) {
+      return false;
+    }
+    ItemChain chain = ItemExtra.decode(extra).chain();
+    return chain.hadCheckpoints || (chain.part != null && chain.part.required());
   }
 
   /// Like [#mayHaveSplit], for a [#part].

@@ -6,12 +6,19 @@ import java.util.List;
 
 /// What a target partition did with a batch. A decision never changes.
 ///
-/// @param accepted whether the target added all items of the batch. Otherwise it added none
+/// @param accepted whether the target added all items except `refused`. Otherwise it added none
 /// @param runs the results of the cron runs in an accepted batch
-public record BatchDecision(BatchId batch, boolean accepted, List<Run> runs) {
+/// @param refused the indexes of the jobs in an accepted batch that could not be resumed
+public record BatchDecision(
+    BatchId batch, boolean accepted, List<Run> runs, List<Integer> refused) {
   public BatchDecision {
     requireNonNull(batch, "batch");
     runs = List.copyOf(runs);
+    refused = List.copyOf(refused);
+  }
+
+  public BatchDecision(BatchId batch, boolean accepted, List<Run> runs) {
+    this(batch, accepted, runs, List.of());
   }
 
   /// The result of one cron run.

@@ -1,7 +1,7 @@
 package io.querator.storage.state;
 
-/// The counts of an item's last split. The record exists until the item ends or splits again, and
-/// alternates between a hash and its [KeyHash#twin].
+/// The counts of an item's last split. The record exists until the item splits again, or until its
+/// last row is deleted. It alternates between a hash and its [KeyHash#twin].
 ///
 /// @param number identifies the rows with the results of the parts
 public record JoinRecord(long number, int total, int completed, int failed) {

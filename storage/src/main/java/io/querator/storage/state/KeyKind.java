@@ -30,6 +30,9 @@ public enum KeyKind implements StoredKind {
   /// See [AliasRecord].
   ALIAS('a', 0xFFFF_FFF2),
 
+  /// See [io.querator.storage.state.redrive.KeptJoinRecord].
+  KEPT_JOIN('\0', 0xFFFF_FFF6),
+
   /// See [UniqueRecord].
   UNIQUE_KEY('k', 0xFFFF_FFFC),
   /// See [AffinityPinRecord].

@@ -22,7 +22,10 @@ public enum StateKind implements StoredKind {
   SUBSCRIPTION_CURSOR(6),
 
   /// See [JobFormatMark].
-  JOB_FORMAT(7);
+  JOB_FORMAT(7),
+
+  /// The jobs that this partition took back during a redrive, because they could not be resumed.
+  REFUSED_RESUMES(14);
 
   private final int number;
 

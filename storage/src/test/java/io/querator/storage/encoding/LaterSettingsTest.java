@@ -1,6 +1,7 @@
 package io.querator.storage.encoding;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -84,7 +85,8 @@ class LaterSettingsTest {
                 10,
                 11,
                 Micros.instant(12),
-                new Progress(14, 5_000_000_000L, new Kept(15, 16), Micros.instant(17), true)));
+                new Progress(
+                    14, 5_000_000_000L, new Kept(15, 16, 0, 0), Micros.instant(17), true)));
   }
 
   @Test
@@ -120,7 +122,7 @@ class LaterSettingsTest {
           "error_contains":"Key","cause":"","ids":["a"]}}
         """;
     Selection selection =
-        new Selection(null, null, null, "Key", "", Set.of("a"), Micros.instant(13));
+        new Selection(null, null, null, "Key", "", Set.of("a"), Micros.instant(13), null, null);
     Redrive redrive = new Redrive("r1", "", selection, 0, 0, Micros.instant(12), Progress.NONE);
     QueueDefinition queue =
         new QueueDefinition(
@@ -131,6 +133,24 @@ class LaterSettingsTest {
     ObjectMapper json = new ObjectMapper();
     assertThat(json.readTree(written)).isEqualTo(json.readTree(stored));
     assertThat(decode(stored).redrive()).isEqualTo(redrive);
+  }
+
+  @Test
+  void hidesARedriveThatRestartsJobsFromOlderVersions() throws IOException {
+    String stored =
+        """
+        {"job_redrive":{"id":"r1","started_at_micros":12,"came_before_micros":13,
+         "parent":"a","resume":false,"expired":1,"displaced":2}}
+        """;
+    QueueDefinition queue =
+        new QueueDefinition(
+            "", "", Duration.ofMinutes(1), Duration.ofHours(1), 0, 1, RetryRule.NONE, Pause.NONE);
+
+    byte[] written =
+        LaterSettings.of(queue.withRedrive(requireNonNull(decode(stored).redrive()))).encode();
+
+    ObjectMapper json = new ObjectMapper();
+    assertThat(json.readTree(written)).isEqualTo(json.readTree(stored));
   }
 
   @Test

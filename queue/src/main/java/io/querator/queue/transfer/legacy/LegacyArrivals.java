@@ -2,38 +2,49 @@ package io.querator.queue.transfer.legacy;
 
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.chain.RedriveArrivals;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunItems;
 import io.querator.queue.cron.RunLabel;
 import io.querator.queue.transfer.TransferItem;
+import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.ReceivedRecord;
 
 /// Takes items that were sent with the protocol of 0.2.0. Owned by the partition loop; lives for
 /// one turn.
-public record LegacyArrivals(ItemMoves moves, IncomingItems incoming) {
+public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTargets targets) {
   public boolean take(Command.LegacyTakeDead command) {
     incoming.prepare(command.dead().stream().map(TransferItem::content));
+    RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
+    redriven.prefetch(command.dead().stream().filter(LegacyArrivals::isRedriven));
     for (TransferItem item : command.dead()) {
       if (ReceivedRecord.hashes(item.sourceId()).stream()
           .allMatch(key -> incoming.known(key) == null)) {
-        add(item);
+        add(item, redriven);
       }
     }
     return true;
   }
 
-  private void add(TransferItem item) {
+  /// This protocol does not say why an item is sent.
+  private static boolean isRedriven(TransferItem item) {
+    ItemExtra extra = ItemExtra.decode(item.content().extra());
+    return !extra.origin().isEmpty() && extra.death().equals(ItemExtra.Death.NONE);
+  }
+
+  private void add(TransferItem item, RedriveArrivals redriven) {
     if (RunLabel.is(item.sourceId())) {
       CronRun.Ended run = new RunItems(moves, incoming).add(item);
       addKeys(item, new ReceivedRecord.Run(run.id().second(), run.id().serial(), run.skipped()));
       return;
     }
-    ItemHead added = incoming.addTransferred(item);
+    ItemHead added = isRedriven(item) ? redriven.add(item) : incoming.addTransferred(item);
     if (added != null) {
       addKeys(item, new ReceivedRecord.Item(added.position()));
     }
