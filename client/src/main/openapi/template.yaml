@@ -372,6 +372,16 @@ calls:
       - 400 parts queue name is invalid; cannot contain a NUL character
       - 400 parts is invalid; a part cannot be unique
       - 400 parts is invalid; a part cannot wait in the group of its own item
+      - 400 until and sleep cannot be used with parts, memo, gather or require_success
+      - 400 sleep is invalid; it needs a timeout, and cannot be used with until
+      - 400 until is invalid; cannot have more than '32' names
+      - 400 until is invalid; a name cannot be empty
+      - 400 until is invalid; cannot be greater than '256' bytes
+      - 400 until is invalid; cannot contain a NUL character
+      - 400 gather is invalid; cannot be greater than '256' bytes
+      - 400 gather is invalid; cannot contain a NUL character
+      - 400 queue keeps nothing; set keep on '<q>'
+      - 400 timeout is invalid; cannot be less than '1ms'
       - 400 memo is invalid; cannot be greater than '4096' bytes
       - 400 memo is invalid; cannot contain a NUL character
       - '400 timeout is invalid; <go text> - expected format: 30s, 5m or 24h'
@@ -442,6 +452,8 @@ calls:
   /v1/queue.checkpoint:
     tag: queue
     summary: Stores the outcome of a step of a leased item.
+    description: |
+      The first write of a name wins unless `replace` is set, and the response has the stored value. The queue must have `keep`.
     requests:
       by-id: {"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"charge","value":"17"}
     result: The stored checkpoint.
@@ -451,11 +463,29 @@ calls:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
       - 400 queue.checkpoint cannot be used; a node of the cluster is too old
+      - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+      - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+      - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+      - 400 name is invalid; a name cannot be empty
+      - 400 name is invalid; cannot be greater than '256' bytes
+      - 400 name is invalid; cannot contain a NUL character
+      - 400 value is invalid; cannot be greater than '65536' bytes
+      - 400 value is invalid; cannot contain a NUL character
+      - 400 name is invalid; an item cannot have more than '10000' checkpoints and signals
+      - 400 value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes
+      - 400 timed_out is invalid; cannot be used with value, replace or rejected
+      - 400 item(s) cannot be checkpointed; '<id>' is not marked as leased
+      - 400 queue keeps nothing; set keep on '<q>'
+      - 400 invalid storage id; '<id>' does not exist
+      - 454 request timeout; the request was not finished in time, try again
       - '400 invalid storage id; ''<id>'': <ksuid text>'
       - $ref: '#/components/x-messages/partition'
   /v1/queue.signal:
     tag: queue
     summary: Stores a signal for an item, and wakes the item if it waits for that signal.
+    description: |
+      The first signal of a name wins, and the response has the stored value. If `timed_out` is true, the item had stopped
+      waiting. The queue must have `keep`.
     requests:
       by-id: {"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","name":"approval","value":"true"}
     result: The stored signal.
@@ -465,11 +495,30 @@ calls:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
       - 400 queue.signal cannot be used; a node of the cluster is too old
+      - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+      - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+      - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+      - 400 name is invalid; a name cannot be empty
+      - 400 name is invalid; cannot be greater than '256' bytes
+      - 400 name is invalid; cannot contain a NUL character
+      - 400 value is invalid; cannot be greater than '65536' bytes
+      - 400 value is invalid; cannot contain a NUL character
+      - 400 name is invalid; an item cannot have more than '10000' checkpoints and signals
+      - 400 value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes
+      - 400 alias is invalid; no item has the alias '<alias>'
+      - 400 alias is invalid; give either an id or an alias
+      - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+      - 400 item cannot be signalled; '<id>' has ended
+      - 400 queue keeps nothing; set keep on '<q>'
+      - 400 invalid storage id; '<id>' does not exist
+      - 454 request timeout; the request was not finished in time, try again
       - '400 invalid storage id; ''<id>'': <ksuid text>'
       - $ref: '#/components/x-messages/partition'
   /v1/queue.checkpoints:
     tag: queue
     summary: Lists one page of an item's checkpoints and signals.
+    description: |
+      A page has at most 1,000 entries and 1 MiB. The permission `queue.stats` also allows this call.
     requests:
       by-id: {"queue_name":"orders","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
     result: One page of checkpoints.
@@ -479,6 +528,10 @@ calls:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
       - 400 queue.checkpoints cannot be used; a node of the cluster is too old
+      - 400 pivot is invalid; must be the next of the previous page
+      - 400 queue keeps nothing; set keep on '<q>'
+      - 400 invalid storage id; '<id>' does not exist
+      - 454 request timeout; the request was not finished in time, try again
       - '400 invalid storage id; ''<id>'': <ksuid text>'
       - $ref: '#/components/x-messages/partition'
   /v1/subscriptions.put:

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 public final class ChangingCalls {
   /// Matches the calls that only read.
   private static final Pattern READS =
-      Pattern.compile(".*\\.(list|stats|info|overview|explain|failures|find|search|me|wait|parts)");
+      Pattern.compile(
+          ".*\\.(list|stats|info|overview|explain|failures|find|search|me|wait|parts|checkpoints)");
 
   /// The calls of producers and workers, which are too frequent to log.
   private static final Set<Call<?, ?>> WORK =
@@ -22,6 +23,7 @@ public final class ChangingCalls {
           Call.QUEUE_EXTEND,
           Call.QUEUE_RELEASE,
           Call.QUEUE_SPLIT,
+          Call.QUEUE_CHECKPOINT,
           Call.QUEUE_NEXT);
 
   private static final Set<String> PATHS =

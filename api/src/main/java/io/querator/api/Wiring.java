@@ -2,6 +2,7 @@ package io.querator.api;
 
 import io.querator.access.AccessData;
 import io.querator.api.admin.AdminCalls;
+import io.querator.api.checkpoint.CheckpointCalls;
 import io.querator.api.dead.DeadLetterCalls;
 import io.querator.api.diagnose.DiagnoseCalls;
 import io.querator.api.field.Deadlines;
@@ -46,6 +47,7 @@ public final class Wiring {
     WorkCalls.register(calls, service, routes, access, quotas);
     QueueCalls.register(calls, service, routes, access, quotas);
     ItemCalls.register(calls, service, routes, quotas);
+    CheckpointCalls.register(calls, service, routes);
     DeadLetterCalls.register(calls, service, routes);
     DiagnoseCalls.register(calls, service, routes, schedules, reports, push, pools);
     AdminCalls.register(calls, service, access);

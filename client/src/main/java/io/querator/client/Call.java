@@ -232,18 +232,22 @@ public record Call<Q extends Message, A extends Message>(
           QueueCancelResponse.getDefaultInstance());
 
   public static final Call<QueueCheckpointRequest, Checkpoint> QUEUE_CHECKPOINT =
-      harmless(
+      new Call<>(
           "/v1/queue.checkpoint",
           Permission.QUEUE_COMPLETE,
           QueueCheckpointRequest.getDefaultInstance(),
-          Checkpoint.getDefaultInstance());
+          Checkpoint.getDefaultInstance(),
+          Limits.CHECKPOINT_BODY,
+          Repetition.HARMLESS);
 
   public static final Call<QueueSignalRequest, Checkpoint> QUEUE_SIGNAL =
-      harmless(
+      new Call<>(
           "/v1/queue.signal",
           Permission.QUEUE_SIGNAL,
           QueueSignalRequest.getDefaultInstance(),
-          Checkpoint.getDefaultInstance());
+          Checkpoint.getDefaultInstance(),
+          Limits.CHECKPOINT_BODY,
+          Repetition.HARMLESS);
 
   /// `queue.stats` also allows this call.
   public static final Call<QueueCheckpointsRequest, QueueCheckpointsResponse> QUEUE_CHECKPOINTS =

@@ -136,6 +136,9 @@ public final class Limits {
   public static final BodyLimit UPDATE_BODY = BodyLimit.binary(512_000);
   public static final BodyLimit OTHER_BODY = BodyLimit.binary(256_000);
 
+  /// Has room for the largest value, even if JSON escapes each of its characters.
+  public static final BodyLimit CHECKPOINT_BODY = BodyLimit.binary(512_000);
+
   /// The priority that is leased first.
   public static final int PRIORITY_FIRST = 1;
 

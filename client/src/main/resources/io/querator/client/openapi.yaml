@@ -576,6 +576,16 @@ paths:
         - 400 parts queue name is invalid; cannot contain a NUL character
         - 400 parts is invalid; a part cannot be unique
         - 400 parts is invalid; a part cannot wait in the group of its own item
+        - 400 until and sleep cannot be used with parts, memo, gather or require_success
+        - 400 sleep is invalid; it needs a timeout, and cannot be used with until
+        - 400 until is invalid; cannot have more than '32' names
+        - 400 until is invalid; a name cannot be empty
+        - 400 until is invalid; cannot be greater than '256' bytes
+        - 400 until is invalid; cannot contain a NUL character
+        - 400 gather is invalid; cannot be greater than '256' bytes
+        - 400 gather is invalid; cannot contain a NUL character
+        - 400 queue keeps nothing; set keep on '<q>'
+        - 400 timeout is invalid; cannot be less than '1ms'
         - 400 memo is invalid; cannot be greater than '4096' bytes
         - 400 memo is invalid; cannot contain a NUL character
         - '400 timeout is invalid; <go text> - expected format: 30s, 5m or 24h'
@@ -741,8 +751,10 @@ paths:
       tags: [queue]
       operationId: queueCheckpoint
       summary: Stores the outcome of a step of a leased item.
-      x-body-max-bytes: 256000
-      x-body-max-text: 250.0KiB
+      description: |
+        The first write of a name wins unless `replace` is set, and the response has the stored value. The queue must have `keep`.
+      x-body-max-bytes: 512000
+      x-body-max-text: 500.0KiB
       parameters:
         - $ref: '#/components/parameters/Accept'
       requestBody:
@@ -779,6 +791,21 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 queue.checkpoint cannot be used; a node of the cluster is too old
+        - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+        - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+        - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+        - 400 name is invalid; a name cannot be empty
+        - 400 name is invalid; cannot be greater than '256' bytes
+        - 400 name is invalid; cannot contain a NUL character
+        - 400 value is invalid; cannot be greater than '65536' bytes
+        - 400 value is invalid; cannot contain a NUL character
+        - 400 name is invalid; an item cannot have more than '10000' checkpoints and signals
+        - 400 value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes
+        - 400 timed_out is invalid; cannot be used with value, replace or rejected
+        - 400 item(s) cannot be checkpointed; '<id>' is not marked as leased
+        - 400 queue keeps nothing; set keep on '<q>'
+        - 400 invalid storage id; '<id>' does not exist
+        - 454 request timeout; the request was not finished in time, try again
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - $ref: '#/components/x-messages/partition'
   /v1/queue.signal:
@@ -786,8 +813,11 @@ paths:
       tags: [queue]
       operationId: queueSignal
       summary: Stores a signal for an item, and wakes the item if it waits for that signal.
-      x-body-max-bytes: 256000
-      x-body-max-text: 250.0KiB
+      description: |
+        The first signal of a name wins, and the response has the stored value. If `timed_out` is true, the item had stopped
+        waiting. The queue must have `keep`.
+      x-body-max-bytes: 512000
+      x-body-max-text: 500.0KiB
       parameters:
         - $ref: '#/components/parameters/Accept'
       requestBody:
@@ -824,6 +854,23 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 queue.signal cannot be used; a node of the cluster is too old
+        - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+        - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+        - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
+        - 400 name is invalid; a name cannot be empty
+        - 400 name is invalid; cannot be greater than '256' bytes
+        - 400 name is invalid; cannot contain a NUL character
+        - 400 value is invalid; cannot be greater than '65536' bytes
+        - 400 value is invalid; cannot contain a NUL character
+        - 400 name is invalid; an item cannot have more than '10000' checkpoints and signals
+        - 400 value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes
+        - 400 alias is invalid; no item has the alias '<alias>'
+        - 400 alias is invalid; give either an id or an alias
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 item cannot be signalled; '<id>' has ended
+        - 400 queue keeps nothing; set keep on '<q>'
+        - 400 invalid storage id; '<id>' does not exist
+        - 454 request timeout; the request was not finished in time, try again
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - $ref: '#/components/x-messages/partition'
   /v1/queue.checkpoints:
@@ -831,6 +878,8 @@ paths:
       tags: [queue]
       operationId: queueCheckpoints
       summary: Lists one page of an item's checkpoints and signals.
+      description: |
+        A page has at most 1,000 entries and 1 MiB. The permission `queue.stats` also allows this call.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -869,6 +918,10 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 queue.checkpoints cannot be used; a node of the cluster is too old
+        - 400 pivot is invalid; must be the next of the previous page
+        - 400 queue keeps nothing; set keep on '<q>'
+        - 400 invalid storage id; '<id>' does not exist
+        - 454 request timeout; the request was not finished in time, try again
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - $ref: '#/components/x-messages/partition'
   /v1/subscriptions.put:
@@ -10335,7 +10388,7 @@ components:
       additionalProperties: false
       properties:
         items:
-          description: One page of the item's steps and signals, in no particular order.
+          description: One page of the item's steps and signals, in the order of their first writes.
           type: array
           items: {$ref: '#/components/schemas/Checkpoint'}
           x-protobuf-name: items

@@ -102,6 +102,8 @@ class CallTest {
     "/v1/queue.produce,5000000,5.0MB",
     "/v1/storage/items.import,64000000,61.0MiB",
     "/v1/queues.update,512000,500.0KiB",
+    "/v1/queue.checkpoint,512000,500.0KiB",
+    "/v1/queue.signal,512000,500.0KiB",
     "/v1/queue.lease,256000,250.0KiB",
     "/v1/queue.stats,256000,250.0KiB"
   })

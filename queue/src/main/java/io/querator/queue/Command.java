@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.cron.CronRequest;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
@@ -187,7 +188,20 @@ public sealed interface Command<R> {
   record Split(ItemId id, SplitRequest request) implements Command<Boolean> {
     @Override
     public int items() {
-      return 1 + request.parts().size();
+      return 1 + request.parts().size() + CheckpointRequest.ITEMS_PER_NAME * request.until().size();
+    }
+
+    @Override
+    public long bytes() {
+      return request.bytes();
+    }
+  }
+
+  /// Reads or writes the checkpoints of a job.
+  record Checkpoints<R>(CheckpointRequest<R> request) implements Command<R> {
+    @Override
+    public int items() {
+      return CheckpointRequest.ITEMS_PER_NAME;
     }
 
     @Override

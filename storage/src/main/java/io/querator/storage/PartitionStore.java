@@ -12,6 +12,7 @@ import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.time.Instant;
@@ -146,6 +147,10 @@ public interface PartitionStore extends AutoCloseable {
   /// @param max from 1 to [#STATE_PAGE_MAX]. A shorter page is the last one
   /// @throws IllegalArgumentException if `max` is out of range
   List<StateEntry> state(Opened partition, StateKind kind, String after, int max);
+
+  /// Returns the existing state records with these keys (1 to [#STATE_PAGE_MAX]), in any order. The
+  /// caller must bound the size of their values.
+  List<StateEntry> state(Opened partition, Set<StateKey> keys);
 
   /// Starts counting the rows of `range` that exist when this returns. In a partition that is being
   /// filled, rows added later may be included. The count finishes even if nobody awaits it.

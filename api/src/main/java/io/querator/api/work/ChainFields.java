@@ -31,6 +31,7 @@ final class ChainFields {
   }
 
   static void copy(ItemChain chain, StorageItem.Builder item) {
+    item.setHasCheckpoints(chain.hadCheckpoints());
     if (chain.parent() != null) {
       item.setParentQueue(chain.parent().queue()).setParent(chain.parent().origin());
     }

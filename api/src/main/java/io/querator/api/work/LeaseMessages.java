@@ -14,15 +14,21 @@ import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
+import io.querator.storage.item.ItemExtra;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 
 /// Converts leases to API messages.
-public record LeaseMessages(InstantSource clock) {
+///
+/// @param supportsCheckpoints whether all nodes of the cluster know checkpoints
+public record LeaseMessages(InstantSource clock, BooleanSupplier supportsCheckpoints) {
   QueueLeaseResponse of(
       ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
+    boolean canCheckpoint =
+        queue.settings().keeping().keeps() && supportsCheckpoints.getAsBoolean();
     IdTexts ids = new IdTexts();
     Times times = null;
     for (LeasedItem item : leased.items()) {
@@ -37,7 +43,11 @@ public record LeaseMessages(InstantSource clock) {
               .setLeaseDeadline(times.deadline())
               .setBytes(UnsafeByteOperations.unsafeWrap(item.content().payload()));
       if (context.optionalFields()) {
-        ItemFields.copy(item.extra(), message);
+        ItemExtra extra = item.extra();
+        ItemFields.copy(extra, message);
+        if (canCheckpoint) {
+          message.setHasCheckpoints(extra.chain().hadCheckpoints());
+        }
         message.setLeaseLeft(times.left());
         if (usesSqs || message.getAttributesCount() > 0) {
           message.setMessageId(MessageId.of(message.getOrigin()));

@@ -33,7 +33,7 @@ public record RefusedIds(ItemReader items) {
           "");
 
   /// @param verb the requested action for error messages, such as `completed` or `retried`
-  record Request(ServedQueue queue, PartitionSlot slot, String verb, long deadline) {}
+  public record Request(ServedQueue queue, PartitionSlot slot, String verb, long deadline) {}
 
   /// Parses all ids.
   ///
@@ -67,7 +67,7 @@ public record RefusedIds(ItemReader items) {
 
   /// Returns the error that explains why a partition has rejected the ids in `refused`, which were
   /// not leased.
-  ReplyException explain(Request request, List<ItemId> refused) {
+  public ReplyException explain(Request request, List<ItemId> refused) {
     Map<String, String> wrong = wrong(request, refused);
     List<String> ids = refused.stream().map(ItemId::toString).distinct().toList();
     // If all of them are leased by now, they were still not leased when the partition checked.

@@ -4,10 +4,12 @@ import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
+import io.querator.api.field.CheckpointFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
+import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSplitRequest;
@@ -31,6 +33,7 @@ record SplitHandler(
     QueueLookup queues, Deadlines deadlines, RefusedIds refusedIds, FollowUps followUps)
     implements CallHandler<QueueSplitRequest, Reply> {
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
+  private static final Duration WAIT_MIN = Duration.ofMillis(1);
 
   @Override
   public Reply handle(QueueSplitRequest request, RequestContext context) {
@@ -39,9 +42,12 @@ record SplitHandler(
     long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     Texts.checkSize("memo", request.getMemo(), Limits.MEMO_BYTES_MAX);
     Duration timeout = Durations.delay("timeout", request.getTimeout());
-    if (!request.getTimeout().isEmpty() && timeout.compareTo(TIMEOUT_MIN) < 0) {
-      throw Refusals.invalid("timeout is invalid; cannot be less than '1s'");
+    Duration min = CheckpointFields.isWait(request) ? WAIT_MIN : TIMEOUT_MIN;
+    if (!request.getTimeout().isEmpty() && timeout.compareTo(min) < 0) {
+      throw Refusals.invalid(
+          "timeout is invalid; cannot be less than '" + GoDuration.format(min) + "'");
     }
+    CheckpointFields.check(request, queue);
     var ids = new RefusedIds.Request(queue, slot, "split", deadline);
     ItemId id = refusedIds.parse(ids, List.of(request.getId())).getFirst();
     List<FollowUp> parts = followUps.parts(queue, request.getPartsList(), context);
@@ -55,8 +61,8 @@ record SplitHandler(
                 Micros.of(timeout),
                 request.getRequireSuccess(),
                 request.getGather(),
-                List.of(),
-                false));
+                request.getUntilList(),
+                request.getSleep()));
     if (!Refusals.value(slot.index(), queue.complete(slot, command, deadline))) {
       throw refusedIds.explain(ids, List.of(id));
     }

@@ -19,6 +19,7 @@ import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.QueueSplitRequest;
+import io.querator.cluster.Release;
 import io.querator.service.NodeService;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
@@ -66,7 +67,7 @@ public final class WorkCalls {
     InstantSource clock = service.clock();
     RefusedIds refusedIds = new RefusedIds(service.items());
     RetryItems retryItems = new RetryItems(clock);
-    LeaseMessages messages = new LeaseMessages(clock);
+    LeaseMessages messages = new LeaseMessages(clock, () -> service.clusterSupports(Release.V0_4));
     ProduceHandler produce =
         new ProduceHandler(queues, deadlines, routes, quotas, service.admission());
     LeaseHandler lease =

@@ -22,6 +22,17 @@ record Attachments(ItemMoves moves, Joins joins) {
   void release(List<LastRow> rows) {
     // The alias
 
-    // The checkpoints
+    if (moves.memory.checkpoints.isInUse()) {
+      discardCheckpoints(rows);
+    }
+  }
+
+  private void discardCheckpoints(List<LastRow> rows) {
+    moves
+        .checkpoints()
+        .discard(rows.stream().filter(row -> !row.head().isKept()).map(LastRow::origin).toList());
+    rows.stream()
+        .filter(row -> row.head().isKept() && row.extra().chain().hadCheckpoints())
+        .forEach(row -> moves.checkpoints().discardKept(row.origin(), row.head()));
   }
 }

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,12 @@ public final class ChainTurn {
       chains.use();
       departure(head).then = then;
     }
+  }
+
+  /// Makes the partition follow its items from now on, even if its owner does not know yet that the
+  /// queue has `keep`.
+  public void trackDepartures() {
+    chains.use();
   }
 
   public void split(ItemHead head, SplitRequest request) {
@@ -215,12 +222,15 @@ public final class ChainTurn {
   /// Writes the consequences of everything that was recorded. Must be called once, after the turn's
   /// commands. May block.
   ///
-  /// @param wake ends the delay of items whose parts have all ended
+  /// @param wake ends the delay of items whose parts have all ended, or whose signal has arrived
   public void finish(Consumer<List<ItemHead>> wake) {
     if (!chains.isInUse()) {
       return;
     }
     chains.keptJoins.release(moves, joins());
+    if (memory.checkpoints.isInUse()) {
+      wake.accept(moves.checkpoints().toWake());
+    }
     if (!reports.isEmpty()) {
       wake.accept(new PartArrivals(moves, joins()).add(reports));
     }
@@ -250,6 +260,9 @@ public final class ChainTurn {
     }
     extras(unread)
         .forEach((position, extra) -> requireNonNull(departures.get(position)).extra = extra);
+    if (memory.checkpoints.isInUse()) {
+      noteCheckpoints();
+    }
     new DepartureEffects(moves, reader(), joins()).write(departures.values());
     if (Attachments.mayExist(memory)) {
       releaseAttachments();
@@ -257,6 +270,15 @@ public final class ChainTurn {
     departures.clear();
     joins().write(moves.changes);
     chains.writeSummary(moves.changes);
+  }
+
+  /// Finds out which of the jobs that end have checkpoints.
+  private void noteCheckpoints() {
+    List<Departure> ended = departures.values().stream().filter(one -> one.ending != null).toList();
+    Set<String> origins =
+        moves.checkpoints().existFor(ended.stream().map(one -> one.origin(memory.key())).toList());
+    ended.forEach(one -> one.endsWithCheckpoints = origins.contains(one.origin(memory.key())));
+    departures.keySet().forEach(memory.checkpoints::forget);
   }
 
   private void releaseAttachments() {

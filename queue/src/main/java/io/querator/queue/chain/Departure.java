@@ -33,6 +33,7 @@ final class Departure {
   /// The error that the item has from now on, or empty if it keeps its last error.
   String error = "";
 
+  boolean endsWithCheckpoints;
   List<FollowUp> then = List.of();
   @Nullable SplitRequest split;
 

@@ -73,6 +73,9 @@ final class DepartureEffects {
       moves.changes.removeKey(LocationRecord.hash(origin, departure.head.position()));
     }
     ItemChain chain = departure.leavesJoin() ? leaveJoin(departure) : before.chain();
+    if (departure.endsWithCheckpoints) {
+      chain = chain.withCheckpoints();
+    }
     if (departure.failure != null) {
       chain =
           chain.plus(

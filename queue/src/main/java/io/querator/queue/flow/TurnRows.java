@@ -83,6 +83,14 @@ public final class TurnRows {
         && memory.marks().isLive(head);
   }
 
+  /// Whether a row that was read is an item whose delay has not ended. An item of a group does not
+  /// move when its delay ends, so its marker decides.
+  public boolean isDelayed(ItemHead head) {
+    return waits(head)
+        && (head.isScheduled()
+            || (head.hasGroup() && memory.flow().groups.delayOf(head.position()) != null));
+  }
+
   /// Like [PartitionStore#firsts], but for any number of ranges, and including the rows that this
   /// turn writes. The caller must filter the rows with [#waits].
   public List<List<ItemHead>> firsts(List<DueRange> ranges, int each) {

@@ -217,6 +217,7 @@ public final class PartitionLoop {
     long next = Math.min(memory.backlogs.expiresNotBefore(), memory.delayed.firstDue());
     next = Math.min(next, memory.leases.nextStep());
     next = Math.min(next, memory.endedLeases.due());
+    next = Math.min(next, memory.checkpoints.nextStep());
     next = Math.min(next, memory.chains.nextStep(state.settings));
     if (memory.hasFlow()) {
       next = Math.min(next, memory.flow().nextStep());

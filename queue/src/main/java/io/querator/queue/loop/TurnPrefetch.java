@@ -119,6 +119,7 @@ public record TurnPrefetch(
       case Command.Complete _,
           Command.Retry _,
           Command.Split _,
+          Command.Checkpoints<?> _,
           Command.Watch _,
           Command.Cursors _,
           Command.JoinsInGroups _,

@@ -69,6 +69,7 @@ public final class MemoryLoader {
     if (seal.isEmpty()) {
       if (opened.mayHaveState() && !store.state(opened, StateKind.JOB_FORMAT, "", 1).isEmpty()) {
         memory.markJobFormat();
+        memory.checkpoints.load(store, opened);
       }
       List<StoredLease> leases = new ArrayList<>(stored);
       leases.removeIf(memory.layout::load);

@@ -4,6 +4,7 @@ import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.chain.ChainMemory;
+import io.querator.queue.checkpoint.CheckpointMemory;
 import io.querator.queue.cron.CronSchedules;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.affinity.LayoutRecord;
@@ -46,6 +47,7 @@ public final class PartitionMemory {
   public final CronSchedules cron;
   public final TransferLanes lanes;
   public final ChainMemory chains;
+  public final CheckpointMemory checkpoints;
   public final HeadCaches heads;
   public final LeaseMemory leaseMemory;
   private boolean usesJobFormat;
@@ -120,6 +122,7 @@ public final class PartitionMemory {
     cron = new CronSchedules(opened.lowWater(), clockOffset, share());
     lanes = new TransferLanes(limits.scheduledItems());
     chains = new ChainMemory(this);
+    checkpoints = new CheckpointMemory(share());
     heads = new HeadCaches(this);
     lowWater = opened.lowWater();
     PositionRange stored = new PositionRange(lowWater.ready(), positions.last());

@@ -10,6 +10,7 @@ import io.querator.queue.flow.affinity.AffinityGuard;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.BatchId;
 import io.querator.storage.state.OutboxReceipt;
@@ -111,6 +112,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
             .filter(transfer -> transfer.reason() == Transfer.Reason.REDRIVE)
             .map(Transfer::item));
     List<Integer> refused = new ArrayList<>();
+    List<Transfer> added = new ArrayList<>();
     List<RedriveNotice> notices = new ArrayList<>();
     List<BatchDecision.Run> runs = new ArrayList<>();
     List<Command.NewItem> followUps = new ArrayList<>();
@@ -120,12 +122,16 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
         moves.useJobFormat();
       }
       switch (transfers.get(i).reason()) {
-        case DEAD_LETTER -> incoming.addTransferred(item);
+        case DEAD_LETTER -> {
+          if (incoming.addTransferred(item) != null) {
+            added.add(transfers.get(i));
+          }
+        }
         case REDRIVE -> {
-          if (redriven.accepts(item)) {
-            redriven.add(item);
-          } else {
+          if (!redriven.accepts(item)) {
             refused.add(i);
+          } else if (redriven.add(item) != null) {
+            added.add(transfers.get(i));
           }
         }
         case FOLLOW_UP -> followUps.add(FollowUp.arrived(item.content()));
@@ -146,7 +152,23 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
       moves.chain.arrived(followUps, incoming);
     }
     redriven.arrivedElsewhere(notices);
+    if (moves.memory.checkpoints.isInUse()) {
+      discardCheckpoints(added);
+    }
     return new BatchDecision(command.batch(), true, runs, refused);
+  }
+
+  /// Unless a job is resumed, it must not see the checkpoints of an earlier run in this partition.
+  private void discardCheckpoints(List<Transfer> added) {
+    List<String> origins = new ArrayList<>();
+    for (Transfer transfer : added) {
+      ItemExtra job = ItemExtra.decode(transfer.item().content().extra());
+      boolean resumes = transfer.reason() == Transfer.Reason.REDRIVE && job.chain().hasProgress();
+      if (!resumes && !job.origin().isEmpty()) {
+        origins.add(job.origin());
+      }
+    }
+    moves.checkpoints().discard(origins);
   }
 
   /// Each new sender removes old receipts of deleted senders, so that they cannot pile up.

@@ -7,6 +7,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.chain.ChainTurn;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.checkpoint.CheckpointTurn;
 import io.querator.queue.flow.TurnRows;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.loop.ItemTotals;
@@ -67,6 +68,7 @@ public final class ItemMoves {
 
   private final PartitionStore store;
   private @Nullable TurnRows rows;
+  private @Nullable CheckpointTurn checkpoints;
 
   /// The first row that this turn has queued for a transfer.
   @Nullable ItemHead firstOutgoing;
@@ -110,6 +112,13 @@ public final class ItemMoves {
       memory.markJobFormat();
       changes.putState(new JobFormatMark().encode());
     }
+  }
+
+  public CheckpointTurn checkpoints() {
+    if (checkpoints == null) {
+      checkpoints = new CheckpointTurn(store, this);
+    }
+    return checkpoints;
   }
 
   public TurnRows rows() {
@@ -316,11 +325,17 @@ public final class ItemMoves {
     memory.counts.add(head);
   }
 
-  /// Makes an item wait for its parts. This is a retry with the timeout as its delay, after which
-  /// the item's attempts and expiry start again.
+  /// Makes an item wait for its parts, a signal or a time. This is a retry with the timeout as its
+  /// delay, after which the item's attempts and expiry start again.
   void split(ItemHead head, SplitRequest request) {
     chain.split(head, request);
-    boolean waits = !request.parts().isEmpty();
+    if (request.isWait() || !request.gather().isEmpty()) {
+      useJobFormat();
+    }
+    boolean waits =
+        request.isWait()
+            ? !checkpoints().hasSignal(head, request.until())
+            : !request.parts().isEmpty();
     long timeout = request.timeoutMicros() == 0 ? settings.expireMicros() : request.timeoutMicros();
     long until = waits ? now + timeout : Command.AT_ONCE;
     long expireAt = Math.max(now, until) + settings.expireMicros();

@@ -98,6 +98,9 @@ public final class LeaseAssigner {
       if (memory.chains.isInUse()) {
         replaceItems(turn::withCounts);
       }
+      if (memory.checkpoints.isInUse()) {
+        replaceItems(turn::withCheckpointFlags);
+      }
       assigned = given;
     } finally {
       memory.leases.budget().release(budget - assigned);

@@ -161,7 +161,8 @@ final class LeaseCommands {
 
   private void release(ItemHead head, long delayMicros) {
     memory.releases.add(head.position(), moves.changes);
-    if (delayMicros > 0) {
+    // A job with checkpoints gets a new id, so that its former worker cannot write any more.
+    if (delayMicros > 0 || (!head.hasGroup() && moves.checkpoints().existFor(head))) {
       moves.endLease(head);
       moves.requeue(head, uncounted(head), moves.now + delayMicros, "");
     } else {

@@ -5,6 +5,7 @@ import io.querator.queue.DropReason;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.checkpoint.CheckpointTurn;
 import io.querator.queue.cron.CronTurn;
 import io.querator.queue.flow.NextItemSelector;
 import io.querator.queue.flow.TenantNumbers;
@@ -186,12 +187,28 @@ public final class Turn {
       memory().flow().uniqueKeys.step(moves);
       memory().flow().pins.step(moves);
     }
+    if (memory().checkpoints.nextStep() <= moves.now) {
+      moves.checkpoints().sweep();
+    }
     moves.chain.advanceTime(context.transfers());
     cancelUndelivered();
     time.run(subqueues);
     leased.releaseFollowers();
     if (memory().cron.nextStep() <= moves.now) {
       cron().runDue();
+    }
+  }
+
+  /// See [CheckpointTurn#prepare].
+  void prepareCheckpoints(List<Submission<?>> commands) {
+    List<Command<?>> concerned = new ArrayList<>();
+    for (Submission<?> submission : commands) {
+      if (CheckpointTurn.concerns(submission.command, memory())) {
+        concerned.add(submission.command);
+      }
+    }
+    if (!concerned.isEmpty()) {
+      moves.checkpoints().prepare(concerned);
     }
   }
 
@@ -283,6 +300,7 @@ public final class Turn {
             reports.forEach(moves.chain::arrived);
             yield true;
           }
+          case Command.Checkpoints<?>(var request) -> moves.checkpoints().answer(request);
           case Command.Cursors _ -> memory().chains.cursors();
           case Command.Retry retry -> leased.retry(retry);
           case Command.Release release -> leased.release(release);
@@ -336,6 +354,11 @@ public final class Turn {
   /// See [ChainTurn#withCounts].
   List<StoredItem> withCounts(List<StoredItem> items) {
     return moves.chain.withCounts(items);
+  }
+
+  /// See [CheckpointTurn#withFlags].
+  List<StoredItem> withCheckpointFlags(List<StoredItem> items) {
+    return moves.checkpoints().withFlags(items);
   }
 
   /// See [TurnRows#withContents].

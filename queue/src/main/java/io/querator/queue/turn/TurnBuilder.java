@@ -66,6 +66,7 @@ public final class TurnBuilder {
     if (!continues) {
       turn.advanceTime(turn.subqueuesOf(turn.time()::waking));
     }
+    turn.prepareCheckpoints(commands);
     for (Submission<?> command : commands) {
       if (turn.decide(command)) {
         maintenance.decided(command.command, turn.memory(), now);

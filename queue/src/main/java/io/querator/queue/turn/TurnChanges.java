@@ -35,6 +35,10 @@ public final class TurnChanges {
   /// Deleting a row costs the database about this many times less than writing it.
   private static final int DELETE_DIVISOR = 16;
 
+  /// A turn takes no further command after this many changes of state, so that the command and the
+  /// rest of the turn stay within [StateChanges#MAX].
+  private static final int STATE_BEFORE_COMMAND_MAX = 3_000;
+
   private final long bytesMax;
   private long bytes;
   private long bytesBeforeCommand;
@@ -249,6 +253,17 @@ public final class TurnChanges {
     touch();
   }
 
+  /// Like [#putState], for a row with a user's data, which counts towards [#bytes].
+  public void putContent(StateEntry entry) {
+    bytes += entry.sizeBytes();
+    putState(entry);
+  }
+
+  /// Whether the turn can take a change of state that could also be left to a later turn.
+  public boolean hasRoomForState() {
+    return state == null || state.size() < StateChanges.MAX / 2;
+  }
+
   /// Deletes a row of the `state` table, if it exists.
   public void deleteState(StateKey key) {
     state().delete(key);
@@ -308,6 +323,9 @@ public final class TurnChanges {
 
   /// Whether the turn can take a command that inserts `more` bytes. An empty turn takes any.
   boolean fits(long more) {
+    if (state != null && state.size() >= STATE_BEFORE_COMMAND_MAX) {
+      return false;
+    }
     return bytes == 0 || (!isFull() && bytes + more <= bytesMax);
   }
 

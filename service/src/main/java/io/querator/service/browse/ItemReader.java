@@ -13,6 +13,7 @@ import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.ChainReader;
+import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
@@ -291,7 +292,12 @@ public final class ItemReader {
     Map<Long, LeaseState> leases = byPosition(now);
 
     List<ListedItem> items = new ArrayList<>(rows.size());
-    for (StoredItem row : new ChainReader(partition.store(), partition.opened()).withCounts(rows)) {
+    List<StoredItem> flagged =
+        partition.usesJobFormat()
+            ? new CheckpointReader(partition.store(), partition.opened()).withFlags(key, rows)
+            : rows;
+    for (StoredItem row :
+        new ChainReader(partition.store(), partition.opened()).withCounts(flagged)) {
       LeaseState lease = leases.get(row.position());
       if (lease != null || row.head().isKept() || now.marks().isLive(row.head())) {
         StoredItem item = row.released(now.releases().getOrDefault(row.position(), 0));

@@ -7,6 +7,7 @@ import io.querator.storage.item.Move;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StateChanges;
+import io.querator.storage.state.StateEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -30,6 +31,12 @@ final class ChangeBuffer implements CommitListener {
   /// discarded and the copy fails.
   private static final int CHANGES_MAX = 1_000_000;
 
+  /// The size of the state records, such as checkpoints, at which the buffer is full.
+  private static final long STATE_BYTES_FULL = 2 << 20;
+
+  /// Their hard limit, which works like [#CHANGES_MAX].
+  private static final long STATE_BYTES_MAX = 32 << 20;
+
   private final int max;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition taken = lock.newCondition();
@@ -42,6 +49,7 @@ final class ChangeBuffer implements CommitListener {
   private Map<KeyHash, KeyEntry> keys = new LinkedHashMap<>();
   private Set<KeyHash> removedKeys = new HashSet<>();
   private StateChanges.Builder state = new StateChanges.Builder();
+  private long stateBytes;
   private boolean lost;
   private boolean closed;
 
@@ -87,6 +95,7 @@ final class ChangeBuffer implements CommitListener {
           });
       batch.keys().forEach(key -> keys.put(key.hash(), key));
       batch.state().puts().forEach(state::put);
+      stateBytes += batch.state().puts().stream().mapToLong(StateEntry::sizeBytes).sum();
       batch.state().deletes().forEach(state::delete);
       await();
     } finally {
@@ -111,14 +120,16 @@ final class ChangeBuffer implements CommitListener {
       Thread.currentThread().interrupt();
     }
     if (removedCount + keys.size() + removedKeys.size() > CHANGES_MAX
-        || state.size() > StateChanges.MAX) {
+        || state.size() > StateChanges.MAX
+        || stateBytes > STATE_BYTES_MAX) {
       lost = true;
       forget();
     }
   }
 
   private boolean isFull() {
-    return rows + removedCount + keys.size() + removedKeys.size() + state.size() >= max;
+    return rows + removedCount + keys.size() + removedKeys.size() + state.size() >= max
+        || stateBytes >= STATE_BYTES_FULL;
   }
 
   @Override
@@ -160,6 +171,7 @@ final class ChangeBuffer implements CommitListener {
 
   private void forget() {
     rows = 0;
+    stateBytes = 0;
     removedCount = 0;
     keys = new LinkedHashMap<>();
     removedKeys = new HashSet<>();

@@ -42,6 +42,9 @@ public final class PartitionCopy implements AutoCloseable {
   /// A larger item is left out of its page, and copied after its own memory has been reserved.
   private static final long ITEM_BYTES = 64 << 10;
 
+  /// A checkpoint can have up to [#ITEM_BYTES], and its size is not known before it is read.
+  private static final int PAGE_CHECKPOINTS = 64;
+
   /// How many changes the loop may make while one page is copied. Allowing three for every four
   /// copied rows ensures that the copy catches up.
   private static final int MEANWHILE_MAX = PAGE_ITEMS * 3 / 4;
@@ -248,13 +251,18 @@ public final class PartitionCopy implements AutoCloseable {
   /// A page may miss a record that changes during the read, or have an outdated value. The next
   /// [#follow] corrects both.
   private void state(StateKind kind, BooleanSupplier isWanted) {
-    int max = Math.min(pageItems, PartitionStore.STATE_PAGE_MAX);
+    boolean isLarge = kind == StateKind.CHECKPOINT;
+    int max = Math.min(pageItems, isLarge ? PAGE_CHECKPOINTS : PartitionStore.STATE_PAGE_MAX);
     String last = "";
     List<StateEntry> page;
     do {
       follow();
+      if (isLarge) {
+        reserve(MemoryPool.costOf(max * ITEM_BYTES));
+      }
       page = source.state(from, kind, last, max);
       target.putState(page);
+      memory.shrinkTo(0);
       last = page.isEmpty() ? last : page.getLast().key().name();
     } while (page.size() == max && isWanted.getAsBoolean());
   }

@@ -35,7 +35,7 @@ public record ItemContent(
         + (extra == null ? 0 : extra.length);
   }
 
-  static long utf8Bytes(String text) {
+  public static long utf8Bytes(String text) {
     long bytes = text.length();
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

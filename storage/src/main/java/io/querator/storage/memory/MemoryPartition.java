@@ -22,6 +22,7 @@ import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.LowWater;
 import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.time.Instant;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One partition: its rows and its fence. Guarded by the lock of the store.
@@ -148,6 +150,12 @@ final class MemoryPartition {
 
   List<StateEntry> state(StateKind kind, String after, int max) {
     return state(kind).tailMap(after, false).values().stream().limit(max).toList();
+  }
+
+  List<StateEntry> state(Set<StateKey> keys) {
+    return keys.stream()
+        .flatMap(key -> Stream.ofNullable(state(key.kind()).get(key.name())))
+        .toList();
   }
 
   boolean hasUsedState() {

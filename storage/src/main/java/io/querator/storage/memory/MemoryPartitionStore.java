@@ -25,6 +25,7 @@ import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.time.Instant;
@@ -235,6 +236,12 @@ public final class MemoryPartitionStore implements PartitionStore {
   public List<StateEntry> state(Opened opened, StateKind kind, String after, int max) {
     PartitionStore.checkStatePage(max);
     return read(opened, partition -> partition.state(kind, after, max));
+  }
+
+  @Override
+  public List<StateEntry> state(Opened opened, Set<StateKey> keys) {
+    PartitionStore.checkStatePage(keys.size());
+    return read(opened, partition -> partition.state(keys));
   }
 
   @Override

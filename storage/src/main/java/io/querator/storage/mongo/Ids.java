@@ -121,6 +121,13 @@ final class Ids {
     return between("s", "t");
   }
 
+  /// The two ranges of the state records that have no [CheckpointStamps].
+  static List<Bson> unstampedState() {
+    return List.of(
+        between("s", statePrefix(StateKind.CHECKPOINT_INDEX)),
+        between("s%04d/".formatted(StateKind.CHECKPOINT.number()), "t"));
+  }
+
   static Bson allState(StateKind kind) {
     return between(statePrefix(kind), "s%04d/".formatted(kind.number()));
   }

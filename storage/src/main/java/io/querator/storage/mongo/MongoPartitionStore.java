@@ -38,6 +38,7 @@ import io.querator.storage.mongo.connection.ServerCheck;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.time.Duration;
@@ -435,6 +436,21 @@ public final class MongoPartitionStore implements PartitionStore {
   public List<StateEntry> state(Opened opened, StateKind kind, String after, int max) {
     PartitionStore.checkStatePage(max);
     return read(opened, "read state", view -> StateDocuments.page(view, kind, after, max));
+  }
+
+  @Override
+  public List<StateEntry> state(Opened opened, Set<StateKey> keys) {
+    PartitionStore.checkStatePage(keys.size());
+    List<StateEntry> found = new ArrayList<>();
+    Set<StateKey> unsure = keys;
+    for (int reads = 0; reads < StateDocuments.READS_MAX && !unsure.isEmpty(); reads++) {
+      Set<StateKey> wanted = unsure;
+      StateDocuments.Lookup lookup =
+          read(opened, "read state", view -> StateDocuments.lookUp(view, wanted));
+      found.addAll(lookup.found());
+      unsure = lookup.unsure();
+    }
+    return found;
   }
 
   @Override

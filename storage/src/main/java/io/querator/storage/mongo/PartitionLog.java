@@ -8,7 +8,6 @@ import com.mongodb.client.model.Updates;
 import io.querator.storage.StorageException;
 import io.querator.storage.mongo.connection.MongoErrors;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -163,9 +162,9 @@ final class PartitionLog {
 
   /// Returns the epochs that wrote the state documents, committed or not.
   Set<Long> stateEpochs() {
-    Set<Long> epochs = new HashSet<>();
+    Set<Long> epochs = CheckpointStamps.epochs(documents);
     documents.read(
-        Query.of(Ids.allState()).fields(Projections.include("epoch")),
+        Query.of(Filters.or(Ids.unstampedState())).fields(Projections.include("epoch")),
         document -> {
           epochs.add(document.getInt64("epoch").getValue());
           return true;

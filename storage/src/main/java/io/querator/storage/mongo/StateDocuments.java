@@ -6,12 +6,15 @@ import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.conversions.Bson;
 
 /// The records of the `state` table as documents.
 ///
@@ -19,14 +22,25 @@ import org.bson.BsonString;
 /// that wrote it, which shows whether it was committed. The turn's log record lists the keys that
 /// it put or deleted, and their older versions are deleted after the commit.
 final class StateDocuments {
+  /// How often a key is read while it is [Lookup#unsure].
+  static final int READS_MAX = 4;
+
+  /// @param unsure the keys that have only a version which is newer than the view. A turn may have
+  ///   replaced the record during the read, which a read with a new view would show
+  record Lookup(List<StateEntry> found, Set<StateKey> unsure) {}
+
   private StateDocuments() {}
 
   static BsonDocument encode(StateEntry entry, long epoch, long turn) {
-    return encode(entry.key())
-        .append("_id", new BsonString(Ids.state(entry.key(), turn, epoch)))
-        .append("value", new BsonBinary(entry.value()))
-        .append("epoch", new BsonInt64(epoch))
-        .append("turn", new BsonInt64(turn));
+    BsonDocument document =
+        encode(entry.key())
+            .append("_id", new BsonString(Ids.state(entry.key(), turn, epoch)))
+            .append("value", new BsonBinary(entry.value()))
+            .append("epoch", new BsonInt64(epoch))
+            .append("turn", new BsonInt64(turn));
+    return entry.key().kind().isCheckpoint()
+        ? CheckpointStamps.stamped(document, epoch, turn)
+        : document;
   }
 
   static BsonDocument encode(StateKey key) {
@@ -63,5 +77,27 @@ final class StateDocuments {
       lastId = found.getLast().getString("_id").getValue();
     }
     return page;
+  }
+
+  static Lookup lookUp(View view, Set<StateKey> keys) {
+    Lookup lookup = new Lookup(new ArrayList<>(), new HashSet<>());
+    Bson versions =
+        Filters.or(keys.stream().map(key -> Ids.stateBefore(key, Long.MAX_VALUE)).toList());
+    view.documents()
+        .read(
+            Query.of(versions),
+            document -> {
+              StateKey key = key(document);
+              long epoch = document.getInt64("epoch").getValue();
+              long turn = document.getInt64("turn").getValue();
+              if (view.seesState(key, epoch, turn)) {
+                lookup.found().add(new StateEntry(key, document.getBinary("value").getData()));
+              } else if (epoch >= view.bounds().epoch() && !view.bounds().isRealKey(epoch, turn)) {
+                lookup.unsure().add(key);
+              }
+              return true;
+            });
+    lookup.found().forEach(entry -> lookup.unsure().remove(entry.key()));
+    return lookup;
   }
 }

@@ -43,9 +43,10 @@ final class Sweep {
       documents.delete(Filters.or(ranges));
     }
     Bson uncommitted = Filters.and(Filters.lt("epoch", bounds.epoch()), Filters.or(unrealKeys()));
-    documents.delete(
-        Filters.or(
-            Filters.and(Ids.allKeys(), uncommitted), Filters.and(Ids.allState(), uncommitted)));
+    List<Bson> records = CheckpointStamps.uncommitted(bounds);
+    records.add(Filters.and(Ids.allKeys(), uncommitted));
+    Ids.unstampedState().forEach(range -> records.add(Filters.and(range, uncommitted)));
+    documents.delete(Filters.or(records));
   }
 
   private List<Bson> unrealKeys() {

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads one partition.
@@ -343,6 +344,20 @@ final class MysqlQueries implements PartitionQueries {
         .list(
             connection,
             row -> new StateEntry(new StateKey(kind, row.getString(1)), row.getBytes(2)));
+  }
+
+  @Override
+  public List<StateEntry> state(Connection connection, Set<StateKey> keys) throws SQLException {
+    SqlText sql = new SqlText().add("SELECT kind, `key`, value FROM ").add(tables.state());
+    sql.add(" FORCE INDEX (PRIMARY) WHERE partition_key = ").add(partition).add(" AND (FALSE");
+    keys.stream()
+        .collect(Collectors.groupingBy(StateKey::kind))
+        .forEach((kind, ofKind) -> {
+          sql.add(" OR kind = ").add(kind.number()).add(" AND `key` IN (");
+          ofKind.forEach(key -> sql.text(key.name()).add(","));
+          sql.endList(")");
+        });
+    return sql.add(")").list(connection, PartitionQueries::stateEntry);
   }
 
   @Override

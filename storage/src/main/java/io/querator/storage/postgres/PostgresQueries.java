@@ -299,6 +299,24 @@ final class PostgresQueries implements PartitionQueries {
             row -> new StateEntry(new StateKey(kind, row.getString(1)), row.getBytes(2)));
   }
 
+  /// The lateral join makes every version of PostgreSQL probe the primary key once for each key.
+  @Override
+  public List<StateEntry> state(Connection connection, Set<StateKey> keys) throws SQLException {
+    String sql =
+        """
+        SELECT u.kind, u.key, s.value FROM unnest(?, ?) AS u (kind, key) CROSS JOIN LATERAL (
+          SELECT value FROM %s WHERE partition = ? AND kind = u.kind AND key = u.key OFFSET 0) s
+        """
+            .formatted(tables.state());
+    ArrayParameter kinds = new ArrayParameter(ArrayParameter.Element.INT4, keys.size());
+    ArrayParameter names = new ArrayParameter(ArrayParameter.Element.TEXT, keys.size());
+    for (StateKey key : keys) {
+      kinds.add(key.kind().number());
+      names.add(key.name());
+    }
+    return Query.of(sql, kinds, names, partition).list(connection, PartitionQueries::stateEntry);
+  }
+
   @Override
   public int prune(Connection connection, int beforeMinute) throws SQLException {
     String sql =

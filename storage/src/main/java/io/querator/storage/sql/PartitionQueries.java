@@ -10,9 +10,11 @@ import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,14 @@ public interface PartitionQueries {
 
   List<StateEntry> state(Connection connection, StateKind kind, String after, int max)
       throws SQLException;
+
+  List<StateEntry> state(Connection connection, Set<StateKey> keys) throws SQLException;
+
+  /// Reads a row with the columns `kind`, `key` and `value`.
+  static StateEntry stateEntry(ResultSet row) throws SQLException {
+    return new StateEntry(
+        new StateKey(StateKind.of(row.getInt(1)), row.getString(2)), row.getBytes(3));
+  }
 
   /// Deletes expired keys and superseded low-water marks.
   ///

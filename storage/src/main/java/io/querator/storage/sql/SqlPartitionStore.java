@@ -23,6 +23,7 @@ import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.sql.Connection;
@@ -264,6 +265,12 @@ public abstract class SqlPartitionStore implements PartitionStore {
   public List<StateEntry> state(Opened opened, StateKind kind, String after, int max) {
     PartitionStore.checkStatePage(max);
     return read(opened, "read state", c -> rows(opened).state(c, kind, after, max));
+  }
+
+  @Override
+  public List<StateEntry> state(Opened opened, Set<StateKey> keys) {
+    PartitionStore.checkStatePage(keys.size());
+    return read(opened, "read state", c -> rows(opened).state(c, keys));
   }
 
   @Override

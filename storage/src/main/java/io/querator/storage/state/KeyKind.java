@@ -30,6 +30,9 @@ public enum KeyKind implements StoredKind {
   /// See [AliasRecord].
   ALIAS('a', 0xFFFF_FFF2),
 
+  /// See [io.querator.storage.checkpoint.DiscardRecord].
+  DISCARDED_CHECKPOINTS('\0', 0xFFFF_FFF4),
+
   /// See [io.querator.storage.state.redrive.KeptJoinRecord].
   KEPT_JOIN('\0', 0xFFFF_FFF6),
 

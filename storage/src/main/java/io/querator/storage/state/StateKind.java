@@ -24,6 +24,15 @@ public enum StateKind implements StoredKind {
   /// See [JobFormatMark].
   JOB_FORMAT(7),
 
+  /// The totals and the latest ids of one job's checkpoints.
+  CHECKPOINT_INDEX(10),
+
+  /// A full page of the ids of one job's checkpoints.
+  CHECKPOINT_IDS(11),
+
+  /// The outcome of one step of a job, or one signal.
+  CHECKPOINT(12),
+
   /// The jobs that this partition took back during a redrive, because they could not be resumed.
   REFUSED_RESUMES(14);
 
@@ -31,6 +40,11 @@ public enum StateKind implements StoredKind {
 
   StateKind(int number) {
     this.number = number;
+  }
+
+  /// Whether the kind belongs to checkpoints, of which a partition may have millions.
+  public boolean isCheckpoint() {
+    return CHECKPOINT_INDEX.number <= number && number <= CHECKPOINT.number;
   }
 
   /// The value of the `kind` column, from 1 to 9999.

@@ -1,0 +1,91 @@
+package io.querator.api.checkpoint;
+
+import io.querator.api.CallHandler;
+import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
+import io.querator.api.RequestContext;
+import io.querator.api.field.CheckpointFields;
+import io.querator.api.field.Deadlines;
+import io.querator.api.field.RequestTimeout;
+import io.querator.api.item.ItemSearches;
+import io.querator.api.route.PartitionCall;
+import io.querator.api.route.Routes;
+import io.querator.api.work.RefusedIds;
+import io.querator.client.Call;
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.checkpoint.CheckpointRequest;
+import io.querator.queue.checkpoint.WriteResult;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import java.time.Duration;
+import java.util.List;
+
+/// Handles `queue.checkpoint`.
+final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Checkpoint> {
+
+  private final NodeService service;
+  private final QueueLookup queues;
+  private final Deadlines deadlines;
+  private final PartitionCall<QueueCheckpointRequest, Checkpoint> partition;
+
+  CheckpointHandler(NodeService service, Routes routes) {
+    this.service = service;
+    queues = new QueueLookup(service);
+    deadlines = new Deadlines(service.clock());
+    partition =
+        routes.onPartitions(
+            Call.QUEUE_CHECKPOINT, QueueCheckpointRequest::getQueueName, this::handleIn);
+  }
+
+  /// The part that the owner of the job's partition executes.
+  CallHandler<QueueCheckpointRequest, Checkpoint> part() {
+    return partition;
+  }
+
+  @Override
+  public Checkpoint handle(QueueCheckpointRequest request, RequestContext context) {
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
+    ItemId id = ItemSearches.id(request.getId());
+    CheckpointFields.check(request.getName(), request.getValue(), queue);
+    if (request.getTimedOut()
+        && (request.getReplace() || request.getRejected() || !request.getValue().isEmpty())) {
+      throw Refusals.invalid(
+          "timed_out is invalid; cannot be used with value, replace or rejected");
+    }
+    PartitionSlot slot = queue.partition(id.partition());
+    if (slot == null) {
+      throw CheckpointMessages.missing(request.getId());
+    }
+    return partition.on(queue, slot, request, context, timeout);
+  }
+
+  private Checkpoint handleIn(
+      ServedQueue queue,
+      PartitionSlot slot,
+      QueueCheckpointRequest request,
+      RequestContext context) {
+    long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
+    ItemId id = ItemSearches.id(request.getId());
+    var checkpoint = new CheckpointRecord(kind(request), request.getName(), request.getValue(), 0);
+    var command =
+        new Command.Checkpoints<>(
+            new CheckpointRequest.Write(id, checkpoint, request.getReplace()));
+    WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
+    var refused = new RefusedIds.Request(queue, slot, "checkpointed", deadline);
+    return CheckpointMessages.of(result, queues.memory(queue, context))
+        .orElseThrow(() -> new RefusedIds(service.items()).explain(refused, List.of(id)));
+  }
+
+  private static CheckpointRecord.Kind kind(QueueCheckpointRequest request) {
+    if (request.getTimedOut()) {
+      return CheckpointRecord.Kind.TIMED_OUT_SIGNAL;
+    }
+    return request.getRejected() ? CheckpointRecord.Kind.REJECTED_STEP : CheckpointRecord.Kind.STEP;
+  }
+}

@@ -1,0 +1,53 @@
+package io.querator.api.checkpoint;
+
+import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
+import io.querator.api.field.Timestamps;
+import io.querator.client.message.Checkpoint;
+import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.budget.Reservation;
+import io.querator.queue.checkpoint.WriteResult;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import java.util.Optional;
+
+/// Converts checkpoints and the results of writes to responses.
+final class CheckpointMessages {
+  private CheckpointMessages() {}
+
+  static Checkpoint.Builder of(CheckpointRecord stored) {
+    return Checkpoint.newBuilder()
+        .setName(stored.name())
+        .setValue(stored.value())
+        .setAt(Timestamps.of(stored.at()))
+        .setSignal(stored.kind().isSignal())
+        .setRejected(stored.kind() == CheckpointRecord.Kind.REJECTED_STEP)
+        .setTimedOut(stored.kind() == CheckpointRecord.Kind.TIMED_OUT_SIGNAL);
+  }
+
+  /// Returns the response to a write, or empty if the job's id was outdated.
+  ///
+  /// @param memory pays for an earlier value, which may be much larger than the request
+  static Optional<Checkpoint> of(WriteResult result, Reservation memory) {
+    return switch (result) {
+      case WriteResult.Stored(var stored, var created) -> {
+        if (!created && !memory.tryGrow(MemoryPool.costOf(stored.valueBytes()))) {
+          throw Refusals.overloaded();
+        }
+        yield Optional.of(of(stored).setCreated(created).build());
+      }
+      case WriteResult.Refused.OUTDATED_ID -> Optional.empty();
+      case WriteResult.Refused.TOO_MANY ->
+          throw Refusals.invalid(
+              "name is invalid; an item cannot have more than '%s' checkpoints and signals"
+                  .formatted(WriteResult.JOB_CHECKPOINTS_MAX));
+      case WriteResult.Refused.TOO_LARGE ->
+          throw Refusals.invalid(
+              "value is invalid; the checkpoints and signals of an item cannot exceed '%s' bytes"
+                  .formatted(WriteResult.JOB_BYTES_MAX));
+    };
+  }
+
+  static ReplyException missing(String id) {
+    return Refusals.invalid("invalid storage id; '" + id + "' does not exist");
+  }
+}

@@ -1,0 +1,142 @@
+package io.querator.api.checkpoint;
+
+import io.querator.api.CallHandler;
+import io.querator.api.CallMemory;
+import io.querator.api.MovedException;
+import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
+import io.querator.api.RequestContext;
+import io.querator.api.field.CheckpointFields;
+import io.querator.api.field.Deadlines;
+import io.querator.api.item.ItemSearches;
+import io.querator.api.job.JobRoutes;
+import io.querator.api.route.PartitionCall;
+import io.querator.api.route.Routes;
+import io.querator.client.Call;
+import io.querator.client.Permission;
+import io.querator.client.message.QueueCheckpointsRequest;
+import io.querator.client.message.QueueCheckpointsResponse;
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.Partition;
+import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.checkpoint.CheckpointReader;
+import io.querator.queue.checkpoint.CheckpointRequest;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.job.Job;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.checkpoint.CheckpointIndex;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Handles `queue.checkpoints`.
+final class ListCheckpointsHandler
+    implements CallHandler<QueueCheckpointsRequest, QueueCheckpointsResponse> {
+  private static final int PAGE_ITEMS = 1_000;
+  private static final long PAGE_BYTES = 1 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// A pivot is the number of the first checkpoint of a page.
+  private static final Pattern PIVOT = Pattern.compile("[0-9]{0,10}");
+
+  private final NodeService service;
+  private final QueueLookup queues;
+  private final Deadlines deadlines;
+  private final PartitionCall<QueueCheckpointsRequest, QueueCheckpointsResponse> partition;
+
+  ListCheckpointsHandler(NodeService service, Routes routes) {
+    this.service = service;
+    queues = new QueueLookup(service);
+    deadlines = new Deadlines(service.clock());
+    partition =
+        routes.onPartitions(
+            Call.QUEUE_CHECKPOINTS, QueueCheckpointsRequest::getQueueName, this::handleIn);
+  }
+
+  /// The part that the owner of the job's partition executes.
+  CallHandler<QueueCheckpointsRequest, QueueCheckpointsResponse> part() {
+    return partition;
+  }
+
+  @Override
+  public QueueCheckpointsResponse handle(QueueCheckpointsRequest request, RequestContext context) {
+    ServedQueue queue =
+        queues.find(request.getQueueName(), context.access(), Permission.QUEUE_STATS);
+    ItemId id = ItemSearches.id(request.getId());
+    if (!PIVOT.matcher(request.getPivot()).matches()) {
+      throw Refusals.invalid("pivot is invalid; must be the next of the previous page");
+    }
+    CheckpointFields.checkKeeps(queue);
+    // A worker's id names the job's partition, so most calls need no lookup across partitions.
+    PartitionSlot named = queue.partition(id.partition());
+    ReplyException missing = CheckpointMessages.missing(request.getId());
+    if (named != null) {
+      try {
+        return partition.on(queue, named, request, context, TIMEOUT);
+      } catch (ReplyException e) {
+        if (!e.text().equals(missing.text())) {
+          throw e;
+        }
+      }
+    }
+    PartitionSlot slot =
+        new JobRoutes(service).partitionOf(queue, id, context, TIMEOUT).orElseThrow(() -> missing);
+    return partition.on(queue, slot, request, context, TIMEOUT);
+  }
+
+  private QueueCheckpointsResponse handleIn(
+      ServedQueue queue,
+      PartitionSlot slot,
+      QueueCheckpointsRequest request,
+      RequestContext context) {
+    long deadline = deadlines.of(context, TIMEOUT);
+    Partition open = slot.partition(deadline);
+    CheckpointIndex index = index(queue, slot, ItemSearches.id(request.getId()), deadline);
+    if (open == null) {
+      throw new MovedException(slot.index());
+    }
+    int from = Math.clamp(Long.parseLong("0" + request.getPivot()), index.first(), index.end());
+    int count = Math.min(index.end() - from, PAGE_ITEMS);
+    while (index.sizeOf(count) > PAGE_BYTES) {
+      count /= 2;
+    }
+    CallMemory.reserve(queues.memory(queue, context), MemoryPool.costOf(index.sizeOf(count)));
+    Opened opened = open.opened();
+    Optional<List<CheckpointRecord>> page =
+        new CheckpointReader(open.store(), opened).page(index, from, from + count);
+    // A former owner could leave out a step, which the worker would then run again.
+    if (!open.store().superseded(Map.of(opened.key(), opened.epoch())).isEmpty()) {
+      throw new MovedException(slot.index());
+    }
+    QueueCheckpointsResponse.Builder response = QueueCheckpointsResponse.newBuilder();
+    page.orElseThrow(Refusals::notReady)
+        .forEach(stored -> response.addItems(CheckpointMessages.of(stored)));
+    return response
+        .setNext(from + count < index.end() ? Integer.toString(from + count) : "")
+        .build();
+  }
+
+  private CheckpointIndex index(ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
+    var ofLeased = new Command.Checkpoints<>(new CheckpointRequest.IndexOfLeased(id));
+    Optional<CheckpointIndex> leased =
+        Refusals.value(slot.index(), queue.call(slot, ofLeased, deadline));
+    if (leased.isPresent()) {
+      return leased.get();
+    }
+    Job job =
+        JobRoutes.value(slot.index(), service.jobs().in(queue, slot, deadline).locate(List.of(id)))
+            .get(id);
+    if (job == null) {
+      throw CheckpointMessages.missing(id.toString());
+    }
+    var ofJob = new Command.Checkpoints<>(new CheckpointRequest.IndexOf(job.origin().toString()));
+    return Refusals.value(slot.index(), queue.call(slot, ofJob, deadline));
+  }
+}

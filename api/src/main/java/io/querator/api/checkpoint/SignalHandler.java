@@ -1,0 +1,101 @@
+package io.querator.api.checkpoint;
+
+import io.querator.api.CallHandler;
+import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
+import io.querator.api.RequestContext;
+import io.querator.api.field.CheckpointFields;
+import io.querator.api.field.Deadlines;
+import io.querator.api.field.RequestTimeout;
+import io.querator.api.item.ItemSearches;
+import io.querator.api.job.JobRoutes;
+import io.querator.api.route.PartitionCall;
+import io.querator.api.route.Routes;
+import io.querator.client.Call;
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueSignalRequest;
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.checkpoint.CheckpointRequest;
+import io.querator.queue.checkpoint.WriteResult;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.job.Job;
+import io.querator.service.job.PartitionJobs;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Handles `queue.signal`.
+final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint> {
+
+  private final NodeService service;
+  private final QueueLookup queues;
+  private final Deadlines deadlines;
+  private final PartitionCall<QueueSignalRequest, Checkpoint> partition;
+
+  SignalHandler(NodeService service, Routes routes) {
+    this.service = service;
+    queues = new QueueLookup(service);
+    deadlines = new Deadlines(service.clock());
+    partition =
+        routes.onPartitions(Call.QUEUE_SIGNAL, QueueSignalRequest::getQueueName, this::handleIn);
+  }
+
+  /// The part that the owner of the job's partition executes.
+  CallHandler<QueueSignalRequest, Checkpoint> part() {
+    return partition;
+  }
+
+  @Override
+  public Checkpoint handle(QueueSignalRequest request, RequestContext context) {
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
+    CheckpointFields.check(request.getName(), request.getValue(), queue);
+    JobRoutes jobs = new JobRoutes(service);
+    if (request.getAlias().isEmpty()) {
+      PartitionSlot slot =
+          jobs.partitionOf(queue, ItemSearches.id(request.getId()), context, timeout)
+              .orElseThrow(() -> CheckpointMessages.missing(request.getId()));
+      return partition.on(queue, slot, request, context, timeout);
+    }
+    Job job =
+        jobs.locate(queue, request.getId(), request.getAlias(), context, timeout)
+            .orElseThrow(() ->
+                Refusals.invalid(
+                    "alias is invalid; no item has the alias '" + request.getAlias() + "'"));
+    QueueSignalRequest byOrigin =
+        request.toBuilder().clearAlias().setId(job.origin().toString()).build();
+    return partition.on(queue, job.slot(), byOrigin, context, timeout);
+  }
+
+  /// Follows the job if it moves between the lookup and the write, until the deadline.
+  private Checkpoint handleIn(
+      ServedQueue queue, PartitionSlot slot, QueueSignalRequest request, RequestContext context) {
+    long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
+    var signal =
+        new CheckpointRecord(
+            CheckpointRecord.Kind.SIGNAL, request.getName(), request.getValue(), 0);
+    PartitionJobs jobs = service.jobs().in(queue, slot, deadline);
+    ItemId id = ItemSearches.id(request.getId());
+    while (true) {
+      Job job = JobRoutes.value(slot.index(), jobs.locate(List.of(id))).get(id);
+      if (job == null) {
+        throw CheckpointMessages.missing(request.getId());
+      }
+      id = job.origin();
+      var command =
+          new Command.Checkpoints<>(new CheckpointRequest.Signal(job.id(), id.toString(), signal));
+      WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
+      Optional<Checkpoint> stored = CheckpointMessages.of(result, queues.memory(queue, context));
+      if (stored.isPresent()) {
+        return stored.get();
+      }
+      if (job.stage() != Job.Stage.UNFINISHED) {
+        throw Refusals.invalid("item cannot be signalled; '" + id + "' has ended");
+      }
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.querator.api.field;
+
+import io.querator.api.Refusals;
+import io.querator.client.message.QueueSplitRequest;
+import io.querator.service.ServedQueue;
+
+/// Validates the names and values of checkpoints and signals.
+public final class CheckpointFields {
+  private static final int VALUE_BYTES_MAX = 64 << 10;
+  private static final int NAME_BYTES_MAX = 256;
+  private static final int AWAITED_MAX = 32;
+
+  private CheckpointFields() {}
+
+  public static void check(String name, String value, ServedQueue queue) {
+    checkName("name", name);
+    Texts.checkSize("value", value, VALUE_BYTES_MAX);
+    checkKeeps(queue);
+  }
+
+  public static void checkKeeps(ServedQueue queue) {
+    if (!queue.settings().keeping().keeps()) {
+      throw Refusals.invalid("queue keeps nothing; set keep on '" + queue.name() + "'");
+    }
+  }
+
+  /// Whether a split waits for signals or for a time, instead of for parts.
+  public static boolean isWait(QueueSplitRequest request) {
+    return request.getSleep() || request.getUntilCount() > 0;
+  }
+
+  /// Validates `until`, `sleep` and `gather`.
+  public static void check(QueueSplitRequest request, ServedQueue queue) {
+    if (isWait(request)) {
+      checkWait(request);
+      checkKeeps(queue);
+    } else if (!request.getGather().isEmpty()) {
+      checkName("gather", request.getGather());
+      checkKeeps(queue);
+    }
+  }
+
+  private static void checkWait(QueueSplitRequest request) {
+    if (request.getPartsCount() > 0
+        || !request.getMemo().isEmpty()
+        || !request.getGather().isEmpty()
+        || request.getRequireSuccess()) {
+      throw Refusals.invalid(
+          "until and sleep cannot be used with parts, memo, gather or require_success");
+    }
+    if (request.getSleep() && (request.getTimeout().isEmpty() || request.getUntilCount() > 0)) {
+      throw Refusals.invalid("sleep is invalid; it needs a timeout, and cannot be used with until");
+    }
+    if (request.getUntilCount() > AWAITED_MAX) {
+      throw Refusals.invalid("until is invalid; cannot have more than '" + AWAITED_MAX + "' names");
+    }
+    request.getUntilList().forEach(name -> checkName("until", name));
+  }
+
+  private static void checkName(String field, String name) {
+    if (name.isEmpty()) {
+      throw Refusals.invalid(field + " is invalid; a name cannot be empty");
+    }
+    Texts.checkSize(field, name, NAME_BYTES_MAX);
+  }
+}

@@ -1,0 +1,43 @@
+package io.querator.queue.checkpoint;
+
+import io.querator.queue.ItemId;
+import io.querator.storage.checkpoint.CheckpointIndex;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import java.util.Optional;
+
+/// What a [io.querator.queue.Command.Checkpoints] asks for. `R` is the type of the result.
+public sealed interface CheckpointRequest<R> {
+  /// A name counts as this many items towards the limits of a turn, because the turn may have to
+  /// read a large stored value for it.
+  int ITEMS_PER_NAME = 20;
+
+  /// Returns the size of the value that is written.
+  default long bytes() {
+    return 0;
+  }
+
+  /// Stores a step or a timeout for the job that is leased under `id`.
+  record Write(ItemId id, CheckpointRecord checkpoint, boolean replace)
+      implements CheckpointRequest<WriteResult> {
+    @Override
+    public long bytes() {
+      return checkpoint.valueBytes();
+    }
+  }
+
+  /// Stores a signal for the unfinished job whose current id is `id`, and ends its wait for that
+  /// signal.
+  record Signal(ItemId id, String origin, CheckpointRecord checkpoint)
+      implements CheckpointRequest<WriteResult> {
+    @Override
+    public long bytes() {
+      return checkpoint.valueBytes();
+    }
+  }
+
+  /// Returns the index of the job that is leased under `id`, or empty if there is no such lease.
+  record IndexOfLeased(ItemId id) implements CheckpointRequest<Optional<CheckpointIndex>> {}
+
+  /// Returns the index of any job.
+  record IndexOf(String origin) implements CheckpointRequest<CheckpointIndex> {}
+}

@@ -1,0 +1,91 @@
+package io.querator.queue.checkpoint;
+
+import io.querator.queue.ItemId;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.TurnChanges;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.checkpoint.CheckpointIndex;
+import io.querator.storage.checkpoint.DiscardRecord;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Deletes the checkpoints that [DiscardRecord]s name, one page in each turn. Owned by the
+/// partition loop.
+final class CheckpointSweep {
+  private static final int JOBS_MAX = 250;
+  private static final int CHECKPOINTS_MAX = 1_000;
+
+  /// The pause when nothing is left, so that the checkpoints of small jobs are deleted in batches.
+  private static final long PAUSE_MICROS = 1_000_000;
+
+  private boolean hasWork;
+  private long notBefore = Long.MIN_VALUE;
+
+  /// The checkpoints of one job from [CheckpointIndex#deleted] up to but excluding `to`.
+  private record Slice(CheckpointIndex index, int to) {}
+
+  void request() {
+    hasWork = true;
+  }
+
+  /// Schedules the deletion of a job's checkpoints; see [DiscardRecord#before].
+  void add(String origin, long before, TurnChanges changes) {
+    ItemId id = ItemId.parse(origin);
+    changes.addKey(
+        new DiscardRecord(before, id.second(), id.partition().bits(), id.serial()).encode());
+    request();
+  }
+
+  long nextStep() {
+    return hasWork ? notBefore : Long.MAX_VALUE;
+  }
+
+  /// Deletes one page. Must be called before the turn changes any checkpoint. Blocks.
+  void step(ItemMoves moves, TurnRecords records) {
+    List<DiscardRecord> jobs =
+        moves.rows().keysAfter(DiscardRecord.START, JOBS_MAX).stream()
+            .filter(DiscardRecord::is)
+            .map(DiscardRecord::decode)
+            .toList();
+    records.prefetchIndexes(jobs.stream().map(CheckpointSweep::origin).toList());
+    List<Slice> slices = new ArrayList<>();
+    int room = Math.min(CHECKPOINTS_MAX, moves.memory.limits.chunkItems());
+    hasWork = jobs.size() == JOBS_MAX;
+    for (DiscardRecord job : jobs) {
+      CheckpointIndex stored = records.index(origin(job));
+      CheckpointIndex index = stored.generation() < job.before() ? stored.discarded() : stored;
+      int to = Math.min(index.first(), index.deleted() + room);
+      room -= to - index.deleted();
+      slices.add(new Slice(index, to));
+      records.put(index.deletedBelow(to));
+      if (to < index.first()) {
+        hasWork = true;
+        break;
+      }
+      moves.changes.removeKey(job.encode().hash());
+    }
+    delete(slices, records.reader, moves.changes);
+    notBefore = hasWork ? Long.MIN_VALUE : moves.now + PAUSE_MICROS;
+  }
+
+  private static void delete(List<Slice> slices, CheckpointReader reader, TurnChanges changes) {
+    Map<StateKey, StateEntry> pages =
+        reader.read(
+            slices.stream()
+                .flatMap(one -> one.index().pageKeys(one.index().deleted(), one.to()).stream())
+                .toList());
+    for (Slice slice : slices) {
+      CheckpointIndex index = slice.index();
+      int endOfFullPages = slice.to() - slice.to() % CheckpointIndex.PAGE_IDS;
+      index.recordKeys(index.deleted(), slice.to(), pages).forEach(changes::deleteState);
+      index.pageKeys(index.deleted(), endOfFullPages).forEach(changes::deleteState);
+    }
+  }
+
+  private static String origin(DiscardRecord job) {
+    return new ItemId(job.second(), new PartitionKey(job.partition()), job.serial()).toString();
+  }
+}

@@ -1,0 +1,251 @@
+package io.querator.queue.checkpoint;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.checkpoint.TurnRecords.Name;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.checkpoint.CheckpointIndex;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Position;
+import io.querator.storage.item.StoredItem;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Adds checkpoints and signals to a turn. Owned by the partition loop; lives for one turn. Its
+/// methods may block.
+///
+/// The loop puts a signal and the wait for it into an order, so no wake-up is lost. If the signal
+/// is first, [#hasSignal] finds it and the job does not wait. If the wait is first, the signal's
+/// commit also wakes the job. If the job has moved since the sender looked it up, the signal is
+/// refused, and the sender looks again.
+public final class CheckpointTurn {
+  private final ItemMoves moves;
+  private final PartitionMemory memory;
+  private final TurnRecords records;
+
+  /// The rows for which the turn's commands have signals, by position.
+  private Map<Long, ItemHead> recipients = Map.of();
+
+  /// The names of the signals that this turn has stored for each row.
+  private final Map<ItemHead, Set<String>> signalled = new LinkedHashMap<>();
+
+  public CheckpointTurn(PartitionStore store, ItemMoves moves) {
+    this.moves = moves;
+    memory = moves.memory;
+    records = new TurnRecords(store, moves);
+  }
+
+  /// Whether `command` must be passed to [#prepare].
+  public static boolean concerns(Command<?> command, PartitionMemory memory) {
+    return command instanceof Command.Checkpoints<?>
+        || (memory.checkpoints.inUse
+            && (command instanceof Command.Split || command instanceof Command.Release));
+  }
+
+  /// Reads what all `commands` need, with one query for each kind of record that is not cached.
+  public void prepare(List<Command<?>> commands) {
+    List<ItemId> leased =
+        commands.stream().flatMap(CheckpointTurn::leaseIds).filter(this::isLeased).toList();
+    records.prefetchOrigins(leased);
+    List<String> jobs = new ArrayList<>(leased.stream().map(records::origin).toList());
+    List<Name> names = new ArrayList<>();
+    List<Long> positions = new ArrayList<>();
+    for (Command<?> command : commands) {
+      switch (command) {
+        case Command.Checkpoints<?>(CheckpointRequest.Write write) when isLeased(write.id()) ->
+            names.add(Name.of(records.origin(write.id()), write.checkpoint()));
+        case Command.Checkpoints<?>(CheckpointRequest.Signal signal) -> {
+          jobs.add(signal.origin());
+          names.add(Name.of(signal.origin(), signal.checkpoint()));
+          positions.add(signal.id().position());
+        }
+        case Command.Checkpoints<?>(CheckpointRequest.IndexOf job) -> jobs.add(job.origin());
+        case Command.Split(var id, var request) when isLeased(id) ->
+            names.addAll(signals(id, request.until()));
+        default -> {}
+      }
+    }
+    records.prefetchIndexes(jobs);
+    records.prefetch(names);
+    recipients = moves.rows().heads(positions);
+  }
+
+  private static Stream<ItemId> leaseIds(Command<?> command) {
+    return switch (command) {
+      case Command.Checkpoints<?>(CheckpointRequest.Write write) -> Stream.of(write.id());
+      case Command.Checkpoints<?>(CheckpointRequest.IndexOfLeased job) -> Stream.of(job.id());
+      case Command.Split split -> Stream.of(split.id());
+      case Command.Release release -> release.ids().stream();
+      default -> Stream.of();
+    };
+  }
+
+  /// Executes a request, and returns the type of result that it declares.
+  public Object answer(CheckpointRequest<?> request) {
+    return switch (request) {
+      case CheckpointRequest.Write write -> write(write);
+      case CheckpointRequest.Signal signal -> signal(signal);
+      case CheckpointRequest.IndexOf(var origin) -> records.index(origin);
+      case CheckpointRequest.IndexOfLeased(var id) ->
+          Optional.of(id).filter(this::isLeased).map(records::origin).map(records::index);
+    };
+  }
+
+  private boolean isLeased(ItemId id) {
+    return id.partition().equals(memory.key()) && memory.leases.find(id) != null;
+  }
+
+  private WriteResult write(CheckpointRequest.Write write) {
+    if (!isLeased(write.id())) {
+      return WriteResult.Refused.OUTDATED_ID;
+    }
+    String origin = records.origin(write.id());
+    memory.checkpoints.remember(write.id().position(), records.index(origin));
+    CheckpointRecord earlier = records.find(Name.of(origin, write.checkpoint()));
+    return earlier == null || write.replace()
+        ? store(origin, write.checkpoint(), earlier)
+        : new WriteResult.Stored(earlier, false);
+  }
+
+  private WriteResult signal(CheckpointRequest.Signal signal) {
+    CheckpointRecord earlier = records.find(Name.of(signal.origin(), signal.checkpoint()));
+    if (earlier != null) {
+      return new WriteResult.Stored(earlier, false);
+    }
+    ItemHead head = recipients.get(signal.id().position());
+    if (head == null
+        || !signal.id().names(head)
+        || !head.isUnfinished()
+        || !(isLeased(signal.id()) || moves.rows().waits(head))) {
+      return WriteResult.Refused.OUTDATED_ID;
+    }
+    WriteResult result = store(signal.origin(), signal.checkpoint(), null);
+    if (result instanceof WriteResult.Stored) {
+      signalled.computeIfAbsent(head, _ -> new HashSet<>()).add(signal.checkpoint().name());
+    }
+    return result;
+  }
+
+  private WriteResult store(
+      String origin, CheckpointRecord checkpoint, @Nullable CheckpointRecord replaced) {
+    CheckpointIndex index =
+        records
+            .index(origin)
+            .resized(replaced == null ? 0 : replaced.valueBytes(), checkpoint.valueBytes());
+    if (replaced == null && index.count() >= WriteResult.JOB_CHECKPOINTS_MAX) {
+      return WriteResult.Refused.TOO_MANY;
+    }
+    if (index.bytes() > WriteResult.JOB_BYTES_MAX) {
+      return WriteResult.Refused.TOO_LARGE;
+    }
+    if (index.isEmpty()) {
+      index = index.withGeneration(nextNumber());
+    }
+    String id = index.id(checkpoint.kind().isSignal(), checkpoint.name());
+    CheckpointRecord stored = checkpoint.storedAt(moves.now);
+    records.put(index.recordKey(id), stored);
+    records.put(replaced == null ? index.plus(id, moves.changes::putState) : index);
+    return new WriteResult.Stored(stored, true);
+  }
+
+  private long nextNumber() {
+    return Position.number(memory.nextNotReady());
+  }
+
+  // Waiting
+
+  /// Whether a job that is about to wait already has one of these signals.
+  public boolean hasSignal(ItemHead head, List<String> names) {
+    return memory.checkpoints.inUse
+        && signals(ItemId.of(memory.key(), head), names).stream()
+            .anyMatch(name -> records.find(name) != null);
+  }
+
+  private List<Name> signals(ItemId leased, List<String> names) {
+    return names.stream().map(name -> new Name(records.origin(leased), true, name)).toList();
+  }
+
+  /// Returns the jobs that wait for a signal which this turn has stored. Must be called after the
+  /// turn's commands.
+  public List<ItemHead> toWake() {
+    List<ItemHead> delayed = signalled.keySet().stream().filter(moves.rows()::isDelayed).toList();
+    Map<Long, ItemExtra> extras =
+        moves.chain.extras(delayed.stream().map(ItemHead::position).toList());
+    return delayed.stream()
+        .filter(head -> isAwaited(head, requireNonNull(extras.get(head.position()))))
+        .toList();
+  }
+
+  private boolean isAwaited(ItemHead head, ItemExtra extra) {
+    ItemChain.Wait wait = extra.chain().waitAt(head.position());
+    return wait != null && !Collections.disjoint(wait.signals(), signalled.get(head));
+  }
+
+  // The life of a job
+
+  /// Returns the items that are being leased, with a flag on those that have checkpoints.
+  public List<StoredItem> withFlags(List<StoredItem> items) {
+    Map<Long, String> origins = CheckpointReader.origins(memory.key(), items);
+    records.prefetchIndexes(origins.values());
+    List<StoredItem> flagged = new ArrayList<>(items.size());
+    for (StoredItem item : items) {
+      CheckpointIndex index = records.index(requireNonNull(origins.get(item.position())));
+      memory.checkpoints.remember(item.position(), index);
+      flagged.add(CheckpointReader.withFlag(item, index));
+    }
+    return flagged;
+  }
+
+  /// Whether a leased job has checkpoints.
+  public boolean existFor(ItemHead leased) {
+    return memory.checkpoints.inUse
+        && !records.index(records.origin(ItemId.of(memory.key(), leased))).isEmpty();
+  }
+
+  /// Returns those of `origins` whose jobs have checkpoints.
+  public Set<String> existFor(Collection<String> origins) {
+    records.prefetchIndexes(origins);
+    return origins.stream()
+        .filter(origin -> !records.index(origin).isEmpty())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /// Discards the checkpoints of jobs that are deleted or that start again.
+  public void discard(Collection<String> origins) {
+    for (String origin : existFor(origins)) {
+      // A command always has room to hide them at once. After a large deletion, the sweep does it.
+      if (moves.changes.hasRoomForState()) {
+        records.put(records.index(origin).discarded());
+      }
+      memory.checkpoints.sweep.add(origin, nextNumber(), moves.changes);
+    }
+  }
+
+  /// Discards the checkpoints that a job had when it ended, because its kept row is deleted.
+  public void discardKept(String origin, ItemHead kept) {
+    memory.checkpoints.sweep.add(origin, Position.number(kept.position()), moves.changes);
+  }
+
+  /// Deletes a page of discarded checkpoints. Must be called before the turn's commands.
+  public void sweep() {
+    memory.checkpoints.sweep.step(moves, records);
+  }
+}

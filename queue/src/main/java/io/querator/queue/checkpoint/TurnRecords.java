@@ -1,0 +1,143 @@
+package io.querator.queue.checkpoint;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.queue.ItemId;
+import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.checkpoint.CheckpointIndex;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.state.StateKey;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The indexes and checkpoints as one turn sees them, including its own changes. Owned by the
+/// partition loop; lives for one turn.
+///
+/// Each getter reads what it lacks. The `prefetch` methods only combine those reads into one query.
+final class TurnRecords {
+  /// A turn that reads no more than this does not wait for memory behind large items.
+  private static final long UNRESERVED_BYTES_MAX = 256 << 10;
+
+  final CheckpointReader reader;
+
+  private final ItemMoves moves;
+  private final CheckpointMemory cache;
+  private final Map<Long, String> origins = new HashMap<>();
+  private final Map<String, CheckpointIndex> indexes = new HashMap<>();
+
+  /// A null value means that there is no such checkpoint.
+  private final Map<StateKey, @Nullable CheckpointRecord> records = new HashMap<>();
+
+  /// The name of a signal or a step of the job `origin`.
+  record Name(String origin, boolean signal, String text) {
+    static Name of(String origin, CheckpointRecord checkpoint) {
+      return new Name(origin, checkpoint.kind().isSignal(), checkpoint.name());
+    }
+  }
+
+  TurnRecords(PartitionStore store, ItemMoves moves) {
+    this.moves = moves;
+    cache = moves.memory.checkpoints;
+    reader = new CheckpointReader(store, moves.memory.opened());
+  }
+
+  void prefetchOrigins(List<ItemId> leased) {
+    List<ItemId> unknown = leased.stream().filter(id -> knownOrigin(id) == null).toList();
+    Map<Long, String> stored =
+        moves.rows().origins(unknown.stream().map(ItemId::position).toList());
+    for (ItemId id : unknown) {
+      String origin = stored.getOrDefault(id.position(), "");
+      origins.put(id.position(), origin.isEmpty() ? id.toString() : origin);
+    }
+  }
+
+  /// Returns the first id of a leased job.
+  String origin(ItemId leased) {
+    if (knownOrigin(leased) == null) {
+      prefetchOrigins(List.of(leased));
+    }
+    return requireNonNull(knownOrigin(leased));
+  }
+
+  private @Nullable String knownOrigin(ItemId leased) {
+    return origins.computeIfAbsent(leased.position(), cache::origin);
+  }
+
+  void prefetchIndexes(Collection<String> jobs) {
+    indexes.putAll(
+        reader.indexes(jobs.stream().filter(origin -> knownIndex(origin) == null).toList()));
+  }
+
+  CheckpointIndex index(String origin) {
+    if (knownIndex(origin) == null) {
+      prefetchIndexes(List.of(origin));
+    }
+    return requireNonNull(knownIndex(origin));
+  }
+
+  private @Nullable CheckpointIndex knownIndex(String origin) {
+    return indexes.computeIfAbsent(origin, cache.inUse ? cache::index : CheckpointIndex::none);
+  }
+
+  void prefetch(List<Name> names) {
+    Set<StateKey> keys = new HashSet<>();
+    long bytes = 0;
+    for (Name name : names) {
+      StateKey key = possibleKey(name);
+      if (key != null && !records.containsKey(key) && keys.add(key)) {
+        bytes += index(name.origin()).sizeOf(1);
+      }
+    }
+    if (bytes > UNRESERVED_BYTES_MAX) {
+      moves.budget.reserve(MemoryPool.costOf(bytes));
+    }
+    keys.forEach(key -> records.put(key, null));
+    reader.read(keys).forEach((key, entry) -> records.put(key, CheckpointRecord.decode(entry)));
+  }
+
+  @Nullable CheckpointRecord find(Name name) {
+    StateKey key = possibleKey(name);
+    if (key == null) {
+      return null;
+    }
+    if (!records.containsKey(key)) {
+      prefetch(List.of(name));
+    }
+    return records.get(key);
+  }
+
+  /// Returns null if the index shows that the checkpoint does not exist.
+  private @Nullable StateKey possibleKey(Name name) {
+    CheckpointIndex index = index(name.origin());
+    String id = index.id(name.signal(), name.text());
+    return index.mayHave(id) ? index.recordKey(id) : null;
+  }
+
+  void put(StateKey key, CheckpointRecord checkpoint) {
+    moves.useJobFormat();
+    moves.chain.trackDepartures();
+    cache.inUse = true;
+    records.put(key, checkpoint);
+    moves.changes.putContent(checkpoint.encode(key));
+  }
+
+  /// Stores an index, or deletes it together with the last of its checkpoints.
+  void put(CheckpointIndex index) {
+    boolean isNeeded = index.deleted() < index.end();
+    if (isNeeded) {
+      moves.changes.putState(index.encode());
+    } else {
+      moves.changes.deleteState(CheckpointIndex.key(index.origin()));
+    }
+    CheckpointIndex stored = isNeeded ? index : CheckpointIndex.none(index.origin());
+    indexes.put(index.origin(), stored);
+    cache.changed(stored);
+  }
+}
