@@ -32,7 +32,7 @@ class ArchitectureTest {
   static final ArchRule WORK_NEEDS_JACKSON_FOR_JSON_ALONE =
       classes()
           .that()
-          .resideInAPackage("io.querator.client.work")
+          .resideInAnyPackage("io.querator.client.work", "io.querator.client.task")
           .and()
           .haveNameNotMatching(".*\\.Json(\\$.*)?")
           .should()

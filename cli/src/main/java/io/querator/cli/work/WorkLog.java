@@ -48,14 +48,16 @@ final class WorkLog {
 
   synchronized void settled(Item<?> item, Ending ending) {
     boolean completed = ending.kind() == Ending.Kind.COMPLETED;
-    if (completed) {
+    boolean cancelled = item.cancelMessage().isPresent();
+    if (completed || cancelled) {
       failing.remove(item.origin());
     } else if (failing.size() < FAILING_MAX) {
       failing.add(item.origin());
     } else {
       tooManyFailing = true;
     }
-    String result = ending.kind().name().toLowerCase(Locale.ROOT);
+    String error = item.cancelMessage().orElse(ending.error());
+    String result = cancelled ? "cancelled" : ending.kind().name().toLowerCase(Locale.ROOT);
     if (output.isJson()) {
       records.add(
           List.of(
@@ -64,16 +66,16 @@ final class WorkLog {
                   .put("origin", item.origin())
                   .put("attempts", item.attempts())
                   .put("result", result)
-                  .put("error", ending.error())
+                  .put("error", error)
                   .put("output", requireNonNullElse(printed.remove(item.id()), ""))));
-    } else if (verbose || (!completed && ending.kind() != Ending.Kind.RELEASED)) {
+    } else if (verbose || cancelled || (!completed && ending.kind() != Ending.Kind.RELEASED)) {
       output.note(
           item.origin()
               + " "
               + result
               + " at attempt "
               + item.attempts()
-              + ending.error().lines().findFirst().map(line -> ": " + line).orElse(""));
+              + error.lines().findFirst().map(line -> ": " + line).orElse(""));
     }
   }
 

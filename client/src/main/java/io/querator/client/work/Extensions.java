@@ -61,12 +61,10 @@ record Extensions(Mailbox mailbox, Queues queues, Hand hand) {
     for (int i = 0; i < items.size(); i++) {
       Held held = items.get(i);
       QueueExtendedItem extended = answer.getItems(i);
-      if (!extended.getLost()) {
+      if (!extended.getLost() || extended.getCancelled()) {
         held.leased(mailbox.now(), extended.getLeaseLeft());
-      } else if (held.ending == null) {
-        // An item that has an outcome is not lost: its settlement may have overtaken this call.
-        hand.lose(held);
       }
+      hand.leaseReported(held, extended);
     }
   }
 

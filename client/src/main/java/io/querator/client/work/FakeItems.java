@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/// The items of a [FakeQueue] that are not done, in order. Guarded by that queue's lock.
+/// The items of a [FakeQueue] that are not done, in order. Guarded by [FakeJobs].
 final class FakeItems {
   private final List<QueueLeaseItem> waiting = new ArrayList<>();
   private final Map<Group, QueueLeaseItem> running = new HashMap<>();
@@ -22,11 +23,13 @@ final class FakeItems {
   }
 
   /// @param given the item as it was produced, with its deduplication settings
-  Produced add(QueueLeaseItem item, QueueProduceItem given) {
+  /// @param onReplaced gets the id of the item that this one replaces
+  Produced add(QueueLeaseItem item, QueueProduceItem given, Consumer<String> onReplaced) {
     Optional<QueueLeaseItem> replaced =
         given.getReplace() ? firstDuplicate(item) : Optional.empty();
     if (replaced.isPresent()) {
       waiting.set(waiting.indexOf(replaced.get()), item);
+      onReplaced.accept(replaced.get().getId());
       return new Produced(0, item.getId(), false, false);
     }
     Optional<QueueLeaseItem> standing =
@@ -80,21 +83,18 @@ final class FakeItems {
     return next;
   }
 
-  /// Requeues an item whose parts have ended. It has blocked its group until now.
+  /// Requeues an item after an attempt or a wait. It has blocked its group until now.
   void resume(QueueLeaseItem item) {
     running.remove(group(item));
     waiting.add(group(item).isNone() ? waiting.size() : 0, item);
   }
 
-  void settle(QueueLeaseItem item, Ending ending) {
-    running.remove(group(item));
-    int place = group(item).isNone() ? waiting.size() : 0;
-    if (ending.kind() == Ending.Kind.RETRIED) {
-      waiting.add(
-          place,
-          item.toBuilder().setAttempts(item.getAttempts() + 1).setError(ending.error()).build());
-    } else if (ending.kind() == Ending.Kind.RELEASED) {
-      waiting.add(place, item.toBuilder().setReleases(item.getReleases() + 1).build());
-    }
+  void append(QueueLeaseItem item) {
+    waiting.add(item);
+  }
+
+  void remove(QueueLeaseItem item) {
+    waiting.removeIf(other -> other.getId().equals(item.getId()));
+    running.values().removeIf(other -> other.getId().equals(item.getId()));
   }
 }

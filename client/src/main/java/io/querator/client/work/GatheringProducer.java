@@ -12,6 +12,7 @@ import io.querator.client.TraceParent;
 import io.querator.client.http.Threads;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// Sends what is in its [SendBuffer] from one thread, one call at a time, which keeps the order.
 final class GatheringProducer implements Producer {
@@ -34,9 +37,15 @@ final class GatheringProducer implements Producer {
   private final SendBuffer buffer = new SendBuffer();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final Thread sender;
+  private final AtomicBoolean warnedOfReplace = new AtomicBoolean();
 
-  GatheringProducer(QueratorClient client, Telemetry telemetry, String queue) {
-    this.calls = new ProduceCalls(client);
+  /// @param declaration creates the queue if it is missing, unless this is null
+  GatheringProducer(
+      QueratorClient client,
+      Telemetry telemetry,
+      String queue,
+      @Nullable QueuesPutRequest declaration) {
+    this.calls = new ProduceCalls(client, declaration);
     this.telemetry = telemetry;
     this.queue = requireNonNull(queue, "queue");
     this.timeout = client.settings().requestTimeout();
@@ -79,6 +88,7 @@ final class GatheringProducer implements Producer {
     Telemetry.Operation send = telemetry.send(items.size());
     List<QueueProduceItem> messages = new ArrayList<>(items.size());
     for (NewItem item : items) {
+      warnOfBroadReplace(item.message());
       // A keyed repeat needs identical headers but has a new span, so only the call gets the trace.
       messages.add(
           key.isEmpty() ? TraceHeaders.add(item.message(), send.context()) : item.message());
@@ -90,6 +100,16 @@ final class GatheringProducer implements Producer {
       fail(parcel, e);
     }
     return parcel.answer();
+  }
+
+  private void warnOfBroadReplace(QueueProduceItem item) {
+    if (item.getReplace()
+        && item.getUniqueKey().isEmpty()
+        && !item.getKind().isEmpty()
+        && !warnedOfReplace.getAndSet(true)) {
+      Log.warn(
+          "replace() also removes items of other kinds from the group; add a uniqueKey", queue);
+    }
   }
 
   private boolean onSender() {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
 import io.querator.client.GoDuration;
+import io.querator.client.message.QueueExtendedItem;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import java.time.Duration;
@@ -109,10 +110,15 @@ final class Hand {
     for (QueueLeaseItem leased : answer.getItemsList()) {
       String id = leased.getId();
       Item<byte[]> item =
-          Item.of(queue, answer.getPartition(), leased, pivot -> queues.of(queue).parts(id, pivot));
+          Item.of(
+              queue,
+              answer.getPartition(),
+              leased,
+              new RemoteJobStore(queues.of(queue).client(), queue, id));
       item.outputs().onProgress(() -> mailbox.post(() -> {}));
       Held held = new Held(item, delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());
+      held.checkAt = CancelChecks.firstAt(id, mailbox.now());
       items.add(held);
       if (!wanted) {
         held.ending = Ending.RELEASED;
@@ -161,8 +167,8 @@ final class Hand {
     Duration maxRuntime = settings.patience().maxRuntime();
     while (running < settings.concurrency() && !prefetch.isEmpty()) {
       Held held = prefetch.takeOldest();
-      // its lease may have been lost while it waited
-      if (!held.settled) {
+      // While the item waited, it may have lost its lease or been cancelled.
+      if (!held.settled && held.ending == null) {
         running++;
         held.overdueAt = mailbox.after(maxRuntime == null ? WARN_AFTER : maxRuntime);
         held.handler = mailbox.run(() -> handle(held));
@@ -216,7 +222,7 @@ final class Hand {
     if (held.settled) {
       items.remove(held);
     } else if (held.ending == null) {
-      held.ending = ending;
+      held.ending = held.isJobCancelled() ? Ending.RELEASED : ending;
       held.trace = trace;
     }
   }
@@ -228,10 +234,10 @@ final class Hand {
     for (Held held : items) {
       while (mailbox.due(held.overdueAt)) {
         held.overdueAt = Mailbox.NEVER;
-        Optional<Cancellation> cancellation = held.item.cancellation();
-        if (cancellation.isPresent()) {
+        if (held.abandonFor != null) {
           Log.warn("handler goes on although it was cancelled", held.item);
-          held.ending = after(cancellation.get());
+          held.ending = after(held.abandonFor);
+          held.item.steps().close();
         } else if (settings.patience().maxRuntime() == null) {
           Log.warn("handler has run for an hour", held.item);
         } else {
@@ -247,10 +253,43 @@ final class Hand {
   }
 
   private void cancel(Held held, Cancellation reason) {
+    if (held.handler != null && held.abandonFor == null) {
+      held.abandonFor = reason;
+      interrupt(held, reason);
+      held.overdueAt = mailbox.after(settings.patience().cancelTimeout());
+    }
+  }
+
+  private static void interrupt(Held held, Cancellation reason) {
     if (held.handler != null && held.item.cancellation().isEmpty()) {
       held.item.cancel(reason);
       held.handler.interrupt();
-      held.overdueAt = mailbox.after(settings.patience().cancelTimeout());
+    }
+  }
+
+  /// Acts on what an extension or a check has reported about an item.
+  void leaseReported(Held held, QueueExtendedItem report) {
+    // An item that has an outcome is not lost: its settlement may have overtaken the call.
+    if (held.ending != null || held.settled) {
+      return;
+    }
+    if (report.getCancelled()) {
+      jobCancelled(held, report.getCancelMessage());
+    } else if (report.getLost()) {
+      lose(held);
+    }
+  }
+
+  /// A running handler keeps its lease until it returns, so that the next job of its group cannot
+  /// overlap with it.
+  private void jobCancelled(Held held, String message) {
+    held.item.setCancelMessage(message);
+    if (held.handler != null) {
+      interrupt(held, Cancellation.LEASE_LOST);
+    } else if (held.leader != null) {
+      followers.dropBehind(held.leader);
+    } else {
+      held.ending = Ending.RELEASED;
     }
   }
 
@@ -259,7 +298,10 @@ final class Hand {
       followers.dropBehind(held.leader);
       settle(held, Ending.RELEASED);
     } else if (!held.settled) {
-      Log.warn("lease lost; the item may be delivered again", held.item);
+      if (!held.isJobCancelled()) {
+        Log.warn("lease lost; the item may be delivered again", held.item);
+      }
+      held.item.steps().close();
       cancel(held, Cancellation.LEASE_LOST);
       settle(held, Ending.LOST);
     }

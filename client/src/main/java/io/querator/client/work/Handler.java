@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import io.querator.client.Limits;
+
 /// Processes one item. The way the handler ends determines what happens to the item:
 ///
 /// | the handler | the item is | the attempt counts |
@@ -16,4 +18,35 @@ package io.querator.client.work;
 @FunctionalInterface
 public interface Handler<T> {
   void handle(Item<T> item) throws Exception;
+
+  /// Returns a handler that rejects an item when its attempt number `attempts` fails. Use it for a
+  /// kind that should get fewer attempts than its queue allows.
+  static <T> Handler<T> withMaxAttempts(int attempts, Handler<T> handler) {
+    Ranges.check("maxAttempts", attempts, 1, Limits.QUEUE_MAX_ATTEMPTS_MAX);
+    return item -> {
+      if (item.attempts() > attempts) {
+        // The last attempt has crashed its worker, or has run too long.
+        throw new Reject(
+            "all "
+                + attempts
+                + " attempts are used up"
+                + (item.error().isEmpty() ? "" : ": " + item.error()));
+      }
+      try {
+        handler.handle(item);
+      } catch (Exception | Error e) {
+        if (item.attempts() < attempts || e instanceof Steps.Unwind) {
+          throw e;
+        }
+        Throwable thrown = Throwables.normalize(e);
+        if (thrown instanceof GiveBack giveBack) {
+          throw giveBack;
+        }
+        if (!(thrown instanceof Verdict) && item.cancellation().isEmpty()) {
+          Log.handlerFailed(item, thrown);
+        }
+        throw new Reject(Ending.of(thrown).error());
+      }
+    };
+  }
 }

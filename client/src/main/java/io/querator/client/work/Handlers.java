@@ -2,6 +2,7 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// Passes an item through the middleware to the handler for its queue and kind.
 ///
 /// @param middleware the outermost first
-record Handlers(Map<Route, Handler<byte[]>> byRoute, List<Middleware> middleware)
+/// @param unknownKindDelay the delay with which an item without a handler is released, or null to
+///   retry it
+record Handlers(
+    Map<Route, Handler<byte[]>> byRoute,
+    List<Middleware> middleware,
+    @Nullable Duration unknownKindDelay)
     implements Handler<byte[]> {
   Handlers {
     byRoute = Map.copyOf(byRoute);
@@ -57,7 +63,11 @@ record Handlers(Map<Route, Handler<byte[]>> byRoute, List<Middleware> middleware
 
   @Override
   public void handle(Item<byte[]> item) throws Exception {
-    proceed(0, item);
+    try {
+      item.steps().supervise(() -> proceed(0, item));
+    } finally {
+      item.steps().close();
+    }
   }
 
   private void proceed(int index, Item<byte[]> item) throws Exception {
@@ -65,21 +75,23 @@ record Handlers(Map<Route, Handler<byte[]>> byRoute, List<Middleware> middleware
       middleware.get(index).around(item, () -> proceed(index + 1, item));
       return;
     }
-    Handler<byte[]> handler = find(item);
+    Handler<byte[]> handler = find(item.queue(), item.kind());
+    if (handler == null && unknownKindDelay != null) {
+      Log.unknownKind(item);
+      throw new GiveBack(unknownKindDelay);
+    }
     if (handler == null) {
       // Retried, since a newer worker may know the kind.
       Log.warn("no handler for the item's kind", item);
       throw new RetryLater("no handler for kind '" + item.kind() + "'");
     }
-    handler.handle(item);
+    // Middleware sees a wait as a normal return, and not as an error.
+    item.steps().supervise(() -> handler.handle(item));
   }
 
-  private @Nullable Handler<byte[]> find(Item<byte[]> item) {
+  @Nullable Handler<byte[]> find(String queue, String kind) {
     for (Route route :
-        List.of(
-            new Route(item.queue(), item.kind()),
-            new Route(null, item.kind()),
-            new Route(item.queue(), null))) {
+        List.of(new Route(queue, kind), new Route(null, kind), new Route(queue, null))) {
       Handler<byte[]> handler = byRoute.get(route);
       if (handler != null) {
         return handler;

@@ -24,6 +24,9 @@ final class Held {
   /// When the handler exceeds its run time or, after cancellation, when the worker abandons it.
   long overdueAt = Mailbox.NEVER;
 
+  /// Why the handler will be abandoned at [#overdueAt]. Cancelling the job does not set this.
+  @Nullable Cancellation abandonFor;
+
   /// The outcome to report to the node, or null until it is decided.
   @Nullable Ending ending;
 
@@ -48,6 +51,9 @@ final class Held {
   long leaseEndsAt;
   long extendAt;
 
+  /// When the worker next asks whether the item has been cancelled.
+  long checkAt = Mailbox.NEVER;
+
   /// The earliest time at which new progress is sent.
   long progressAt;
 
@@ -68,6 +74,10 @@ final class Held {
   /// Whether it is settled and its handler, if one still runs, is no longer waited for.
   boolean isDone() {
     return settled && overdueAt == Mailbox.NEVER;
+  }
+
+  boolean isJobCancelled() {
+    return item.cancelMessage().isPresent();
   }
 
   boolean sharesPartitionWith(Held other) {

@@ -1,14 +1,13 @@
 package io.querator.client.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.Timestamp;
 import io.querator.client.Limits;
 import io.querator.client.http.Threads;
 import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueAttempt;
 import io.querator.client.message.QueueLeaseItem;
-import io.querator.client.message.QueuePart;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -17,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A leased item, as its handler gets it. Thread-safe.
@@ -27,35 +26,68 @@ public final class Item<T> {
   private final Source source;
   private final QueueLeaseItem leased;
   private final T payload;
-  private final CompletableFuture<Cancellation> cancelled;
 
-  /// @param parts returns the page of the item's parts that starts at a number
-  private record Source(
-      String queue, int partition, Outputs outputs, IntFunction<List<QueuePart>> parts) {}
+  /// What the raw item and the decoded item of one attempt share.
+  private static final class Source {
+    final String queue;
+    final int partition;
+    final JobStore store;
+    final Outputs outputs = new Outputs();
+    final CompletableFuture<Cancellation> cancelled = new CompletableFuture<>();
+    final Steps steps;
+    final Waits waits;
+    volatile @Nullable String cancelMessage;
 
-  private Item(
-      Source source, QueueLeaseItem leased, T payload, CompletableFuture<Cancellation> cancelled) {
+    Source(String queue, int partition, QueueLeaseItem leased, JobStore store) {
+      this.queue = queue;
+      this.partition = partition;
+      this.store = store;
+      steps = new Steps(store, leased, outputs, cancelled);
+      waits = new Waits(store, steps, leased);
+    }
+  }
+
+  /// A step without a result.
+  @FunctionalInterface
+  public interface Action {
+    void run() throws Exception;
+  }
+
+  /// Computes one value from the results of parts.
+  @FunctionalInterface
+  public interface Combiner<P, R> {
+    R apply(P parts) throws Exception;
+  }
+
+  /// A signal that the job has received.
+  ///
+  /// @param text the value as it was sent
+  public record Signal(String name, String text) {
+    /// Reads the value as JSON. Text that is not JSON is read as a string.
+    public <V> V value(Class<V> type) {
+      return Json.parseOrQuote(text, type);
+    }
+  }
+
+  private Item(Source source, QueueLeaseItem leased, T payload) {
     this.source = source;
     this.leased = leased;
     this.payload = payload;
-    this.cancelled = cancelled;
   }
 
+  /// Creates an item that belongs to no node, and keeps its checkpoints in memory.
   static Item<byte[]> of(String queue, int partition, QueueLeaseItem leased) {
-    return of(queue, partition, leased, pivot -> List.of());
+    return of(queue, partition, leased, new FakeJob(new FakeJobs(), queue, leased));
   }
 
-  static Item<byte[]> of(
-      String queue, int partition, QueueLeaseItem leased, IntFunction<List<QueuePart>> parts) {
+  static Item<byte[]> of(String queue, int partition, QueueLeaseItem leased, JobStore store) {
+    QueueLeaseItem fields = leased.toBuilder().clearBytes().build();
     return new Item<>(
-        new Source(queue, partition, new Outputs(), parts),
-        leased.toBuilder().clearBytes().build(),
-        leased.getBytes().toByteArray(),
-        new CompletableFuture<>());
+        new Source(queue, partition, fields, store), fields, leased.getBytes().toByteArray());
   }
 
   <U> Item<U> with(U decoded) {
-    return new Item<>(source, leased, decoded, cancelled);
+    return new Item<>(source, leased, decoded);
   }
 
   public T payload() {
@@ -63,11 +95,11 @@ public final class Item<T> {
   }
 
   public String queue() {
-    return source.queue();
+    return source.queue;
   }
 
   public int partition() {
-    return source.partition();
+    return source.partition;
   }
 
   /// Returns the item's current id, which changes when it is retried. See [#origin()].
@@ -78,6 +110,11 @@ public final class Item<T> {
   /// Returns the id that the item was produced with. Use it to recognize work that is already done.
   public String origin() {
     return leased.getOrigin();
+  }
+
+  /// Returns the alias that the producer set, or an empty string.
+  public String alias() {
+    return leased.getAlias();
   }
 
   /// Returns the kind that the producer set, or an empty string.
@@ -145,8 +182,7 @@ public final class Item<T> {
 
   /// Returns when the item was added to this queue, according to the node's clock.
   public Instant createdAt() {
-    Timestamp at = leased.getCreatedAt();
-    return Instant.ofEpochSecond(at.getSeconds(), at.getNanos());
+    return Timestamps.instant(leased.getCreatedAt());
   }
 
   /// For a follow-up, a part or a subscription's copy, the [#origin()] of the item that it came
@@ -182,7 +218,7 @@ public final class Item<T> {
 
   /// The parts of the last split.
   public Parts parts() {
-    return new Parts(leased.getParts(), source.parts());
+    return new Parts(leased.getParts(), source.store::parts);
   }
 
   /// In a queue with `keep`, the last ten failed attempts, oldest first.
@@ -220,7 +256,12 @@ public final class Item<T> {
   /// Makes the item wait for up to 10,000 parts, instead of completing it. It is delivered again
   /// when they have ended, with the next [#step()].
   public void split(List<NewItem> parts) {
-    split(parts, null, null);
+    split(parts, SplitOptions.DEFAULTS);
+  }
+
+  /// Like [#split(List)], with options such as [SplitOptions#requireSuccess()].
+  public void split(List<NewItem> parts, SplitOptions options) {
+    outputs().split(parts, options.request());
   }
 
   /// @param memo is sent as JSON of up to 4 KiB, and becomes the [#memo] of the next step
@@ -232,28 +273,139 @@ public final class Item<T> {
 
   /// Like [#split(List, Object, Duration)], but sends the memo as it is.
   public void splitWithText(List<NewItem> parts, String memo, @Nullable Duration timeout) {
-    outputs().split(parts, memo, timeout);
+    SplitOptions options = SplitOptions.DEFAULTS.memoText(memo);
+    split(parts, timeout == null ? options : options.timeout(timeout));
+  }
+
+  /// Runs a step unless an earlier attempt has finished it, and returns its stored result. Like all
+  /// checkpoints, this needs a queue with `keep`.
+  ///
+  /// A step that is running during a crash runs again, so give external services the [#origin()]
+  /// and the name as an idempotency key. A [Reject] from the step is stored, and thrown again in
+  /// later attempts. Any other exception stores nothing.
+  ///
+  /// @param name may be used only once in an attempt
+  /// @param type for a list, use an array or a record. A result that is not JSON of up to 64 KiB
+  ///   rejects the job
+  public <R> R once(String name, Class<R> type, Callable<? extends R> step) throws Exception {
+    return Json.parse(steps().once(name, step), type);
+  }
+
+  /// Like [#once(String, Class, Callable)], for a step without a result.
+  public void once(String name, Action step) throws Exception {
+    steps()
+        .once(
+            name,
+            () -> {
+              step.run();
+              return null;
+            });
+  }
+
+  /// Stores a value, such as a cursor, and replaces the previous one. It is durable on return.
+  public void save(String name, @Nullable Object value) {
+    steps().save(name, value);
+  }
+
+  /// Returns the value that this or an earlier attempt has last [saved][#save].
+  public <V> Optional<V> saved(String name, Class<V> type) {
+    return steps()
+        .find(Steps.Key.ofStep(name))
+        .map(saved -> Json.parseOrQuote(saved.getValue(), type));
+  }
+
+  /// Sleeps without occupying a worker or using an attempt.
+  ///
+  /// Every wait leaves the handler by throwing an [Error], so `finally` blocks run. Afterwards the
+  /// handler starts again from its first line, and finished steps return their stored results.
+  public void pause(String name, Duration time) {
+    source.waits.pause(name, time);
+  }
+
+  /// Waits for a signal as [#pause] does, and returns its value. The signal may arrive before the
+  /// wait.
+  public <V> V waitFor(String name, Class<V> type) {
+    return source.waits.signal(name, null).orElseThrow(() -> timedOut(name)).value(type);
+  }
+
+  /// Like [#waitFor(String, Class)], but returns `fallback` after the timeout. All later attempts
+  /// then return it too, and a late sender learns that the signal was not accepted.
+  public <V> V waitFor(String name, Class<V> type, Duration timeout, V fallback) {
+    Optional<Signal> signal = source.waits.signal(name, requireNonNull(timeout, "timeout"));
+    return signal.isPresent() ? signal.get().value(type) : fallback;
+  }
+
+  /// Waits for the first of several signals. All later attempts get the same signal.
+  public Signal waitForAny(List<String> names) {
+    return source
+        .waits
+        .firstSignal(names, null)
+        .orElseThrow(() -> timedOut(String.join(",", names)));
+  }
+
+  /// Like [#waitForAny(List)], but returns empty after the timeout.
+  public Optional<Signal> waitForAny(List<String> names, Duration timeout) {
+    return source.waits.firstSignal(names, requireNonNull(timeout, "timeout"));
+  }
+
+  private static Reject timedOut(String name) {
+    return new Reject("an earlier wait for the signal '" + name + "' has timed out");
+  }
+
+  /// Runs up to 10,000 parts, waits for them as [#pause] does, and stores their combined results as
+  /// the step `name`.
+  ///
+  /// @throws Reject if parts have failed or timed out. [#parts()] has the details
+  public <R> R gather(
+      String name, List<NewItem> parts, Class<R> type, Combiner<Parts, ? extends R> combine)
+      throws Exception {
+    return gather(name, parts, SplitOptions.DEFAULTS, type, combine);
+  }
+
+  /// Like [#gather(String, List, Class, Combiner)], with options.
+  public <R> R gather(
+      String name,
+      List<NewItem> parts,
+      SplitOptions options,
+      Class<R> type,
+      Combiner<Parts, ? extends R> combine)
+      throws Exception {
+    return Json.parse(source.waits.gather(name, parts, options, combine), type);
+  }
+
+  Steps steps() {
+    return source.steps;
   }
 
   Outputs outputs() {
-    return source.outputs();
+    return source.outputs;
   }
 
   /// Returns why the handler must stop, or empty if it has not been cancelled.
   public Optional<Cancellation> cancellation() {
-    return cancelled.isDone() ? Optional.of(cancelled.join()) : Optional.empty();
+    return source.cancelled.isDone() ? Optional.of(source.cancelled.join()) : Optional.empty();
+  }
+
+  /// Present if someone has cancelled the job, with the reason that they gave, which may be an
+  /// empty string. The handler is then interrupted with [Cancellation#LEASE_LOST].
+  public Optional<String> cancelMessage() {
+    return Optional.ofNullable(source.cancelMessage);
+  }
+
+  void setCancelMessage(String message) {
+    source.cancelMessage = message;
   }
 
   /// Runs `action` on a new thread when the handler is cancelled, or immediately if it already was.
   /// Use it to stop work that ignores interrupts, such as a JDBC statement or a child process.
   public void onCancel(Consumer<Cancellation> action) {
-    cancelled.thenAccept(
+    source.cancelled.thenAccept(
         reason -> Threads.daemon("querator-cancel", () -> action.accept(reason)).start());
   }
 
   /// Only the first reason counts.
   void cancel(Cancellation reason) {
-    cancelled.complete(reason);
+    source.cancelled.complete(reason);
   }
 
   /// Describes the item for logs, without its payload.

@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -66,6 +68,19 @@ final class Json {
 
   static <T> T decode(byte[] payload, Class<T> type) {
     return MAPPER.readValue(payload, type);
+  }
+
+  static String text(@Nullable Object value) {
+    return MAPPER.writeValueAsString(value);
+  }
+
+  static <T> T parse(String text, Class<T> type) {
+    return MAPPER.readValue(text, type);
+  }
+
+  /// Like [#parse], but reads text that is not JSON as a string.
+  static <T> T parseOrQuote(String text, Class<T> type) {
+    return parse(isValid(text.getBytes(UTF_8), "{[\"-0123456789tfn") ? text : text(text), type);
   }
 
   /// Whether a payload is a JSON document that begins with one of the given characters.

@@ -19,6 +19,18 @@ final class Log {
         Level.WARNING, message + ": queue=" + queue + error(String.valueOf(cause.getMessage())));
   }
 
+  static void warn(String message, String queue) {
+    LOGGER.log(Level.WARNING, message + ": queue=" + queue);
+  }
+
+  static void unknownKind(Item<?> item) {
+    LOGGER.log(
+        Level.WARNING,
+        "item given back for another worker: "
+            + item
+            + error("no handler for kind '" + item.kind() + "'"));
+  }
+
   static void rejected(Item<?> item, String reason) {
     LOGGER.log(Level.WARNING, "item rejected: " + item + error(reason));
   }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.message.ItemAttribute;
@@ -12,6 +11,8 @@ import io.querator.client.message.QueueProduceItem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// An item to be produced. Immutable: each method returns a changed copy.
@@ -19,6 +20,7 @@ public final class NewItem {
   static final String WHILE_WAITING = "waiting";
   static final String UNTIL_DONE = "done";
   private static final Duration TIME_MIN = Duration.ofMillis(1);
+  private static final Pattern ALIAS = Pattern.compile("[!-~]{1,128}");
 
   private final QueueProduceItem message;
   private final String key;
@@ -71,6 +73,25 @@ public final class NewItem {
   /// What the item is about, such as the id of an order.
   public NewItem reference(String value) {
     return new NewItem(message.toBuilder().setReference(encodable("reference", value)), key);
+  }
+
+  /// Sets a name by which you can wait for, cancel or signal the job before you know its id. An
+  /// alias does not deduplicate, and needs a queue with `keep`.
+  ///
+  /// @param value 1 to 128 visible ASCII characters, such as `refund-17` or a [#newAlias()]
+  public NewItem alias(String value) {
+    if (!ALIAS.matcher(value).matches()) {
+      throw new IllegalArgumentException(
+          "an alias must have 1 to 128 visible ASCII characters and no spaces, but is '"
+              + value
+              + "'");
+    }
+    return new NewItem(message.toBuilder().setAlias(value), key);
+  }
+
+  /// Returns a random alias.
+  public static String newAlias() {
+    return UUID.randomUUID().toString();
   }
 
   /// Tells consumers how the payload is written; nodes do not read it.
@@ -158,7 +179,8 @@ public final class NewItem {
     return new NewItem(message.toBuilder().setUnique(value), key);
   }
 
-  /// Makes this item replace a waiting [duplicate][#uniqueKey]. Add a [#delay] to debounce.
+  /// Makes this item replace a waiting [duplicate][#uniqueKey]. Add a [#delay] to debounce. Without
+  /// a key, it replaces a waiting item of its group even if that has another kind.
   public NewItem replace() {
     return new NewItem(message.toBuilder().setReplace(true), key);
   }
@@ -178,9 +200,7 @@ public final class NewItem {
 
   /// Delays delivery until this time on the node's clock. It replaces any [#delay].
   public NewItem at(Instant value) {
-    Timestamp.Builder at =
-        Timestamp.newBuilder().setSeconds(value.getEpochSecond()).setNanos(value.getNano());
-    return new NewItem(message.toBuilder().clearDelay().setEnqueueAt(at), key);
+    return new NewItem(message.toBuilder().clearDelay().setEnqueueAt(Timestamps.of(value)), key);
   }
 
   /// Producing the item again with this key within 15 minutes adds nothing. You need a key only if
@@ -206,7 +226,8 @@ public final class NewItem {
     return new NewItem(message.toBuilder(), "");
   }
 
-  QueueProduceItem message() {
+  /// Returns the item as the API represents it, for example for a schedule.
+  public QueueProduceItem message() {
     return message;
   }
 

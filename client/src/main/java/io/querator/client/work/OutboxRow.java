@@ -1,18 +1,14 @@
 package io.querator.client.work;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import io.opentelemetry.context.Context;
-import io.querator.client.message.ItemAttribute;
+import io.querator.client.Limits;
+import io.querator.client.QueratorException;
+import io.querator.client.Text;
 import io.querator.client.message.QueueProduceItem;
-import java.time.Instant;
-import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The values of a row in the outbox table. Insert them in your own transaction, and the item is
@@ -30,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// @param options a JSON object with the item's other fields
 public record OutboxRow(
     String queue, @Nullable String kind, @Nullable String payload, String options) {
+  static final String OVERSIZED =
+      "the outbox row exceeds a node's default limit of "
+          + Limits.PRODUCE_BODY.text()
+          + "; "
+          + Limits.PRODUCE_BODY_ADVICE;
+
   public OutboxRow {
     requireNonNull(queue, "queue");
     requireNonNull(options, "options");
@@ -38,21 +40,80 @@ public record OutboxRow(
   /// Returns the row for `item`, with the trace of the current span. It contacts neither a database
   /// nor a node. It needs Jackson, even if the payload is not JSON.
   ///
-  /// @throws IllegalArgumentException if the item has an idempotency key
+  /// @throws IllegalArgumentException if the item has an idempotency key, or if every node would
+  ///   refuse it. An item above the default size limit only causes a warning
   public static OutboxRow of(String queue, NewItem item) {
+    OutboxRow row = create(queue, item);
+    if (row.isOversized()) {
+      Log.warn(OVERSIZED, queue);
+    }
+    return row;
+  }
+
+  /// Like [#of], but also throws if the row exceeds the default size limit of a node.
+  public static OutboxRow strict(String queue, NewItem item) {
+    OutboxRow row = create(queue, item);
+    if (row.isOversized()) {
+      throw new IllegalArgumentException(OVERSIZED);
+    }
+    return row;
+  }
+
+  boolean isOversized() {
+    return (long) Text.utf8Bytes(requireNonNullElse(payload, "")) + Text.utf8Bytes(options)
+        > Limits.PRODUCE_BODY.bytes();
+  }
+
+  /// Returns the item that a node would add for this row, so that a test can give it to a
+  /// [FakeQueue].
+  ///
+  /// @throws IllegalArgumentException if the options have an unknown field or an invalid value
+  public NewItem toItem() {
+    QueueProduceItem.Builder item = OutboxOptions.read(options);
+    if (kind != null) {
+      item.setKind(kind);
+    }
+    if (payload != null) {
+      item.setBytes(ByteString.copyFromUtf8(payload));
+    }
+    check(queue, item.build());
+    return NewItem.of(item.build());
+  }
+
+  private static void check(String queue, QueueProduceItem item) {
+    try {
+      ProduceChecks.check(item);
+      ProduceChecks.require(
+          item.getQueueName().isEmpty() || item.getQueueName().equals(queue),
+          "the item names the queue '"
+              + item.getQueueName()
+              + "', but the row is for '"
+              + queue
+              + "'");
+      ProduceChecks.require(
+          item.getAlias().isEmpty()
+              || (!item.getReplace() && (item.getUnique() + item.getUniqueKey()).isEmpty()),
+          "an outbox row cannot have an alias and be unique, because a duplicate would never arrive");
+    } catch (QueratorException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private static OutboxRow create(String queue, NewItem item) {
+    check(queue, item.message());
     if (item.hasIdempotencyKey()) {
       throw new IllegalArgumentException(
           "an outbox row takes no idempotencyKey, because each row is enqueued exactly once;"
               + " to drop duplicates, use uniqueKey");
     }
     QueueProduceItem message = TraceHeaders.add(item.message(), Context.current());
-    QueueProduceItem.Builder options = message.toBuilder().clearKind();
+    QueueProduceItem.Builder options = message.toBuilder().clearKind().clearQueueName();
     String payload = text(message);
     if (payload != null) {
       options.clearBytes();
     }
     String kind = message.getKind().isEmpty() ? null : message.getKind();
-    return new OutboxRow(queue, kind, payload, json(options.build()));
+    return new OutboxRow(queue, kind, payload, OutboxOptions.write(options.build()));
   }
 
   /// Returns null if the payload is not text, or contains a NUL, which PostgreSQL cannot store.
@@ -62,36 +123,5 @@ public record OutboxRow(
     }
     String text = message.getBytes().toStringUtf8();
     return text.indexOf('\0') < 0 ? text : null;
-  }
-
-  private static String json(QueueProduceItem options) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    options
-        .getAllFields()
-        .forEach((field, value) ->
-            fields.put(
-                field.getJsonName(),
-                field.getName().equals("headers") ? options.getHeadersMap() : jsonValue(value)));
-    return new String(Json.encode(fields), UTF_8);
-  }
-
-  private static Object jsonValue(Object value) {
-    if (value instanceof List<?> list) {
-      return list.stream().map(OutboxRow::jsonValue).toList();
-    }
-    if (value instanceof ItemAttribute attribute) {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      attribute
-          .getAllFields()
-          .forEach((field, part) -> fields.put(field.getJsonName(), jsonValue(part)));
-      return fields;
-    }
-    if (value instanceof ByteString bytes) {
-      return Base64.getEncoder().encodeToString(bytes.toByteArray());
-    }
-    if (value instanceof Timestamp time) {
-      return Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString();
-    }
-    return value;
   }
 }

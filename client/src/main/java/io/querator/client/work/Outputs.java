@@ -3,13 +3,11 @@ package io.querator.client.work;
 import static java.util.Objects.requireNonNull;
 
 import io.opentelemetry.context.Context;
-import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.Text;
 import io.querator.client.message.QueueDone;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSplitRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,21 +36,26 @@ final class Outputs {
     add(followUps);
   }
 
-  /// @param timeout null for the queue's expire timeout
-  synchronized void split(List<NewItem> parts, String memo, @Nullable Duration timeout) {
+  /// @param request has the options of the split
+  synchronized void split(List<NewItem> parts, QueueSplitRequest.Builder request) {
     if (!isEmpty()) {
       throw new IllegalStateException(
           "an item can split only once in an attempt, and not with a result or follow-ups");
     }
-    QueueSplitRequest.Builder request =
-        QueueSplitRequest.newBuilder().setMemo(storable("memo", memo, Limits.MEMO_BYTES_MAX));
-    if (timeout != null) {
-      request.setTimeout(
-          GoDuration.format(
-              Ranges.check("timeout", timeout, Duration.ofSeconds(1), Limits.DELAY_MAX)));
-    }
     add(parts);
     split = request;
+  }
+
+  /// Takes the split of `other`, and discards what the handler has set. It sets that again when it
+  /// runs after the wait.
+  synchronized void replaceWith(Outputs other) {
+    result = "";
+    items.clear();
+    items.addAll(other.items);
+    targets.clear();
+    targets.addAll(other.targets);
+    bytes = other.bytes;
+    split = other.split;
   }
 
   private void checkNoSplit() {
@@ -76,7 +79,7 @@ final class Outputs {
     }
   }
 
-  private static String storable(String name, String text, int bytesMax) {
+  static String storable(String name, String text, int bytesMax) {
     return checked(name, NewItem.encodable(name, text), bytesMax);
   }
 

@@ -25,8 +25,8 @@ public final class Parts implements Iterable<Parts.Part> {
   ///
   /// @param number its index in the split, from 0
   /// @param resultText its result as it was sent, or empty
-  /// @param reason why it failed: `attempts`, `expired`, `rejected`, `no_queue` or `removed`. Empty
-  ///   if it was completed
+  /// @param reason why it failed: `attempts`, `expired`, `rejected`, `cancelled`, `no_queue` or
+  ///   `removed`. Empty if it was completed
   /// @param error its last error, or empty
   /// @param origin its [Item#origin()], or empty if it never reached its queue
   public record Part(int number, String resultText, String reason, String error, String origin) {

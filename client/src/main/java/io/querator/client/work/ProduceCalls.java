@@ -1,13 +1,17 @@
 package io.querator.client.work;
 
+import io.querator.client.ClientSettings;
 import io.querator.client.GoDuration;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
 import java.time.Duration;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Splits the request timeout of a produce into parts that double in length, with one call each.
 /// Otherwise a hung node would use up the whole timeout while all callers of the producer wait.
@@ -25,14 +29,38 @@ final class ProduceCalls {
   private static final Duration PART_IN_OUTAGE = Duration.ofMillis(100);
 
   private final QueratorClient client;
+  private final @Nullable QueuesPutRequest declaration;
   private long outageEndsNanos = System.nanoTime();
 
-  ProduceCalls(QueratorClient client) {
+  ProduceCalls(QueratorClient client, @Nullable QueuesPutRequest declaration) {
+    this.declaration = declaration;
     this.client = client;
   }
 
   /// @throws QueratorException whose outcome is unknown if that of any part was
   Reply produce(QueueProduceRequest.Builder request) {
+    try {
+      return produceInParts(request);
+    } catch (QueratorException e) {
+      if (declaration == null || !e.is(RefusalCode.NO_QUEUE)) {
+        throw e;
+      }
+      createQueue(declaration, e);
+      return produceInParts(request);
+    }
+  }
+
+  private void createQueue(QueuesPutRequest queue, QueratorException missing) {
+    try {
+      client.putQueue(queue.toBuilder().setCreateOnly(true).build());
+    } catch (QueratorException e) {
+      if (!e.is(RefusalCode.QUEUE_EXISTS)) {
+        throw Failures.isOfAccess(e) ? missing : new QueratorException(e, missing.outcome());
+      }
+    }
+  }
+
+  private Reply produceInParts(QueueProduceRequest.Builder request) {
     if (request.getIdempotencyKey().isEmpty()) {
       if (!client.settings().keys()) {
         return client.produceWithIds(request.build());

@@ -3,6 +3,7 @@ package io.querator.client.work;
 import io.opentelemetry.api.OpenTelemetry;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.message.QueuesPutRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,7 +26,15 @@ public interface Producer extends AutoCloseable {
 
   static Producer to(QueratorClient client, String queue, OpenTelemetry openTelemetry) {
     return new GatheringProducer(
-        client, new Telemetry(openTelemetry, client.settings(), queue, false), queue);
+        client, new Telemetry(openTelemetry, client.settings(), queue, false), queue, null);
+  }
+
+  /// Like [#to(QueratorClient, String)], but creates the queue with these settings if it does not
+  /// exist. It never changes an existing queue.
+  static Producer creating(QueratorClient client, QueuesPutRequest queue) {
+    String name = queue.getQueueName();
+    return new GatheringProducer(
+        client, new Telemetry(Telemetry.global(), client.settings(), name, false), name, queue);
   }
 
   /// Blocks until the item is stored durably.

@@ -12,8 +12,6 @@ import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
-import io.querator.client.message.QueuePart;
-import io.querator.client.message.QueuePartsRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.QueueSplitRequest;
@@ -68,22 +66,22 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
     }
   }
 
-  List<QueuePart> parts(String id, int pivot) {
-    return client
-        .parts(QueuePartsRequest.newBuilder().setQueueName(queue).setId(id).setPivot(pivot).build())
-        .getItemsList();
+  QueueExtendResponse extend(Batch batch, String progress) {
+    return extend(batch, QueueExtendRequest.newBuilder().setProgress(progress));
   }
 
-  QueueExtendResponse extend(Batch batch, String progress) {
-    QueueExtendRequest request =
-        QueueExtendRequest.newBuilder()
-            .setQueueName(queue)
-            .setPartition(batch.partition())
-            .addAllIds(batch.ids())
-            .setProgress(progress)
-            .setRequestTimeout(GoDuration.format(batch.timeout()))
-            .build();
-    return client.call(Call.QUEUE_EXTEND, request, batch.timeout());
+  private QueueExtendResponse extend(Batch batch, QueueExtendRequest.Builder request) {
+    request
+        .setQueueName(queue)
+        .setPartition(batch.partition())
+        .addAllIds(batch.ids())
+        .setRequestTimeout(GoDuration.format(batch.timeout()));
+    return client.call(Call.QUEUE_EXTEND, request.build(), batch.timeout());
+  }
+
+  /// Asks which items are lost or cancelled, without extending their leases.
+  QueueExtendResponse check(Batch batch) {
+    return extend(batch, QueueExtendRequest.newBuilder().setCheckOnly(true));
   }
 
   /// @param batch items whose outcomes are all of the same kind

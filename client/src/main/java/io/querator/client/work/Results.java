@@ -21,24 +21,30 @@ import java.util.function.Consumer;
 public final class Results {
   private static final Duration CALL_MAX = Duration.ofSeconds(30);
   private static final Duration CALL_MIN = Duration.ofSeconds(1);
+  private static final String CANCELLED = "cancelled";
 
   private final QueratorClient client;
   private final String queue;
+  private final boolean byAlias;
 
   /// The item has failed permanently.
-  public static final class DeadException extends RuntimeException {
+  public static sealed class DeadException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final String reason;
     private final String error;
 
     DeadException(String id, String reason, String error) {
-      super("item " + id + " has died (" + reason + ")" + (error.isEmpty() ? "" : ": " + error));
+      super(
+          "item "
+              + id
+              + (reason.equals(CANCELLED) ? " was cancelled" : " has died (" + reason + ")")
+              + (error.isEmpty() ? "" : ": " + error));
       this.reason = reason;
       this.error = error;
     }
 
-    /// `attempts`, `expired` or `rejected`.
+    /// `attempts`, `expired`, `rejected` or `cancelled`.
     public String reason() {
       return reason;
     }
@@ -49,18 +55,38 @@ public final class Results {
     }
   }
 
+  /// The job was cancelled. [#error()] is the reason that was given.
+  public static final class JobCancelledException extends DeadException {
+    private static final long serialVersionUID = 1;
+
+    JobCancelledException(String id, String message) {
+      super(id, CANCELLED, message);
+    }
+  }
+
   /// The item never existed, was deleted, or is no longer kept.
   public static final class GoneException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    GoneException(String id) {
+    public GoneException(String id) {
       super("item " + id + " does not exist, was deleted, or is no longer kept");
     }
   }
 
   public Results(QueratorClient client, String queue) {
+    this(client, queue, false);
+  }
+
+  private Results(QueratorClient client, String queue, boolean byAlias) {
     this.client = client;
     this.queue = queue;
+    this.byAlias = byAlias;
+  }
+
+  /// Returns a copy whose methods take an [alias][NewItem#alias] in place of an id. They wait for
+  /// the job to arrive, and throw [GoneException] only after the timeout.
+  public Results byAlias() {
+    return new Results(client, queue, true);
   }
 
   /// Waits until the item is completed, and reads its result as JSON.
@@ -82,24 +108,37 @@ public final class Results {
   public String awaitText(String id, Duration timeout, Consumer<String> onProgress)
       throws TimeoutException {
     long begun = System.nanoTime();
-    QueueWaitRequest.Builder request = QueueWaitRequest.newBuilder().setQueueName(queue).setId(id);
+    QueueWaitRequest.Builder request = QueueWaitRequest.newBuilder().setQueueName(queue);
+    if (byAlias) {
+      request.setAlias(id);
+    } else {
+      request.setId(id);
+    }
     String progress = "";
     while (true) {
       QueueItem answer = client.waitFor(request.build());
       StorageItem item = answer.getItem();
+      Duration left = timeout.minusNanos(System.nanoTime() - begun);
       switch (answer.getState()) {
         case "completed" -> {
           return item.getResult();
         }
-        case "dead" -> throw new DeadException(id, item.getDeadReason(), item.getError());
-        case "gone" -> throw new GoneException(id);
+        case "dead" ->
+            throw item.getDeadReason().equals(CANCELLED)
+                ? new JobCancelledException(id, item.getError())
+                : new DeadException(id, item.getDeadReason(), item.getError());
+        case "gone" -> {
+          if (!byAlias || left.isNegative()) {
+            throw new GoneException(id);
+          }
+        }
         default -> {}
       }
       if (!item.getProgress().isEmpty() && !item.getProgress().equals(progress)) {
         progress = item.getProgress();
         onProgress.accept(progress);
       }
-      Duration left = timeout.minusNanos(System.nanoTime() - begun);
+
       if (left.isNegative()) {
         throw new TimeoutException("item " + id + " is still " + answer.getState());
       }

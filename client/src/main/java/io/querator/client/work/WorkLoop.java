@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.QueratorException;
 import java.time.Duration;
 
 /// The event loop that owns a worker's state. Each iteration processes messages from other threads
@@ -14,6 +15,7 @@ final class WorkLoop {
   private final Hand hand;
   private final Polls polls;
   private final Extensions extensions;
+  private final CancelChecks cancelChecks;
   private final Settlements settlements;
   private long cancelAt = Mailbox.NEVER;
   private long abandonAt = Mailbox.NEVER;
@@ -24,6 +26,7 @@ final class WorkLoop {
     this.hand = new Hand(mailbox, queues, settings);
     this.polls = new Polls(mailbox, queues.all(), hand, settings.polling());
     this.extensions = new Extensions(mailbox, queues, hand);
+    this.cancelChecks = new CancelChecks(mailbox, queues, hand);
     this.settlements = new Settlements(mailbox, queues, hand, polls);
   }
 
@@ -53,6 +56,7 @@ final class WorkLoop {
       hand.cancelAll();
     }
     extensions.turn();
+    cancelChecks.turn();
     hand.turn();
     if (polls.isQuiet()) {
       hand.startIsolated();

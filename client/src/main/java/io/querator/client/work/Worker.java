@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Worker implements AutoCloseable {
   private final WorkerSettings settings;
   private final WorkLoop loop;
+  private final List<String> queueNames;
   private final @Nullable ThreadFactory threads;
   private final AtomicBoolean started = new AtomicBoolean();
   private final CompletableFuture<Summary> ended = new CompletableFuture<>();
@@ -44,6 +45,7 @@ public final class Worker implements AutoCloseable {
   private Worker(Queues queues, WorkerSettings settings, @Nullable ThreadFactory threads) {
     this.threads = threads;
     this.settings = settings;
+    this.queueNames = queues.all().stream().map(QueueCalls::queue).toList();
     this.loop = new WorkLoop(queues, settings, new Mailbox(threads));
   }
 
@@ -169,6 +171,10 @@ public final class Worker implements AutoCloseable {
     ended.exceptionally(failure -> summary()).join();
   }
 
+  List<String> queueNames() {
+    return queueNames;
+  }
+
   Handlers handlers() {
     return settings.handlers();
   }
@@ -190,6 +196,7 @@ public final class Worker implements AutoCloseable {
     private Duration cancelTimeout = Duration.ofSeconds(2);
     private Duration pollTimeout = Duration.ofSeconds(30);
     private @Nullable Duration maxRuntime;
+    private @Nullable Duration unknownKindDelay;
     private String clientId =
         System.getenv().getOrDefault("HOSTNAME", "java") + "-" + ProcessHandle.current().pid();
     private long maxItems = Long.MAX_VALUE;
@@ -270,6 +277,13 @@ public final class Worker implements AutoCloseable {
       if (byRoute.putIfAbsent(route, Handlers.decoding(decoder, handler)) != null) {
         throw new IllegalArgumentException("two handlers for " + route + "; only one is allowed");
       }
+      return this;
+    }
+
+    /// Releases an item whose kind has no handler with this delay, so that it uses no attempt and
+    /// survives a rolling deploy. By default, such an item is retried.
+    public Builder giveBackUnknownKinds(Duration delay) {
+      unknownKindDelay = Ranges.check("delay", delay, Duration.ofSeconds(1), TIME_MAX);
       return this;
     }
 
@@ -402,7 +416,7 @@ public final class Worker implements AutoCloseable {
           new Queues(calls),
           new WorkerSettings(
               String.join(",", queues),
-              new Handlers(byRoute, middleware),
+              new Handlers(byRoute, middleware, unknownKindDelay),
               concurrency,
               new WorkerSettings.Polling(
                   clientId, pollTimeout, maxItems, prefetch, stopWhenEmpty, failWithoutQueue),

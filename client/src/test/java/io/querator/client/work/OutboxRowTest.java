@@ -10,6 +10,7 @@ import io.opentelemetry.api.trace.TraceState;
 import io.opentelemetry.context.Scope;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +72,40 @@ final class OutboxRowTest {
           .contains(
               "\"traceparent\":\"00-%s-%s-01\"".formatted(span.getTraceId(), span.getSpanId()));
     }
+  }
+
+  @Test
+  void turnsBackIntoItsItem() {
+    NewItem item =
+        NewItem.bytes(new byte[] {-1})
+            .kind("k")
+            .at(Instant.EPOCH.plusMillis(1))
+            .header("a", "b")
+            .attribute("raw", new byte[] {1})
+            .priority(2)
+            .alias("x");
+
+    assertThat(OutboxRow.of("q", item).toItem()).isEqualTo(item);
+    assertThatIllegalArgumentException()
+        .isThrownBy(new OutboxRow("q", null, "", "{\"dealy\":\"1s\"}")::toItem)
+        .withMessageContaining("dealy");
+  }
+
+  @Test
+  void refusesWhatANodeWouldRefuse() {
+    NewItem item = NewItem.text("");
+
+    for (NewItem bad :
+        List.of(
+            item.header("X_Request_Id", "1"),
+            item.replace(),
+            item.alias("a").uniqueKey("k"),
+            item.queue("other"))) {
+      assertThatIllegalArgumentException().isThrownBy(() -> OutboxRow.of("q", bad));
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> OutboxRow.strict("q", NewItem.bytes(new byte[4_000_000])))
+        .withMessageContaining("http.produce-body-max");
   }
 
   @Test

@@ -47,6 +47,12 @@ final class SteppedNode implements AutoCloseable {
       return send(code, reply.putDetails(RefusalCode.DETAIL, reason.text()).build());
     }
 
+    Q refuseAsNotLeased(String id) throws IOException {
+      return send(
+          400,
+          Reply.newBuilder().setCode(400).setMessage("not leased").putDetails("ids", id).build());
+    }
+
     Q refuseAsProxy(int status) throws IOException {
       exchange.sendResponseHeaders(status, -1);
       return drop();

@@ -14,6 +14,9 @@ import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueStatsResponse;
 import io.querator.client.message.Reply;
+import io.querator.client.task.Task;
+import io.querator.client.task.TaskQueue;
+import io.querator.client.task.Tasks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -482,6 +486,77 @@ final class WorkerTest {
     } finally {
       Signal.handle(term, before);
     }
+  }
+
+  @Test
+  void keepsTheLeaseOfACancelledJobUntilItsHandlerReturns() throws Exception {
+    CompletableFuture<String> message = new CompletableFuture<>();
+    Worker.Builder builder =
+        worker()
+            .cancelTimeout(Duration.ZERO)
+            .use((item, next) -> {
+              // New progress causes an extension at once.
+              item.progress("started");
+              next.proceed();
+            })
+            .onSettled((item, _) -> message.complete(item.cancelMessage().orElseThrow()));
+    Worker worker = startWith(builder, items("1h", "deaf"));
+    QueueExtendResponse.Builder answer = QueueExtendResponse.newBuilder();
+    answer
+        .addItemsBuilder()
+        .setLost(true)
+        .setCancelled(true)
+        .setCancelMessage("stop")
+        .setLeaseLeft("1h");
+
+    node.take(Call.QUEUE_EXTEND).answer(answer.build());
+    assertThat(cancelled.get()).isEqualTo(Cancellation.LEASE_LOST);
+    assertThat(node.untaken()).isEmpty();
+    gate.release();
+    node.take(Call.QUEUE_RELEASE).succeed();
+
+    assertThat(worker.await()).isEqualTo(new Summary(0, 0, 1, 0, 0));
+    assertThat(message.get()).isEqualTo("stop");
+  }
+
+  @Test
+  void startsNoStepAfterACheckpointFindsTheLeaseLost() throws Exception {
+    Handler<String> handler =
+        item -> {
+          try {
+            item.once("first", begun::release);
+          } finally {
+            item.once("second", begun::release);
+          }
+        };
+    QueueLeaseResponse.Builder fresh = items("1h", "a").toBuilder();
+    fresh.getItemsBuilder(0).setHasCheckpoints(false);
+    startWith(Worker.builder(node.client(), "q").handle(Codec.text(), handler), fresh.build());
+
+    node.take(Call.QUEUE_CHECKPOINT).drop();
+    node.take(Call.QUEUE_CHECKPOINT).refuseAsNotLeased("a");
+
+    assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getDead()).isFalse();
+    assertThat(begun.availablePermits()).isZero();
+  }
+
+  @Test
+  void buildsATaskWorkerWhoseKeyMayNotDeclare() throws Exception {
+    record Nothing() {}
+    Task<Nothing, Void> task =
+        TaskQueue.named("q")
+            .task("t", Nothing.class)
+            .maxAttempts(2)
+            .cron("* * * * *", new Nothing());
+    FutureTask<Worker> built =
+        new FutureTask<>(new Tasks(node.client()).worker().handleVoid(task, _ -> {})::build);
+    Thread.startVirtualThread(built);
+
+    for (Call<?, ?> call : List.of(Call.QUEUES_PUT, Call.QUEUES_INFO, Call.SCHEDULES_PUT)) {
+      node.take(call).refuse(403, RefusalCode.NO_PERMISSION);
+    }
+
+    assertThat(built.get().queueNames()).containsExactly("q");
   }
 
   @Test

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// The checks that a node makes on a produce and [NewItem] does not, with a node's messages.
-final class FakeChecks {
+final class ProduceChecks {
 
   private static final Pattern HEADER_NAME = Pattern.compile("[a-z0-9-]{1,64}");
 
-  private FakeChecks() {}
+  private ProduceChecks() {}
 
   /// @param key the idempotency key, or empty
   /// @throws QueratorException if a node would refuse the items
@@ -47,7 +47,8 @@ final class FakeChecks {
         "parts is invalid; a part cannot be unique");
   }
 
-  private static void check(QueueProduceItem item) {
+  /// Makes the checks that do not depend on the settings of a node.
+  static void check(QueueProduceItem item) {
     checkNoNul("kind", item.getKind());
     checkNoNul("reference", item.getReference());
     checkNoNul("encoding", item.getEncoding());
@@ -55,6 +56,11 @@ final class FakeChecks {
     checkName("group", item.getGroup());
     checkName("unique_key", item.getUniqueKey());
     checkHeaders(item.getHeadersMap());
+    require(
+        !item.hasPriority()
+            || (item.getPriority() >= Limits.PRIORITY_FIRST
+                && item.getPriority() <= Limits.PRIORITY_LAST),
+        "priority is invalid; must be from 1 to 5");
     require(
         item.getMaxDelay().isEmpty() || item.getReplace(),
         "max_delay is invalid; give it together with 'replace'");

@@ -1,0 +1,250 @@
+package io.querator.client.task;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.Timestamp;
+import io.querator.client.GoDuration;
+import io.querator.client.QueratorClient;
+import io.querator.client.QueratorException;
+import io.querator.client.ReplyCode;
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueItem;
+import io.querator.client.message.QueuePartsRequest;
+import io.querator.client.message.QueuePartsResponse;
+import io.querator.client.message.QueueSignalRequest;
+import io.querator.client.message.QueueWaitRequest;
+import io.querator.client.message.StorageItem;
+import io.querator.client.message.StorageItemsFindRequest;
+import io.querator.client.message.StorageItemsRunRequest;
+import io.querator.client.message.StorageItemsRunResponse;
+import io.querator.client.work.Codec;
+import io.querator.client.work.NewItem;
+import io.querator.client.work.Results;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/// A handle for one job, which stays valid through retries, splits and redrives. Thread-safe. Each
+/// method blocks, and throws [QueratorException] if its call fails.
+///
+/// @param <R> the type of the job's result
+public final class Job<R> {
+  private final QueratorClient client;
+  private final String queue;
+  private final Name name;
+  private final Class<R> type;
+
+  /// Exactly one of the two is empty.
+  private record Name(String id, String alias) {
+    String text() {
+      return id + alias;
+    }
+  }
+
+  /// @param item has the attempts, progress, last error and history of the job
+  public record Status(JobState state, StorageItem item) {}
+
+  /// @param state `CANCELLED` or `CANCELLING`; `COMPLETED` or `DEAD` if it was too late; or `GONE`
+  /// @param skippedQueues the queues in which parts keep running, because the key may not cancel
+  public record CancelOutcome(JobState state, List<String> skippedQueues) {
+    public CancelOutcome {
+      skippedQueues = List.copyOf(skippedQueues);
+    }
+  }
+
+  private Job(QueratorClient client, String queue, Name name, Class<R> type) {
+    this.client = client;
+    this.queue = queue;
+    this.name = name;
+    this.type = type;
+  }
+
+  /// Returns a handle for any item, by the id that its produce has returned.
+  public static <R> Job<R> withId(QueratorClient client, String queue, String id, Class<R> result) {
+    return new Job<>(client, queue, new Name(id, ""), result);
+  }
+
+  /// Returns a handle for the latest item with an [alias][NewItem#alias].
+  public static <R> Job<R> withAlias(
+      QueratorClient client, String queue, String alias, Class<R> result) {
+    return new Job<>(client, queue, new Name("", alias), result);
+  }
+
+  public String queue() {
+    return queue;
+  }
+
+  /// Returns the job's id. Only a handle with an alias has to ask a node for it.
+  ///
+  /// @throws Results.GoneException if no job has the alias
+  public String id() {
+    if (name.alias().isEmpty()) {
+      return name.id();
+    }
+    Status status = status();
+    if (status.state() == JobState.GONE) {
+      throw new Results.GoneException(name.text());
+    }
+    return status.item().getOrigin();
+  }
+
+  /// Waits for the result, which is null if the job has none. The queue must have `keep`.
+  ///
+  /// @throws Results.JobCancelledException if the job was cancelled
+  /// @throws Results.DeadException if the job has failed permanently
+  /// @throws Results.GoneException if the queue does not know the job
+  public R result(Duration timeout) throws TimeoutException {
+    return result(timeout, progress -> {});
+  }
+
+  /// Like [#result(Duration)], and passes each new progress of the job to `onProgress`.
+  public R result(Duration timeout, Consumer<String> onProgress) throws TimeoutException {
+    Results results = new Results(client, queue);
+    return decode(
+        (name.alias().isEmpty() ? results : results.byAlias())
+            .awaitText(name.text(), timeout, onProgress),
+        type);
+  }
+
+  static <R> R decode(String result, Class<R> type) {
+    try {
+      return Codec.json(type)
+          .decode((result.isEmpty() || type == Void.class ? "null" : result).getBytes(UTF_8));
+    } catch (Exception e) {
+      throw new IllegalStateException("cannot read the result as " + type.getName(), e);
+    }
+  }
+
+  /// Returns the job's current state without waiting. In a queue without `keep`, this needs the
+  /// permission of `storage/items.find`.
+  public Status status() {
+    QueueItem found = lookUp();
+    return new Status(
+        JobState.of(found.getStatus().isEmpty() ? found.getState() : found.getStatus()),
+        found.getItem());
+  }
+
+  private QueueItem lookUp() {
+    try {
+      return client.waitFor(
+          QueueWaitRequest.newBuilder()
+              .setQueueName(queue)
+              .setId(name.id())
+              .setAlias(name.alias())
+              .build());
+    } catch (QueratorException e) {
+      if (!isInvalid(e) || !name.alias().isEmpty()) {
+        throw e;
+      }
+      return findWithoutKeep();
+    }
+  }
+
+  private QueueItem findWithoutKeep() {
+    try {
+      return client.findItem(
+          StorageItemsFindRequest.newBuilder().setQueueName(queue).setId(name.id()).build());
+    } catch (QueratorException e) {
+      if (!isInvalid(e) || !String.valueOf(e.getMessage()).endsWith("does not exist")) {
+        throw e;
+      }
+      return QueueItem.newBuilder().setState("gone").build();
+    }
+  }
+
+  private static boolean isInvalid(QueratorException failure) {
+    return failure.code() == ReplyCode.BAD_REQUEST.code() && failure.refusal().isEmpty();
+  }
+
+  /// Cancels the job and its parts. Repeating this is safe.
+  public CancelOutcome cancel() {
+    return cancel("");
+  }
+
+  /// @param reason is passed to a running handler, and to those who wait for the result
+  public CancelOutcome cancel(String reason) {
+    QueueCancelRequest.Builder request =
+        QueueCancelRequest.newBuilder()
+            .setQueueName(queue)
+            .setAlias(name.alias())
+            .setReason(reason);
+    if (name.alias().isEmpty()) {
+      request.addIds(name.id());
+    }
+    QueueCancelResponse response = client.cancel(request.build());
+    return new CancelOutcome(
+        JobState.of(response.getItems(0).getState()), response.getSkippedQueuesList());
+  }
+
+  /// Sends a signal as JSON. The job need not be waiting for it yet, but must not have ended.
+  ///
+  /// @return whether the job gets this value. False if another value or the wait's timeout came
+  ///   first
+  public boolean signal(String signal, Object value) {
+    String json = NewItem.json(value).message().getBytes().toStringUtf8();
+    Checkpoint stored =
+        client.signal(
+            QueueSignalRequest.newBuilder()
+                .setQueueName(queue)
+                .setId(name.id())
+                .setAlias(name.alias())
+                .setName(signal)
+                .setValue(json)
+                .build());
+    // After a lost response, the client's retry finds the value that its first attempt has stored.
+    return !stored.getTimedOut() && stored.getValue().equals(json);
+  }
+
+  /// Moves a waiting or delayed job to this long from now.
+  ///
+  /// @return false if nothing changed, for example because the job is running or has ended
+  /// @throws Results.GoneException if the queue does not know the job
+  public boolean reschedule(Duration delay) {
+    return reschedule(StorageItemsRunRequest.newBuilder().setDelay(GoDuration.format(delay)));
+  }
+
+  /// Like [#reschedule(Duration)], with a time on the node's clock.
+  public boolean reschedule(Instant at) {
+    return reschedule(
+        StorageItemsRunRequest.newBuilder()
+            .setEnqueueAt(
+                Timestamp.newBuilder().setSeconds(at.getEpochSecond()).setNanos(at.getNano())));
+  }
+
+  private boolean reschedule(StorageItemsRunRequest.Builder request) {
+    StorageItemsRunResponse response =
+        client.runItems(request.setQueueName(queue).addIds(id()).build());
+    if (response.getNotFoundCount() > 0) {
+      throw new Results.GoneException(name.text());
+    }
+    return response.getSkippedCount() == 0;
+  }
+
+  /// Returns all parts that have not ended, and the queues that the key may not read.
+  public QueuePartsResponse openParts() {
+    QueuePartsRequest.Builder request =
+        QueuePartsRequest.newBuilder().setQueueName(queue).setId(id()).setOpen(true);
+    QueuePartsResponse.Builder all = QueuePartsResponse.newBuilder();
+    Set<String> skipped = new LinkedHashSet<>();
+    while (true) {
+      QueuePartsResponse page = client.parts(request.build());
+      skipped.addAll(page.getSkippedQueuesList());
+      if (page.getItemsCount() == 0) {
+        return all.addAllSkippedQueues(skipped).build();
+      }
+      all.addAllItems(page.getItemsList());
+      request.setPivot(page.getItems(page.getItemsCount() - 1).getPart() + 1);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "job " + name.text() + " of queue '" + queue + "'";
+  }
+}

@@ -1,0 +1,149 @@
+package io.querator.client.task;
+
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.Schedule;
+import io.querator.client.work.Item;
+import io.querator.client.work.NewItem;
+import io.querator.client.work.OutboxRow;
+import io.querator.client.work.Parts;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// One definition of a kind of job, for its producers, its handler and its result. It contains no
+/// handler, so a producer does not depend on the worker's code. Immutable: each method that sets an
+/// option returns a changed copy.
+///
+/// ```java
+/// static final TaskQueue SHOP = TaskQueue.named("shop").keep(Duration.ofDays(1));
+/// static final Task<Order, Invoice> INVOICE = SHOP.task("invoice", Order.class, Invoice.class);
+///
+/// Invoice invoice = tasks.enqueue(INVOICE, new Order(17)).result(Duration.ofSeconds(30));
+/// ```
+///
+/// @param <P> the payload, which is sent as a JSON object
+/// @param <R> the result, which is stored as JSON
+public final class Task<P extends Record, R> {
+  final Signature<P, R> signature;
+
+  /// Zero stands for the queue's limit.
+  final int maxAttempts;
+
+  private final UnaryOperator<NewItem> options;
+  private final @Nullable Cron<P> cron;
+
+  record Signature<P, R>(TaskQueue queue, String kind, Class<P> payload, Class<R> result) {}
+
+  record Cron<P>(String expression, String zone, P payload) {}
+
+  Task(
+      Signature<P, R> signature,
+      UnaryOperator<NewItem> options,
+      int maxAttempts,
+      @Nullable Cron<P> cron) {
+    this.signature = signature;
+    this.options = options;
+    this.maxAttempts = maxAttempts;
+    this.cron = cron;
+  }
+
+  public String queue() {
+    return signature.queue().name();
+  }
+
+  public String kind() {
+    return signature.kind();
+  }
+
+  /// Adds options for the task's jobs, as in `using(job -> job.tenant("acme").priority(1))`.
+  /// Deduplication and `replace` apply only to jobs of this task.
+  public Task<P, R> using(UnaryOperator<NewItem> more) {
+    return new Task<>(signature, item -> more.apply(options.apply(item)), maxAttempts, cron);
+  }
+
+  /// Makes the worker reject a job after this many failed attempts. The queue must allow as many.
+  public Task<P, R> maxAttempts(int value) {
+    if (value < 1) {
+      throw new IllegalArgumentException("maxAttempts must be at least 1, but is " + value);
+    }
+    return new Task<>(signature, options, value, cron);
+  }
+
+  /// Makes the worker declare a schedule in UTC, whose name is the task's kind.
+  public Task<P, R> cron(String expression, P payload) {
+    return new Task<>(signature, options, maxAttempts, new Cron<>(expression, "UTC", payload));
+  }
+
+  /// Like [#cron(String, Record)], in a time zone such as `Europe/Berlin`.
+  public Task<P, R> cron(String expression, ZoneId zone, P payload) {
+    return new Task<>(
+        signature, options, maxAttempts, new Cron<>(expression, zone.getId(), payload));
+  }
+
+  /// Returns a job of this task for use as a [follow-up][Item#then] or a part.
+  public NewItem item(P payload) {
+    NewItem item = options.apply(NewItem.json(payload)).kind(kind()).queue(queue());
+    QueueProduceItem fields = item.message();
+    if (!fields.getUniqueKey().isEmpty()) {
+      return item.uniqueKey(kind() + ":" + fields.getUniqueKey());
+    }
+    return fields.getReplace() || !fields.getUnique().isEmpty() ? item.uniqueKey(kind()) : item;
+  }
+
+  /// Returns a job of this task as a row for the outbox table.
+  ///
+  /// @throws IllegalArgumentException if a node with the default limits would refuse the row
+  public OutboxRow outboxRow(P payload) {
+    return OutboxRow.strict(queue(), item(payload));
+  }
+
+  /// Reads the results of parts that are jobs of this task, in the order of the split.
+  ///
+  /// @throws IllegalStateException if a part has failed or timed out
+  public List<R> results(Parts parts) {
+    if (!parts.ok()) {
+      throw new IllegalStateException(
+          "only "
+              + parts.completed()
+              + " of "
+              + parts.total()
+              + " parts have completed; check ok() first");
+    }
+    return parts.stream().map(part -> Job.decode(part.resultText(), signature.result())).toList();
+  }
+
+  /// A produce or a schedule names the queue in its request, and not in its items.
+  NewItem itemWithoutQueue(P payload) {
+    return item(payload).queue("");
+  }
+
+  Optional<Schedule> schedule() {
+    return Optional.ofNullable(cron)
+        .map(given ->
+            Schedule.newBuilder()
+                .setQueueName(queue())
+                .setName(kind())
+                .setCron(given.expression())
+                .setTimeZone(given.zone())
+                .setItem(scheduledItem(given.payload()))
+                .build());
+  }
+
+  /// A schedule has its own times, and skips a run while the previous job is not done.
+  private QueueProduceItem.Builder scheduledItem(P payload) {
+    return itemWithoutQueue(payload).message().toBuilder()
+        .clearDelay()
+        .clearEnqueueAt()
+        .clearUnique()
+        .clearUniqueKey()
+        .clearReplace()
+        .clearMaxDelay();
+  }
+
+  @Override
+  public String toString() {
+    return "task '" + kind() + "' of queue '" + queue() + "'";
+  }
+}

@@ -1,0 +1,57 @@
+package io.querator.client.task;
+
+import io.querator.client.GoDuration;
+import io.querator.client.message.QueuesPutRequest;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// A queue and its settings, from which tasks are defined. Immutable: each method returns a changed
+/// copy, and none contacts a node.
+public final class TaskQueue {
+  private final QueuesPutRequest declaration;
+
+  private TaskQueue(QueuesPutRequest declaration) {
+    this.declaration = declaration;
+  }
+
+  /// Describes a queue with the defaults of `queues.put`.
+  public static TaskQueue named(String name) {
+    return new TaskQueue(QueuesPutRequest.newBuilder().setQueueName(name).build());
+  }
+
+  /// Keeps jobs for this long after their end. Results, aliases and checkpoints need this.
+  public TaskQueue keep(Duration time) {
+    return settings(queue -> queue.setKeep(GoDuration.format(time)));
+  }
+
+  /// Changes any other setting, as in `settings(queue -> queue.setLeaseTimeout("5m"))`.
+  public TaskQueue settings(Consumer<QueuesPutRequest.Builder> change) {
+    QueuesPutRequest.Builder changed = declaration.toBuilder();
+    change.accept(changed);
+    return new TaskQueue(changed.setQueueName(name()).build());
+  }
+
+  /// Defines a task.
+  ///
+  /// @param kind the task's name in all languages
+  /// @param payload a record whose components are the task's arguments
+  public <P extends Record, R> Task<P, R> task(String kind, Class<P> payload, Class<R> result) {
+    if (kind.isBlank()) {
+      throw new IllegalArgumentException("a task needs a kind, such as 'invoice'");
+    }
+    return new Task<>(new Task.Signature<>(this, kind, payload, result), item -> item, 0, null);
+  }
+
+  /// Defines a task without a result.
+  public <P extends Record> Task<P, Void> task(String kind, Class<P> payload) {
+    return task(kind, payload, Void.class);
+  }
+
+  public String name() {
+    return declaration.getQueueName();
+  }
+
+  QueuesPutRequest declaration() {
+    return declaration;
+  }
+}

@@ -1,0 +1,95 @@
+package io.querator.client.task;
+
+import io.querator.client.QueratorClient;
+import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.work.Handler;
+import io.querator.client.work.Item;
+import io.querator.client.work.Worker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Builds a [Worker] from tasks and their handlers. The worker gives back jobs of kinds that it
+/// does not know, without using an attempt. Not thread-safe.
+public final class TaskWorkerBuilder {
+  private static final Duration UNKNOWN_KIND_DELAY = Duration.ofSeconds(30);
+
+  private final QueratorClient client;
+  private final List<Task<?, ?>> tasks = new ArrayList<>();
+  private final Map<String, QueuesPutRequest> queues = new LinkedHashMap<>();
+  private final List<Consumer<Worker.Builder>> settings = new ArrayList<>();
+
+  /// Like a [Handler], but returns the job's result, or null for none.
+  @FunctionalInterface
+  public interface ResultHandler<P, R> {
+    @Nullable R handle(Item<P> item) throws Exception;
+  }
+
+  TaskWorkerBuilder(QueratorClient client) {
+    this.client = client;
+  }
+
+  /// Sets the handler of a task.
+  ///
+  /// @throws IllegalArgumentException if the queue already has a task of that kind
+  public <P extends Record, R> TaskWorkerBuilder handle(
+      Task<P, R> task, ResultHandler<P, ? extends R> handler) {
+    return add(
+        task,
+        item -> {
+          Object result = handler.handle(item);
+          if (result != null) {
+            item.setResult(result);
+          }
+        });
+  }
+
+  /// Sets the handler of a task that has no result.
+  public <P extends Record> TaskWorkerBuilder handleVoid(Task<P, Void> task, Handler<P> handler) {
+    return add(task, handler);
+  }
+
+  private <P extends Record> TaskWorkerBuilder add(Task<P, ?> task, Handler<P> handler) {
+    if (tasks.stream()
+        .anyMatch(
+            other -> other.queue().equals(task.queue()) && other.kind().equals(task.kind()))) {
+      throw new IllegalArgumentException(task + " is defined twice; give each task its own kind");
+    }
+    QueuesPutRequest queue = task.signature.queue().declaration();
+    if (!queues.computeIfAbsent(task.queue(), absent -> queue).equals(queue)) {
+      throw new IllegalArgumentException(
+          task + " has other queue settings than an earlier task; define both from one TaskQueue");
+    }
+    tasks.add(task);
+    Handler<P> limited =
+        task.maxAttempts == 0 ? handler : Handler.withMaxAttempts(task.maxAttempts, handler);
+    return configure(
+        worker -> worker.handleQueue(task.queue(), task.kind(), task.signature.payload(), limited));
+  }
+
+  /// Changes the worker's settings, as in `configure(worker -> worker.concurrency(50))`.
+  public TaskWorkerBuilder configure(Consumer<Worker.Builder> change) {
+    settings.add(change);
+    return this;
+  }
+
+  /// Declares the tasks' queues and schedules, and returns the worker without starting it. This
+  /// waits while no node is available. If the API key may not declare them, it only logs a warning.
+  ///
+  /// @throws IllegalStateException if a task has more attempts than its queue allows
+  public Worker build() {
+    if (tasks.isEmpty()) {
+      throw new IllegalStateException("a worker needs a handler; call handle() before build()");
+    }
+    Worker.Builder worker =
+        Worker.builder(client, List.copyOf(queues.keySet()))
+            .giveBackUnknownKinds(UNKNOWN_KIND_DELAY);
+    settings.forEach(change -> change.accept(worker));
+    new Declarations(client).declare(queues.values(), tasks);
+    return worker.build();
+  }
+}

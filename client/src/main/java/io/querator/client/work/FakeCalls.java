@@ -1,0 +1,282 @@
+package io.querator.client.work;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.Message;
+import io.querator.client.Call;
+import io.querator.client.LocalCalls;
+import io.querator.client.QueratorException;
+import io.querator.client.QueueDeclaration;
+import io.querator.client.ReplyCode;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCheckpointsRequest;
+import io.querator.client.message.QueueCheckpointsResponse;
+import io.querator.client.message.QueueInfo;
+import io.querator.client.message.QueueItem;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePartsRequest;
+import io.querator.client.message.QueuePartsResponse;
+import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.QueueRedriveResponse;
+import io.querator.client.message.QueueWaitRequest;
+import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.message.QueuesPutResponse;
+import io.querator.client.message.Reply;
+import io.querator.client.message.StorageItemsDeleteRequest;
+import io.querator.client.message.StorageItemsRunRequest;
+import io.querator.client.message.StorageItemsRunResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Executes the API calls of a [FakeNode]. Guarded by the lock of its [FakeJobs].
+final class FakeCalls implements LocalCalls {
+  private static final Reply OK = Reply.newBuilder().setCode(200).build();
+  private static final Duration WAIT_SLICE = Duration.ofMillis(100);
+
+  private final FakeJobs jobs;
+  private final Map<String, Route<?, ?>> byPath = new HashMap<>();
+
+  private record Route<Q, A>(Function<Q, A> handler, List<Q> requests) {}
+
+  FakeCalls(FakeJobs jobs) {
+    this.jobs = jobs;
+    on(Call.QUEUES_PUT, this::putQueue);
+    on(Call.QUEUES_CREATE, this::createQueue);
+    on(
+        Call.QUEUES_UPDATE,
+        info ->
+            declare(
+                settings(info.getQueueName()).toBuilder()
+                    .clearDeadQueue()
+                    .clearMaxAttempts()
+                    .mergeFrom(info)
+                    .build()));
+    on(Call.QUEUES_INFO, request -> settings(request.getQueueName()));
+    on(Call.SCHEDULES_PUT, schedule -> ifDeclared(schedule.getQueueName(), schedule));
+    on(Call.SCHEDULES_DELETE, request -> ifDeclared(request.getQueueName(), OK));
+    on(Call.PUSH_PUT, push -> ifDeclared(push.getQueueName(), push));
+    on(Call.PUSH_DELETE, request -> ifDeclared(request.getQueueName(), OK));
+    on(Call.SUBSCRIPTIONS_PUT, request -> ifDeclared(request.getQueueName(), OK));
+    on(Call.SUBSCRIPTIONS_DELETE, request -> ifDeclared(request.getQueueName(), OK));
+    on(Call.QUEUE_PRODUCE, this::produce);
+    on(Call.QUEUE_WAIT, this::await);
+    on(Call.QUEUE_CANCEL, this::cancel);
+    on(Call.QUEUE_SIGNAL, jobs::signal);
+    on(Call.QUEUE_CHECKPOINTS, this::checkpoints);
+    on(Call.QUEUE_PARTS, this::parts);
+    on(Call.QUEUE_REDRIVE, this::redrive);
+    on(
+        Call.STORAGE_ITEMS_FIND,
+        request -> job(request.getQueueName(), request.getId(), request.getAlias()).describe());
+    on(Call.STORAGE_ITEMS_RUN, this::reschedule);
+    on(Call.STORAGE_ITEMS_DELETE, this::delete);
+  }
+
+  private <Q extends Message, A extends Message> void on(Call<Q, A> call, Function<Q, A> handler) {
+    byPath.put(call.path(), new Route<>(handler, new ArrayList<>()));
+  }
+
+  @SuppressWarnings("unchecked") // A route has the types of the call that it was added for.
+  private <Q extends Message, A extends Message> Route<Q, A> route(Call<Q, A> call) {
+    Route<?, ?> route = byPath.get(call.path());
+    if (route == null) {
+      throw new UnsupportedOperationException(
+          "a FakeNode does not support "
+              + call.path()
+              + "; give workers to its run(), or use a LocalNode");
+    }
+    return (Route<Q, A>) route;
+  }
+
+  @Override
+  public <Q extends Message, A extends Message> A call(Call<Q, A> call, Q request, Duration timeout)
+      throws RefusedException {
+    synchronized (jobs) {
+      try {
+        A answer = route(call).handler().apply(request);
+        route(call).requests().add(request);
+        return answer;
+      } catch (QueratorException e) {
+        throw new RefusedException(
+            Reply.newBuilder()
+                .setCode(ReplyCode.BAD_REQUEST.code())
+                .setMessage(String.valueOf(e.getMessage()))
+                .putAllDetails(e.details())
+                .build());
+      }
+    }
+  }
+
+  <Q extends Message> List<Q> requests(Call<Q, ?> call) {
+    synchronized (jobs) {
+      return List.copyOf(route(call).requests());
+    }
+  }
+
+  private QueueInfo settings(String queue) {
+    return requireNonNull(jobs.queue(queue).settings);
+  }
+
+  private <A> A ifDeclared(String queue, A answer) {
+    jobs.queue(queue);
+    return answer;
+  }
+
+  private FakeJob job(String queue, String id, String alias) {
+    return jobs.queue(queue)
+        .find(id, alias)
+        .orElseThrow(() ->
+            new QueratorException(
+                "invalid storage id; '" + id + alias + "' does not exist", Map.of()));
+  }
+
+  private QueuesPutResponse putQueue(QueuesPutRequest request) {
+    QueueDeclaration declaration = new QueueDeclaration(request);
+    if (request.getCreateOnly() || !jobs.queues.containsKey(request.getQueueName())) {
+      createQueue(declaration.newQueue());
+      return QueueDeclaration.CREATED;
+    }
+    QueueInfo before = settings(request.getQueueName());
+    QueueInfo after = declaration.existingQueue(before);
+    declare(after);
+    return after.equals(before) ? QueueDeclaration.UNCHANGED : QueueDeclaration.UPDATED;
+  }
+
+  private Reply createQueue(QueueInfo info) {
+    ProduceChecks.require(
+        !jobs.queues.containsKey(info.getQueueName()),
+        "invalid queue; '" + info.getQueueName() + "' already exists");
+    return declare(info);
+  }
+
+  private Reply declare(QueueInfo info) {
+    jobs.create(info.getQueueName()).settings = info;
+    if (!info.getDeadQueue().isEmpty() && !jobs.queues.containsKey(info.getDeadQueue())) {
+      declare(QueueDeclaration.deadQueueOf(info));
+    }
+    return OK;
+  }
+
+  private Reply produce(QueueProduceRequest request) {
+    Reply.Builder reply = OK.toBuilder();
+    List<NewItem> items = request.getItemsList().stream().map(NewItem::of).toList();
+    for (Produced produced :
+        jobs.queue(request.getQueueName()).produce(items, request.getIdempotencyKey())) {
+      if (produced.duplicate()) {
+        reply.addDuplicates(reply.getIdsCount());
+      }
+      reply.addIds(produced.id()).setRepeated(produced.repeated());
+    }
+    return reply.build();
+  }
+
+  private QueueItem await(QueueWaitRequest request) {
+    FakeQueueState queue = jobs.queue(request.getQueueName());
+    queue.checkKeeps("results");
+    if (!request.getRequestTimeout().isEmpty()) {
+      try {
+        // Another thread may be running the job. The caller asks again until its own timeout.
+        TimeUnit.NANOSECONDS.timedWait(jobs, WAIT_SLICE.toNanos());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    return queue
+        .find(request.getId(), request.getAlias())
+        .map(FakeJob::describe)
+        .orElse(QueueItem.newBuilder().setState("gone").setStatus("gone").build());
+  }
+
+  private QueueCancelResponse cancel(QueueCancelRequest request) {
+    QueueCancelResponse.Builder response = QueueCancelResponse.newBuilder();
+    for (String id : request.getAlias().isEmpty() ? request.getIdsList() : List.of("")) {
+      Optional<FakeJob> found = jobs.queue(request.getQueueName()).find(id, request.getAlias());
+      response
+          .addItemsBuilder()
+          .setId(found.map(job -> job.item.getId()).orElse(id))
+          .setState(found.map(job -> jobs.cancel(job, request.getReason())).orElse("gone"));
+    }
+    return response.build();
+  }
+
+  private QueueCheckpointsResponse checkpoints(QueueCheckpointsRequest request) {
+    return QueueCheckpointsResponse.newBuilder()
+        .addAllItems(job(request.getQueueName(), request.getId(), "").checkpoints())
+        .build();
+  }
+
+  private QueuePartsResponse parts(QueuePartsRequest request) {
+    FakeJob job = job(request.getQueueName(), request.getId(), "");
+    List<QueuePart> parts =
+        request.getOpen()
+            ? job.openParts.stream()
+                .map(part -> part.describePart().build())
+                .filter(part -> part.getPart() >= request.getPivot())
+                .toList()
+            : job.parts(request.getPivot());
+    return QueuePartsResponse.newBuilder().addAllItems(parts).build();
+  }
+
+  private StorageItemsRunResponse reschedule(StorageItemsRunRequest request) {
+    StorageItemsRunResponse.Builder response = StorageItemsRunResponse.newBuilder();
+    for (String id : request.getIdsList()) {
+      FakeJob job = jobs.queue(request.getQueueName()).find(id, "").orElse(null);
+      if (job == null) {
+        response.addSkipped(id).addNotFound(id);
+      } else if (job.state != FakeJob.State.WAITING) {
+        response.addSkipped(id);
+      } else {
+        job.dueAt =
+            request.hasEnqueueAt()
+                ? Timestamps.instant(request.getEnqueueAt())
+                : jobs.after(request.getDelay());
+      }
+    }
+    return response.build();
+  }
+
+  private Reply delete(StorageItemsDeleteRequest request) {
+    Reply.Builder reply = OK.toBuilder();
+    for (String id : request.getIdsList()) {
+      jobs.queue(request.getQueueName())
+          .find(id, "")
+          .ifPresentOrElse(jobs::remove, () -> reply.addNotFound(id));
+    }
+    return reply.build();
+  }
+
+  private QueueRedriveResponse redrive(QueueRedriveRequest request) {
+    ProduceChecks.require(
+        request.toBuilder()
+            .clearDeadQueue()
+            .clearIds()
+            .clearParent()
+            .clearResume()
+            .getAllFields()
+            .isEmpty(),
+        "a FakeNode supports only dead_queue, ids, parent and resume in a redrive");
+    String deadQueue = jobs.queue(request.getDeadQueue()).name;
+    List<String> missing = new ArrayList<>(request.getIdsList());
+    jobs.queues.values().stream()
+        .filter(queue -> settings(queue.name).getDeadQueue().equals(deadQueue))
+        .flatMap(queue -> queue.byId.values().stream())
+        .filter(job -> job.state == FakeJob.State.DEAD)
+        .filter(
+            job -> request.getIdsCount() == 0 || request.getIdsList().contains(job.item.getId()))
+        .filter(job ->
+            request.getParent().isEmpty() || request.getParent().equals(job.item.getParent()))
+        .forEach(job -> {
+          missing.remove(job.item.getId());
+          jobs.redrive(job, request.hasResume() ? request.getResume() : job.hasCheckpoints());
+        });
+    return QueueRedriveResponse.newBuilder().addAllNotFound(missing).build();
+  }
+}

@@ -1,0 +1,282 @@
+package io.querator.client.work;
+
+import io.querator.client.GoDuration;
+import io.querator.client.Limits;
+import io.querator.client.Nearest;
+import io.querator.client.QueratorException;
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.QueuePartCounts;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueSignalRequest;
+import io.querator.client.message.QueueSplitRequest;
+import io.querator.client.work.FakeJob.State;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The life cycle of the jobs in fake queues that belong together. This object's lock guards all
+/// their state, and is not held while a handler runs.
+final class FakeJobs {
+  final Map<String, FakeQueueState> queues = new LinkedHashMap<>();
+  Instant now = Instant.now();
+
+  /// Whether queues must be declared before they are used.
+  boolean strict;
+
+  /// Whether an attempt ends after each checkpoint.
+  boolean crashes;
+
+  /// @throws QueratorException if the queue has to be declared first
+  synchronized FakeQueueState queue(String name) {
+    if (strict && !queues.containsKey(name)) {
+      String advice =
+          Nearest.to(name, queues.keySet())
+              .map(near -> "did you mean '" + near + "'?")
+              .orElse("declare it with putQueue");
+      throw new QueratorException(
+          "queue does not exist; no such queue named '" + name + "'", Map.of("advice", advice));
+    }
+    return create(name);
+  }
+
+  synchronized FakeQueueState create(String name) {
+    return queues.computeIfAbsent(
+        name, absent -> new FakeQueueState(this, name, new FakeQueue(this, name)));
+  }
+
+  /// @param delay a duration of the API, or empty for none
+  synchronized Instant after(String delay) {
+    return delay.isEmpty() ? now : now.plus(GoDuration.parse(delay));
+  }
+
+  /// Runs one attempt of each waiting job of a queue that `selected` accepts.
+  ///
+  /// @param seenAs the name of the queue that handlers see
+  List<Ending> drain(String queue, String seenAs, Handlers handlers, Predicate<FakeJob> selected) {
+    List<Ending> endings = new ArrayList<>();
+    for (FakeJob job : waiting(queue)) {
+      lease(job, seenAs, selected)
+          .ifPresent(item -> endings.add(settle(job, item, attempt(handlers, item))));
+    }
+    return endings;
+  }
+
+  static <T> Ending attempt(Handler<T> handler, Item<T> item) {
+    try {
+      item.steps().supervise(() -> handler.handle(item));
+      ProduceChecks.check(item.outputs());
+      return Ending.COMPLETED;
+    } catch (Exception | Steps.Unwind e) {
+      return Ending.of(Throwables.normalize(e));
+    }
+  }
+
+  private synchronized List<FakeJob> waiting(String name) {
+    FakeQueueState queue = queue(name);
+    return queue.open.byPriority().stream().map(item -> queue.job(item.getId())).toList();
+  }
+
+  private synchronized Optional<Item<byte[]>> lease(
+      FakeJob job, String seenAs, Predicate<FakeJob> selected) {
+    if (!selected.test(job) || !queue(job.queue).open.lease(job.item)) {
+      return Optional.empty();
+    }
+    Item<byte[]> item = Item.of(seenAs, 0, job.item, job);
+    job.state = State.LEASED;
+    job.running = item;
+    return Optional.of(item);
+  }
+
+  private synchronized Ending settle(FakeJob job, Item<?> item, Ending ending) {
+    job.running = null;
+    if (job.hasEnded()) {
+      return Ending.LOST;
+    }
+    if (job.state == State.CANCELLING) {
+      end(job, State.CANCELLED, "cancelled");
+      return Ending.RELEASED;
+    }
+    if (ending.kind() == Ending.Kind.COMPLETED) {
+      return complete(job, item);
+    }
+    job.outcome = ending.error();
+    if (ending.kind() == Ending.Kind.REJECTED) {
+      end(job, State.DEAD, "rejected");
+    } else if (ending.kind() == Ending.Kind.RELEASED) {
+      requeue(job, job.item.toBuilder().setReleases(item.releases() + 1), ending.delayText());
+    } else if (queue(job.queue).isLastAttempt(item.attempts())) {
+      end(job, State.DEAD, "attempts");
+    } else {
+      requeue(
+          job,
+          job.item.toBuilder().setAttempts(item.attempts() + 1).setError(ending.error()),
+          ending.delayText());
+    }
+    return ending;
+  }
+
+  private Ending complete(FakeJob job, Item<?> item) {
+    Outputs outputs = item.outputs();
+    try {
+      outputs.added().forEach(added -> target(job, item, added).checkAlias(added));
+    } catch (QueratorException e) {
+      return settle(job, item, Ending.retried(e.getLocalizedMessage()));
+    }
+    if (outputs.isSplit()) {
+      split(job, item, outputs.splitRequest(item.id()).build());
+    } else {
+      outputs.added().forEach(followUp -> send(job, item, followUp, QueueLeaseItem.newBuilder()));
+      job.outcome = outputs.done(item.id()).getResult();
+      end(job, State.COMPLETED, "");
+    }
+    return Ending.COMPLETED;
+  }
+
+  private void split(FakeJob job, Item<?> item, QueueSplitRequest request) {
+    boolean unlimited =
+        request.getTimeout().isEmpty()
+            || (request.getUntilCount() > 0
+                && GoDuration.parse(request.getTimeout()).equals(Limits.DELAY_MAX));
+    job.dueAt = unlimited ? Instant.MAX : after(request.getTimeout());
+    job.until = request.getUntilList();
+    if (request.getSleep()) {
+      job.state = State.SLEEPING;
+    } else if (!job.until.isEmpty()) {
+      job.state = State.WAITING_FOR_SIGNAL;
+    } else {
+      job.state = State.WAITING_FOR_PARTS;
+      sendParts(job, item, request);
+    }
+    wakeIfReady(job);
+  }
+
+  private void sendParts(FakeJob job, Item<?> item, QueueSplitRequest request) {
+    job.item =
+        job.item.toBuilder()
+            .setAttempts(1)
+            .setStep(item.step() + 1)
+            .setMemo(request.getMemo())
+            .setGather(request.getGather())
+            .setParts(QueuePartCounts.newBuilder().setTotal(request.getPartsCount()))
+            .build();
+    job.endedParts.clear();
+    for (int i = 0; i < request.getPartsCount(); i++) {
+      FakeJob part = send(job, item, request.getParts(i), QueueLeaseItem.newBuilder().setPart(i));
+      part.parent = job;
+      part.required = request.getRequireSuccess();
+      job.children.add(part);
+      job.openParts.add(part);
+    }
+  }
+
+  private FakeQueueState target(FakeJob job, Item<?> item, QueueProduceItem added) {
+    String to = added.getQueueName();
+    return queue(to.isEmpty() || to.equals(item.queue()) ? job.queue : to);
+  }
+
+  private FakeJob send(
+      FakeJob job, Item<?> item, QueueProduceItem added, QueueLeaseItem.Builder relation) {
+    FakeQueueState target = target(job, item, added);
+    relation.setParentQueue(item.queue()).setParent(item.origin());
+    return target.job(target.add(NewItem.of(added).queue(""), relation.build()).id());
+  }
+
+  private void requeue(FakeJob job, QueueLeaseItem.Builder item, String delay) {
+    job.item = item.build();
+    job.state = State.WAITING;
+    job.dueAt = after(delay);
+    queue(job.queue).open.resume(job.item);
+  }
+
+  private void wakeIfReady(FakeJob job) {
+    if ((job.state == State.WAITING_FOR_PARTS && job.openParts.isEmpty())
+        || (job.state == State.WAITING_FOR_SIGNAL && job.until.stream().anyMatch(job::hasSignal))) {
+      wake(job);
+    }
+  }
+
+  /// Ends the wait of a suspended job.
+  synchronized void wake(FakeJob job) {
+    int completed =
+        (int) job.endedParts.values().stream().filter(part -> part.getReason().isEmpty()).count();
+    QueueLeaseItem.Builder item = job.item.toBuilder();
+    item.getPartsBuilder().setCompleted(completed).setFailed(job.endedParts.size() - completed);
+    job.openParts.clear();
+    requeue(job, item, "");
+  }
+
+  private synchronized void end(FakeJob job, State state, String reason) {
+    job.state = state;
+    job.deadReason = reason;
+    queue(job.queue).open.remove(job.item);
+    boolean awaitsRedrive = state == State.DEAD && job.required && queue(job.queue).hasDeadQueue();
+    FakeJob parent = job.parent;
+    if (parent != null && !awaitsRedrive && parent.openParts.remove(job)) {
+      parent.endedParts.put(
+          job.item.getPart(),
+          job.describePart().setState(reason.isEmpty() ? "completed" : "failed").build());
+      wakeIfReady(parent);
+    }
+    notifyAll();
+  }
+
+  void remove(FakeJob job) {
+    end(job, State.GONE, "removed");
+  }
+
+  /// Returns the `state` that `queue.cancel` reports.
+  synchronized String cancel(FakeJob job, String reason) {
+    if (!job.hasEnded()) {
+      cancelWithParts(job, reason);
+    }
+    return job.status();
+  }
+
+  private void cancelWithParts(FakeJob job, String reason) {
+    Item<?> running = job.running;
+    if (running != null && job.state == State.LEASED) {
+      job.outcome = reason;
+      job.state = State.CANCELLING;
+      running.setCancelMessage(reason);
+      running.cancel(Cancellation.LEASE_LOST);
+    } else if (running == null && (!job.hasEnded() || (job.state == State.DEAD && job.required))) {
+      job.outcome = reason;
+      end(job, State.CANCELLED, "cancelled");
+    }
+    job.children.forEach(part -> cancelWithParts(part, reason));
+  }
+
+  synchronized Checkpoint signal(QueueSignalRequest request) {
+    FakeQueueState queue = queue(request.getQueueName());
+    queue.checkKeeps("signals");
+    FakeJob job =
+        queue
+            .find(request.getId(), request.getAlias())
+            .filter(found -> !found.hasEnded() || found.hasSignal(request.getName()))
+            .orElseThrow(() -> new QueratorException("the job has ended or is unknown", Map.of()));
+    Checkpoint stored =
+        job.store(
+            Checkpoint.newBuilder()
+                .setSignal(true)
+                .setName(request.getName())
+                .setValue(request.getValue()),
+            false);
+    wakeIfReady(job);
+    return stored;
+  }
+
+  synchronized void redrive(FakeJob job, boolean resume) {
+    if (!resume) {
+      job.restart();
+    }
+    job.item = job.item.toBuilder().setAttempts(1).build();
+    job.state = State.WAITING;
+    job.deadReason = "";
+    queue(job.queue).open.append(job.item);
+  }
+}

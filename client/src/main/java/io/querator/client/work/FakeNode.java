@@ -1,0 +1,143 @@
+package io.querator.client.work;
+
+import com.google.protobuf.Message;
+import io.querator.client.Call;
+import io.querator.client.ClientSettings;
+import io.querator.client.Limits;
+import io.querator.client.QueratorClient;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/// A node for unit tests, with a simulated clock and without a network. Give its [#client()] to
+/// your start-up code, producers and workers. Like a real node, it refuses a queue that was not
+/// declared, and checkpoints in a queue without `keep`. Thread-safe.
+///
+/// ```java
+/// try (FakeNode node = new FakeNode().crashAfterEachStep()) {
+///   Shop shop = new Shop(node.client());
+///   shop.place(order).signal("approval", true);
+///   node.run(shop.worker());
+/// }
+/// ```
+///
+/// It only [records][#requests] schedules, subscriptions and push settings. It has no rate limits,
+/// back-off or expiry, and does not deliver dead letters. Use a [LocalNode] to test those.
+public final class FakeNode implements AutoCloseable {
+  /// Leaves room for a crash after each of the 10,000 checkpoints that a job may have.
+  private static final int ROUNDS_MAX = 50_000;
+
+  private final FakeJobs jobs = new FakeJobs();
+  private final FakeCalls calls = new FakeCalls(jobs);
+  private final QueratorClient client =
+      new QueratorClient(ClientSettings.of(URI.create("http://querator.invalid")), calls);
+
+  public FakeNode() {
+    jobs.strict = true;
+  }
+
+  /// Returns a client whose calls this fake executes.
+  public QueratorClient client() {
+    return client;
+  }
+
+  /// Returns a declared queue, so that you can inspect its items.
+  public FakeQueue queue(String name) {
+    return jobs.queue(name).view;
+  }
+
+  /// Returns the successful requests of a call, such as [Call#SCHEDULES_PUT], in order.
+  public <Q extends Message> List<Q> requests(Call<Q, ?> call) {
+    return calls.requests(call);
+  }
+
+  /// Enqueues an outbox row, as a node does after the row's transaction has committed.
+  public Produced insert(OutboxRow row) {
+    ProduceChecks.require(!row.isOversized(), OutboxRow.OVERSIZED);
+    return queue(row.queue()).produce(row.toItem());
+  }
+
+  /// Restarts a handler after each checkpoint that it stores, without using an attempt. This
+  /// reveals side effects outside of steps.
+  public FakeNode crashAfterEachStep() {
+    synchronized (jobs) {
+      jobs.crashes = true;
+    }
+    return this;
+  }
+
+  /// Runs jobs on this thread until none can continue. Whenever all jobs are waiting, the clock
+  /// jumps to the end of the next delay, pause or timeout. Do not start the workers.
+  ///
+  /// @return the outcome of each attempt, in order. An attempt that starts a wait counts as
+  ///   completed
+  /// @throws IllegalStateException if the jobs never come to an end
+  public List<Ending> run(Worker... workers) {
+    return runUntil(Instant.MAX.minusNanos(1), workers);
+  }
+
+  /// Like [#run], but advances the clock by exactly `time`, so that you can act while a job waits.
+  public List<Ending> runFor(Duration time, Worker... workers) {
+    Instant end = jobs.after("").plus(Ranges.check("time", time, Duration.ZERO, Limits.KEEP_MAX));
+    List<Ending> endings = runUntil(end, workers);
+    synchronized (jobs) {
+      jobs.now = end;
+    }
+    return endings;
+  }
+
+  private List<Ending> runUntil(Instant end, Worker... workers) {
+    List<Ending> endings = new ArrayList<>();
+    for (int round = 0; round < ROUNDS_MAX; round++) {
+      int before = endings.size();
+      for (Worker worker : workers) {
+        for (String queue : worker.queueNames()) {
+          endings.addAll(jobs.drain(queue, queue, worker.handlers(), job -> isDue(job, worker)));
+        }
+      }
+      if (endings.size() == before && !advance(end)) {
+        return endings;
+      }
+    }
+    throw new IllegalStateException(
+        "the jobs do not come to an end; use runFor() for an endless workflow. The last outcome was "
+            + endings.subList(Math.max(0, endings.size() - 1), endings.size()));
+  }
+
+  /// A worker gives back a job of an unknown kind only once, or the run would never end.
+  private boolean isDue(FakeJob job, Worker worker) {
+    return !job.dueAt.isAfter(jobs.now)
+        && (job.item.getReleases() == 0
+            || worker.handlers().find(job.queue, job.item.getKind()) != null);
+  }
+
+  /// Moves the clock to the next event, and returns false if there is none up to `end`.
+  private boolean advance(Instant end) {
+    synchronized (jobs) {
+      List<FakeJob> pending =
+          jobs.queues.values().stream()
+              .flatMap(queue -> queue.byId.values().stream())
+              .filter(job -> job.isSuspended() || (!job.hasEnded() && job.dueAt.isAfter(jobs.now)))
+              .filter(job -> !job.dueAt.isAfter(end))
+              .sorted(Comparator.comparing(job -> job.dueAt))
+              .toList();
+      if (pending.isEmpty()) {
+        return false;
+      }
+      jobs.now = Collections.max(List.of(jobs.now, pending.get(0).dueAt));
+      pending.stream()
+          .filter(job -> job.isSuspended() && !job.dueAt.isAfter(jobs.now))
+          .forEach(jobs::wake);
+      return true;
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,26 @@
+package io.querator.client.work;
+
+import io.querator.client.QueratorException;
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.client.message.QueuePart;
+import java.time.Instant;
+import java.util.List;
+
+/// The stored state of one leased job, on a node or in a fake. Thread-safe. The methods throw
+/// [QueratorException] if a call fails.
+interface JobStore {
+  /// Returns the page of ended parts that starts at a part number.
+  List<QueuePart> parts(int pivot);
+
+  /// Returns all steps and signals.
+  List<Checkpoint> checkpoints();
+
+  /// Returns the checkpoint that is stored after the write.
+  ///
+  /// @param request needs no queue or id
+  Checkpoint write(QueueCheckpointRequest request);
+
+  /// Returns the time with which the deadlines of waits are compared.
+  Instant now();
+}

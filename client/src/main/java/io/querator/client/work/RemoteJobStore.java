@@ -1,0 +1,53 @@
+package io.querator.client.work;
+
+import io.querator.client.QueratorClient;
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.client.message.QueueCheckpointsRequest;
+import io.querator.client.message.QueueCheckpointsResponse;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePartsRequest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The state that the nodes store for the leased item `id`.
+record RemoteJobStore(QueratorClient client, String queue, String id) implements JobStore {
+  /// Short enough to try another node soon if one hangs.
+  private static final String WRITE_TIMEOUT = "10s";
+
+  @Override
+  public List<QueuePart> parts(int pivot) {
+    return client
+        .parts(QueuePartsRequest.newBuilder().setQueueName(queue).setId(id).setPivot(pivot).build())
+        .getItemsList();
+  }
+
+  @Override
+  public List<Checkpoint> checkpoints() {
+    List<Checkpoint> all = new ArrayList<>();
+    QueueCheckpointsRequest.Builder request =
+        QueueCheckpointsRequest.newBuilder().setQueueName(queue).setId(id);
+    do {
+      QueueCheckpointsResponse page = client.checkpoints(request.build());
+      all.addAll(page.getItemsList());
+      request.setPivot(page.getNext());
+    } while (!request.getPivot().isEmpty());
+    return all;
+  }
+
+  @Override
+  public Checkpoint write(QueueCheckpointRequest request) {
+    if (client.isClosed()) {
+      throw new IllegalStateException(
+          "the checkpoint cannot be stored, because the client is closed");
+    }
+    return client.checkpoint(
+        request.toBuilder().setQueueName(queue).setId(id).setRequestTimeout(WRITE_TIMEOUT).build());
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now();
+  }
+}
