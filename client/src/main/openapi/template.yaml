@@ -260,6 +260,7 @@ calls:
       - $ref: '#/components/x-messages/transport'
       - 400 progress is invalid; cannot be greater than '256' bytes
       - 400 progress is invalid; cannot contain a NUL character
+      - 400 check_only is invalid; cannot be given with 'exact' or 'follow'
       - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
       - 400 exact and follow cannot be used; a node of the cluster is too old
       - $ref: '#/components/x-messages/queueName'
@@ -438,6 +439,10 @@ calls:
   /v1/queue.cancel:
     tag: queue
     summary: Cancels items and their parts.
+    description: |
+      A waiting or delayed item ends at once, and a leased item ends with its lease. After `cancelled` or `cancelling`, the
+      item is never delivered again, adds no follow-ups or parts, and is neither copied to subscribers nor dead-lettered. Its
+      parts are cancelled shortly afterwards, at every depth. The call is safe to repeat.
     requests:
       by-id: {"queue_name":"reports","ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"],"reason":"the customer closed the page"}
     result: The state of each item.
@@ -447,6 +452,13 @@ calls:
       - $ref: '#/components/x-messages/transport'
       - $ref: '#/components/x-messages/queueName'
       - 400 queue.cancel cannot be used; a node of the cluster is too old
+      - 400 ids is invalid; give either 'ids' or 'alias'
+      - 400 ids is invalid; max_items is 1000 but received <n>
+      - 400 reason is invalid; cannot be greater than '1024' bytes
+      - 400 reason is invalid; cannot contain a NUL character
+      - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+      - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+      - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
       - '400 invalid storage id; ''<id>'': <ksuid text>'
       - $ref: '#/components/x-messages/partition'
   /v1/queue.checkpoint:

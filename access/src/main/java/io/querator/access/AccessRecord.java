@@ -1,6 +1,7 @@
 package io.querator.access;
 
 import io.querator.client.Limits;
+import io.querator.storage.catalog.NamePattern;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

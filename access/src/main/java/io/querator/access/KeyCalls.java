@@ -17,6 +17,7 @@ import io.querator.client.Text;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.APIKeyCreateResponse;
 import io.querator.client.message.Reply;
+import io.querator.storage.catalog.NamePattern;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,6 +7,8 @@ import io.querator.access.AccessRecord.Binding;
 import io.querator.access.AccessRecord.User;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
+import io.querator.storage.catalog.NamePattern;
+import io.querator.storage.state.cancel.CancelScope;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +147,19 @@ public final class Rights {
       places.addAll(List.of(key.scope(), Limits.SYSTEM_NAMESPACE));
     }
     return places;
+  }
+
+  /// Returns the queues in which the caller may cancel, in a form that can be stored.
+  public CancelScope cancelScope() {
+    boolean everywhere =
+        (key == null || key.scope().isEmpty())
+            && isGiven(Permission.QUEUE_CANCEL, Limits.SYSTEM_NAMESPACE);
+    return new CancelScope(
+        everywhere,
+        places().stream()
+            .filter(place -> !everywhere && isGiven(Permission.QUEUE_CANCEL, place))
+            .toList(),
+        key == null ? List.of() : key.queues().stream().map(NamePattern::text).toList());
   }
 
   // Permission sets

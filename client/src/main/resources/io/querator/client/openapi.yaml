@@ -385,6 +385,7 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - 400 progress is invalid; cannot be greater than '256' bytes
         - 400 progress is invalid; cannot contain a NUL character
+        - 400 check_only is invalid; cannot be given with 'exact' or 'follow'
         - 400 extend, release, next and partial cannot be used; a node of the cluster is too old
         - 400 exact and follow cannot be used; a node of the cluster is too old
         - $ref: '#/components/x-messages/queueName'
@@ -706,6 +707,10 @@ paths:
       tags: [queue]
       operationId: queueCancel
       summary: Cancels items and their parts.
+      description: |
+        A waiting or delayed item ends at once, and a leased item ends with its lease. After `cancelled` or `cancelling`, the
+        item is never delivered again, adds no follow-ups or parts, and is neither copied to subscribers nor dead-lettered. Its
+        parts are cancelled shortly afterwards, at every depth. The call is safe to repeat.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -744,6 +749,13 @@ paths:
         - $ref: '#/components/x-messages/transport'
         - $ref: '#/components/x-messages/queueName'
         - 400 queue.cancel cannot be used; a node of the cluster is too old
+        - 400 ids is invalid; give either 'ids' or 'alias'
+        - 400 ids is invalid; max_items is 1000 but received <n>
+        - 400 reason is invalid; cannot be greater than '1024' bytes
+        - 400 reason is invalid; cannot contain a NUL character
+        - '400 request timeout is invalid; <go text> - expected format: 900ms, 5m or 15m'
+        - 400 request timeout is invalid; maximum timeout is '15m' but '<d>' was requested
+        - 400 request timeout is invalid; minimum timeout is '10ms' but '<d>' was requested
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - $ref: '#/components/x-messages/partition'
   /v1/queue.checkpoint:
@@ -10168,12 +10180,14 @@ components:
         reason:
           description: Why the items are cancelled. It becomes their `error`, and is passed to running handlers.
           type: string
+          x-max-bytes: 1024
           x-protobuf-name: reason
           x-protobuf-number: 4
           x-protobuf-type: string
         request_timeout:
-          description: How long the call may take.
+          description: More than 10ms and at most 15m. Defaults to `1m`.
           type: string
+          format: go-duration
           x-protobuf-name: requestTimeout
           x-protobuf-number: 5
           x-protobuf-type: string
@@ -10190,7 +10204,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: repeated querator.QueueCancelledItem
         skipped_queues:
-          description: The queues in which parts keep running because the caller may not cancel there.
+          description: The queues in which parts may keep running because the caller may not cancel there.
           type: array
           items: {type: string}
           x-protobuf-name: skippedQueues

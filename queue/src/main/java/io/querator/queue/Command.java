@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.cancel.CancelResult;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.checkpoint.CheckpointRequest;
@@ -32,6 +33,8 @@ import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.PartReport;
 import io.querator.storage.state.SubscriptionCursor;
 import io.querator.storage.state.TransferSender;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.Cancellation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -329,17 +332,78 @@ public sealed interface Command<R> {
     }
   }
 
+  /// Like [Extend], but only reports the leases. It needs neither a read nor a commit.
+  record CheckLeases(List<ItemId> ids) implements Command<List<Extended>> {
+    public CheckLeases {
+      ids = List.copyOf(ids);
+    }
+
+    @Override
+    public int items() {
+      return ids.size();
+    }
+  }
+
+  /// Cancels items and their parts.
+  ///
+  /// @param ids the current ids of the items, at most [Cancellation#IDS_MAX]
+  /// @param scope the queues in which parts may be cancelled
+  record Cancel(List<ItemId> ids, String reason, CancelScope scope)
+      implements Command<CancelResult> {
+    /// A cancel counts as at least so many items, which limits the state records of a turn.
+    private static final int ITEMS_MIN = 50;
+
+    public Cancel {
+      ids = List.copyOf(ids);
+    }
+
+    @Override
+    public CancelResult combine(CancelResult first, CancelResult next) {
+      return first.plus(next);
+    }
+
+    @Override
+    public int items() {
+      return Math.max(ITEMS_MIN, ids.size());
+    }
+  }
+
+  /// Cancels the parts of cancelled jobs, including those that arrive later. Returns the queues to
+  /// which parts in this partition have sent parts, or empty if the sender must try again later.
+  ///
+  /// @param onlyWithParts whether a partition that has never had parts ignores the command
+  record CancelParts(List<Cancellation> cancellations, boolean onlyWithParts)
+      implements Command<Optional<List<String>>> {
+    public CancelParts {
+      cancellations = List.copyOf(cancellations);
+    }
+
+    @Override
+    public int items() {
+      int jobs =
+          cancellations.stream()
+              .mapToInt(one -> Math.max(Cancel.ITEMS_MIN, one.ids().size()))
+              .sum();
+      return Math.clamp(jobs, 1, Cancellation.IDS_MAX);
+    }
+  }
+
   /// The result of extending the lease of one item.
   ///
   /// @param deadline the new deadline, [#LOST] if the item is no longer leased under this id, or
   ///   [#WAITING] if it was followed and is not leased
   /// @param currentId differs from `id` if the item was followed
-  record Extended(ItemId id, long deadline, ItemId currentId) {
+  /// @param cancelReason null unless the leased item has been cancelled
+  record Extended(ItemId id, long deadline, ItemId currentId, @Nullable String cancelReason) {
     private static final long LOST = Long.MIN_VALUE;
     private static final long WAITING = LOST + 1;
 
     public Extended {
       requireNonNull(id, "id");
+    }
+
+    public Extended(ItemId id, long deadline, ItemId currentId) {
+      this(id, deadline, currentId, null);
     }
 
     public Extended(ItemId id, long deadline) {
@@ -714,8 +778,14 @@ public sealed interface Command<R> {
   /// @param attempts the item's attempts, including this lease
   /// @param client the client that holds the lease, or empty for an imported lease
   /// @param progress what the worker has last reported, or empty
+  /// @param cancelling whether the item ends as cancelled when the lease ends
   record LeaseState(
-      long position, long leaseDeadline, int attempts, String client, String progress) {}
+      long position,
+      long leaseDeadline,
+      int attempts,
+      String client,
+      String progress,
+      boolean cancelling) {}
 
   /// Returns up to 100 clients that hold leases, the one with the oldest lease first.
   record Holders() implements Command<List<LeaseHolder>> {}

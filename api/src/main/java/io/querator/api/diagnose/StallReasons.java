@@ -1,10 +1,10 @@
 package io.querator.api.diagnose;
 
-import io.querator.access.NamePattern;
 import io.querator.client.message.Outbox;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueReason;
 import io.querator.queue.PendingWork;
+import io.querator.storage.catalog.NamePattern;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.outbox.OutboxTable;
 import java.util.ArrayList;

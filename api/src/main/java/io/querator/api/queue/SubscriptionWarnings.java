@@ -1,9 +1,9 @@
 package io.querator.api.queue;
 
-import io.querator.access.NamePattern;
 import io.querator.client.GoDuration;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
+import io.querator.storage.catalog.NamePattern;
 import io.querator.storage.catalog.Subscription;
 import java.time.Duration;
 import java.time.Instant;

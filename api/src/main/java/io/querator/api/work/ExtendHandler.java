@@ -13,12 +13,15 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueExtendedItem;
+import io.querator.queue.Command;
 import io.querator.queue.Command.Extend;
 import io.querator.queue.Command.Extended;
+import io.querator.queue.ItemId;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import java.time.Duration;
+import java.util.List;
 
 /// Handles `queue.extend`.
 public record ExtendHandler(
@@ -33,13 +36,19 @@ public record ExtendHandler(
     Duration lease = leaseTimeout(request, queue);
     Texts.checkSize("progress", request.getProgress(), Limits.PROGRESS_BYTES_MAX);
     var ids = new RefusedIds.Request(queue, slot, "extended", deadlines.of(context, timeout));
-    Extend command =
-        new Extend(
-            refusedIds.parse(ids, request.getIdsList()),
-            Micros.of(lease),
-            request.getExact(),
-            request.getFollow(),
-            request.getProgress());
+    if (request.getCheckOnly() && (request.getExact() || request.getFollow())) {
+      throw Refusals.invalid("check_only is invalid; cannot be given with 'exact' or 'follow'");
+    }
+    List<ItemId> items = refusedIds.parse(ids, request.getIdsList());
+    Command<List<Extended>> command =
+        request.getCheckOnly()
+            ? new Command.CheckLeases(items)
+            : new Extend(
+                items,
+                Micros.of(lease),
+                request.getExact(),
+                request.getFollow(),
+                request.getProgress());
     QueueExtendResponse.Builder answer = QueueExtendResponse.newBuilder();
     for (Extended item : Refusals.value(slot.index(), queue.call(slot, command, ids.deadline()))) {
       answer.addItems(message(item));
@@ -54,6 +63,9 @@ public record ExtendHandler(
     }
     if (!item.currentId().equals(item.id())) {
       message.setCurrentId(item.currentId().toString());
+    }
+    if (item.cancelReason() != null) {
+      message.setLost(true).setCancelled(true).setCancelMessage(item.cancelReason());
     }
     if (item.isWaiting()) {
       return message.setWaiting(true).build();

@@ -2,9 +2,9 @@ package io.querator.connectors.outbox;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.access.NamePattern;
 import io.querator.api.Refusals;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.storage.catalog.NamePattern;
 import io.querator.storage.outbox.OutboxRow;
 import java.util.List;
 import java.util.function.Function;

@@ -194,6 +194,8 @@ final class ReceiptActions {
               .build();
       return session.attempt(Call.QUEUE_EXTEND, request).getItemsList().stream()
           .filter(QueueExtendedItem::getLost)
+          // Returning a cancelled message succeeds, and ends it.
+          .filter(item -> !item.getCancelled() || operation.visibilitySeconds().orElseThrow() > 0)
           .map(QueueExtendedItem::getId)
           .toList();
     }

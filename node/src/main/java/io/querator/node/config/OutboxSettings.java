@@ -2,7 +2,7 @@ package io.querator.node.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.access.NamePattern;
+import io.querator.storage.catalog.NamePattern;
 import io.querator.storage.outbox.OutboxName;
 import io.querator.storage.setting.Range;
 import java.nio.file.Path;

@@ -23,6 +23,10 @@ enum Count {
       "queue_items_dropped",
       "Items deleted that nobody had completed, for want of a dead queue.",
       PartitionStats::dropped),
+  CANCELLED(
+      "queue_items_cancelled",
+      "Items that have ended as cancelled, including parts.",
+      stats -> stats.chains().cancelled()),
   COPIED(
       "queue_items_copied",
       "Items that subscriptions have copied.",

@@ -111,6 +111,11 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
   static final QueueSubject<Wire.PartChange, Wire.CommandOutcome> CHANGE_PART =
       command("queue/change-part", Wire.PartChange.getDefaultInstance());
 
+  static final QueueSubject<Wire.Cancel, Wire.CommandOutcome> CANCEL =
+      command("queue/cancel", Wire.Cancel.getDefaultInstance());
+  static final QueueSubject<Wire.CancelParts, Wire.CommandOutcome> CANCEL_PARTS =
+      command("queue/cancel-parts", Wire.CancelParts.getDefaultInstance());
+
   /// The subjects of [RemoteCommands].
   static final List<QueueSubject<?, Wire.CommandOutcome>> COMMANDS =
       List.of(
@@ -120,6 +125,8 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           ACCEPT,
           ACCEPT_OUTBOX,
           IS_SETTLED,
+          CANCEL,
+          CANCEL_PARTS,
           TAKE_DEAD,
           FORGET_DEAD,
           FIND_KEY);

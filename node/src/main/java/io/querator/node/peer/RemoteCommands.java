@@ -90,6 +90,18 @@ final class RemoteCommands {
                   .setTarget(batchTarget.bits())
                   .build(),
               Wire.CommandOutcome::getDone);
+      case Command.Cancel cancel ->
+          new Outgoing<>(
+              Release.V0_4,
+              QueueSubject.CANCEL,
+              CancelCodec.message(partition, cancel),
+              CancelCodec::result);
+      case Command.CancelParts parts ->
+          new Outgoing<>(
+              Release.V0_4,
+              QueueSubject.CANCEL_PARTS,
+              CancelCodec.message(partition, parts),
+              AffinityCodec.ifTaken(answer -> List.copyOf(answer.getPartQueuesList())));
       case Command.LegacyTakeDead(var items) ->
           new Outgoing<>(
               Release.V0_1,
@@ -148,6 +160,13 @@ final class RemoteCommands {
               question.getPartition(),
               new Command.IsSettled(new PartitionKey(question.getTarget())),
               AffinityCodec::taken);
+      case Wire.Cancel cancel ->
+          new Incoming<>(cancel.getPartition(), CancelCodec.command(cancel), CancelCodec::message);
+      case Wire.CancelParts parts ->
+          new Incoming<>(
+              parts.getPartition(),
+              CancelCodec.command(parts),
+              orDeclined(queues -> CancelCodec.done(queues).build()));
       case Wire.TakeDead take ->
           new Incoming<>(take.getPartition(), takeDead(take.getItemsList()), AffinityCodec::taken);
       case Wire.ForgetDead forget ->

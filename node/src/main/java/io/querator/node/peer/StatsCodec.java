@@ -153,6 +153,7 @@ final class StatsCodec {
             message.getOutgoing(),
             message.getWaitsFor(),
             0,
+            0,
             message.getMissed(),
             message.getBehind(),
             JoinCodec.stats(message.getSuspended())),

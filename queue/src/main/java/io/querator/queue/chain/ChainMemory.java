@@ -15,12 +15,15 @@ import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a partition remembers about its [ChainRows]. Its size does not depend on the number of kept
 /// items or joins. Owned by the partition loop.
 
 public final class ChainMemory {
+  private static final int NESTED_QUEUES_MAX = 32;
+
   public final SuspendedItems suspended;
   public final ItemWatches watches = new ItemWatches();
   public final ClearProgress cleared = new ClearProgress();
@@ -38,6 +41,7 @@ public final class ChainMemory {
   long lastJoin;
   long finishedJoins;
   long definedAt;
+  private List<String> nestedQueues = List.of();
   private long locatedFrom;
 
   private final PartitionMemory memory;
@@ -66,6 +70,7 @@ public final class ChainMemory {
       lastJoin = summary.lastJoin();
       finishedJoins = summary.finishedJoins();
       definedAt = summary.definedAt();
+      nestedQueues = summary.nestedQueues();
       locatedFrom = summary.locatedFrom();
       cleared.subqueues = summary.clearedSubqueues();
       cleared.notQueued = summary.clearedNotQueued();
@@ -112,6 +117,7 @@ public final class ChainMemory {
             definedAt,
             cleared.subqueues,
             cleared.notQueued,
+            nestedQueues,
             locatedFrom);
     if (!summary.equals(stored)) {
       stored = summary;
@@ -123,6 +129,20 @@ public final class ChainMemory {
   /// delete kept items too early, or restart a subscription.
   boolean isOutdated(QueueSettings settings) {
     return settings.scope().version() < definedAt;
+  }
+
+  /// See [ChainSummary#nestedQueues].
+  public List<String> nestedQueues() {
+    return nestedQueues;
+  }
+
+  /// Records that a part sends `parts`. Beyond the limit, the least recent queues are forgotten.
+  void nested(List<FollowUp> parts) {
+    nestedQueues =
+        Stream.concat(parts.stream().map(part -> part.target().queue()), nestedQueues.stream())
+            .distinct()
+            .limit(NESTED_QUEUES_MAX)
+            .toList();
   }
 
   public boolean hasKeptItems() {
@@ -160,15 +180,17 @@ public final class ChainMemory {
   }
 
   public ChainStats stats(ItemTotals totals) {
-    if (!inUse) {
+    int cancellations = memory.cancels.outgoing.isEmpty() ? 0 : 1;
+    if (!inUse && totals.cancelled == 0 && cancellations == 0) {
       return ChainStats.NONE;
     }
     long behind = subscriptions.behindMicros(memory.turnBegan() + memory.clockOffset);
     return new ChainStats(
         kept,
-        outgoing,
+        outgoing + cancellations,
         memory.lanes.waitsFor(),
         totals.copied,
+        totals.cancelled,
         totals.missed,
         behind,
         suspended.stats());

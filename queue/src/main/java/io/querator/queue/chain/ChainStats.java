@@ -7,6 +7,7 @@ import io.querator.queue.suspend.SuspendedStats;
 /// @param outgoing the follow-ups, parts, copies and reports that have not been delivered yet
 /// @param waitsFor the name of a queue that did not accept outgoing items, or empty
 /// @param copied the items that subscriptions have copied since this node opened the partition
+/// @param cancelled likewise, the items that have ended as cancelled
 /// @param missed likewise, the items that were deleted before a subscription could copy them
 /// @param behindMicros how far the slowest subscription is behind
 public record ChainStats(
@@ -14,10 +15,11 @@ public record ChainStats(
     long outgoing,
     String waitsFor,
     long copied,
+    long cancelled,
     long missed,
     long behindMicros,
     SuspendedStats suspended) {
-  public static final ChainStats NONE = new ChainStats(0, 0, "", 0, 0, 0, SuspendedStats.NONE);
+  public static final ChainStats NONE = new ChainStats(0, 0, "", 0, 0, 0, 0, SuspendedStats.NONE);
 
   public ChainStats plus(ChainStats other) {
     return other.equals(NONE)
@@ -27,6 +29,7 @@ public record ChainStats(
             outgoing + other.outgoing,
             waitsFor.isEmpty() ? other.waitsFor : waitsFor,
             copied + other.copied,
+            cancelled + other.cancelled,
             missed + other.missed,
             Math.max(behindMicros, other.behindMicros),
             suspended.plus(other.suspended));

@@ -167,6 +167,9 @@ public final class ChainTurn {
         delivered(row);
         continue;
       }
+      if (moves.cancels.endIfCancelled(row, requireNonNull(extras.get(row.position())))) {
+        continue;
+      }
       moves.deadLetterOutgoing(row, send.queue(), reason);
       writer.left(row);
       boolean awaitsRedrive =
@@ -175,6 +178,12 @@ public final class ChainTurn {
         writer.report(chain, "", ItemChain.Ending.failed(ItemMoves.text(reason)), "");
       }
     }
+  }
+
+  /// Deletes a part that has not been sent, and reports it to its parent as cancelled.
+  public void cancelUnsent(ItemHead row, ItemChain chain, String error) {
+    delivered(row);
+    new ChainWriter(moves).report(chain, "", ItemChain.Ending.CANCELLED, error);
   }
 
   /// Adds the follow-ups, parts and copies of an accepted batch.

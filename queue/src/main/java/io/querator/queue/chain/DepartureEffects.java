@@ -116,8 +116,9 @@ final class DepartureEffects {
 
   private void stay(Departure departure, String origin, ItemChain before) {
     Move move = requireNonNull(departure.move);
+    memory.cancels.tombstones.sweepAgainFor(departure.extra());
     ItemChain chain =
-        departure.split == null ? before : split(origin, before, move.to(), departure.split);
+        departure.split == null ? before : split(origin, before, move.to(), departure);
     memory.chains.suspended.add(departure.head.after(move), chain);
     if (!chain.equals(departure.extra().chain())) {
       amend(move, move.dueAt(), chain);
@@ -127,7 +128,8 @@ final class DepartureEffects {
     }
   }
 
-  private ItemChain split(String origin, ItemChain chain, long position, SplitRequest request) {
+  private ItemChain split(String origin, ItemChain chain, long position, Departure departure) {
+    SplitRequest request = requireNonNull(departure.split);
     if (request.isWait()) {
       return chain.with(new ItemChain.Wait(position, request.until()));
     }
@@ -135,6 +137,10 @@ final class DepartureEffects {
       moves.useJobFormat();
     }
     List<FollowUp> parts = request.parts();
+    List<String> ancestors = departure.extra().partOf();
+    if (!ancestors.isEmpty()) {
+      memory.chains.nested(parts);
+    }
     if (!parts.isEmpty()) {
       joins.put(
           JoinRecord.hash(origin, position),
@@ -144,7 +150,8 @@ final class DepartureEffects {
       send(
           parts.get(i),
           origin,
-          new ItemChain.Part(memory.key().bits(), position, i, request.requireSuccess()));
+          new ItemChain.Part(
+              memory.key().bits(), position, i, request.requireSuccess(), ancestors));
     }
     int step = chain.step() + 1;
     List<String> earlier = chain.split() == null ? List.of() : chain.split().queues();

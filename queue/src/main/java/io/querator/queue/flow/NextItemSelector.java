@@ -80,6 +80,15 @@ public final class NextItemSelector {
     }
   }
 
+  /// Records that the item that [#peek] returned has ended without being leased.
+  public void removed(ItemHead head) {
+    if (head.isKeyed()) {
+      readIfAwaited();
+    } else {
+      flow.reindex(memory.backlogs.of(head.subqueue()));
+    }
+  }
+
   /// Evicts the subqueues that were served if others are waiting for cache space. Must be called
   /// after the last [#take].
   public void finish() {

@@ -2,6 +2,7 @@ package io.querator.queue.loop;
 
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.cancel.OutgoingCancellations;
 import io.querator.queue.loop.LoopMessage.Work;
 import io.querator.queue.memory.BacklogRows;
 import io.querator.queue.memory.DelayedItems;
@@ -100,7 +101,10 @@ final class BackgroundTasks {
       notBefore.put(work, now + RETRY_MICROS);
     }
     boolean isUsable =
-        !failed && (work == Work.COUNT || sent.rangeGeneration() == memory.rangeGeneration());
+        !failed
+            && (work == Work.COUNT
+                || sent.message() instanceof LoopMessage.CancellationsSent
+                || sent.rangeGeneration() == memory.rangeGeneration());
     if (!isUsable && work == Work.REFILL) {
       Arrays.stream(memory.backlogs.all()).forEach(PriorityBacklog::endRefill);
     }
@@ -145,6 +149,9 @@ final class BackgroundTasks {
 
   private long notBefore(Work work, PartitionMemory memory) {
     long time = notBefore.getOrDefault(work, Long.MIN_VALUE);
+    if (work == Work.RETRY_CANCELLATIONS) {
+      return Math.max(time, memory.cancels.outgoing.retryAt());
+    }
     return work == Work.SCAN_EXPIRED
         ? Math.max(time, expiry.notBefore(expiry.next(memory.backlogs)))
         : time;
@@ -156,6 +163,8 @@ final class BackgroundTasks {
       case LOAD_DUE -> !memory.delayed.isComplete() && memory.delayed.size() == 0;
       case SCAN_EXPIRED -> memory.backlogs.hasBeyond();
       case SCAN_GARBAGE -> !garbage.isEmpty();
+      case SEND_CANCELLATIONS -> memory.cancels.outgoing.hasNew();
+      case RETRY_CANCELLATIONS -> memory.cancels.outgoing.hasFailed();
       case COUNT -> !memory.counts.isExact();
     };
   }
@@ -175,6 +184,12 @@ final class BackgroundTasks {
       case SCAN_GARBAGE -> {
         PositionRange range = garbage.getFirst();
         run(work, memory, () -> scanGarbage(opened, range, chunk));
+      }
+      case SEND_CANCELLATIONS, RETRY_CANCELLATIONS -> {
+        Supplier<OutgoingCancellations.Progress> task =
+            memory.cancels.outgoing.task(
+                work == Work.RETRY_CANCELLATIONS, store, opened, context.transfers());
+        run(work, memory, () -> new LoopMessage.CancellationsSent(task.get()));
       }
       case COUNT -> count(memory, now);
     }

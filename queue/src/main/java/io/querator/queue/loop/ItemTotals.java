@@ -6,6 +6,7 @@ public final class ItemTotals {
   public long leased;
   public long completed;
   public long retried;
+  public long cancelled;
 
   /// Items whose lease expired.
   public long leasesExpired;
@@ -31,6 +32,7 @@ public final class ItemTotals {
     copy.leased = leased;
     copy.completed = completed;
     copy.retried = retried;
+    copy.cancelled = cancelled;
     copy.leasesExpired = leasesExpired;
     copy.expired = expired;
     copy.dead = dead;

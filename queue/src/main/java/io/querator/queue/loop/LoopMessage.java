@@ -1,5 +1,6 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.cancel.OutgoingCancellations;
 import io.querator.queue.transfer.TransferEvent;
 import io.querator.storage.Counting.Counts;
 import io.querator.storage.item.Due;
@@ -42,6 +43,9 @@ public sealed interface LoopMessage {
   /// The result of the task of one of the [io.querator.queue.transfer.TransferLanes].
   record LaneStep(long dueAt, List<TransferEvent> events) implements LoopMessage {}
 
+  /// The result of sending cancellations to the partitions of parts.
+  record CancellationsSent(OutgoingCancellations.Progress progress) implements LoopMessage {}
+
   /// The work threw an exception, and is retried after a pause.
   record Failed() implements LoopMessage {}
 
@@ -58,6 +62,8 @@ public sealed interface LoopMessage {
     LOAD_DUE,
     SCAN_EXPIRED,
     SCAN_GARBAGE,
+    SEND_CANCELLATIONS,
+    RETRY_CANCELLATIONS,
     COUNT
   }
 }

@@ -218,6 +218,7 @@ public final class PartitionLoop {
     next = Math.min(next, memory.leases.nextStep());
     next = Math.min(next, memory.endedLeases.due());
     next = Math.min(next, memory.checkpoints.nextStep());
+    next = Math.min(next, memory.cancels.nextStep());
     next = Math.min(next, memory.chains.nextStep(state.settings));
     if (memory.hasFlow()) {
       next = Math.min(next, memory.flow().nextStep());

@@ -120,6 +120,8 @@ public final class PartitionMaintenance {
         }
       }
       case LoopMessage.LaneStep(var dueAt, var events) -> turn.transfers().apply(dueAt, events);
+      case LoopMessage.CancellationsSent(var progress) ->
+          memory.cancels.outgoing.apply(progress, turn.changes(), now);
       case LoopMessage.Failed _ -> throw new IllegalStateException("a failed work is not accepted");
     }
   }

@@ -51,6 +51,7 @@ public record TurnPrefetch(
       switch (submission.command) {
         case Command.ClearPage(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.RunNow(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
+        case Command.Cancel(var ids, _, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Delete(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Redrive(var items) ->
             items.forEach(item -> addPosition(item.id(), memory, positions));
@@ -127,6 +128,9 @@ public record TurnPrefetch(
           Command.FailParts _,
           Command.Release _,
           Command.Extend _,
+          Command.CheckLeases _,
+          Command.Cancel _,
+          Command.CancelParts _,
           Command.Next _,
           Command.GiveBack _,
           Command.Clear _,

@@ -85,6 +85,7 @@ public final class MemoryLoader {
       groupHeads(leases);
       memory.chains.load(store);
       memory.transfers.load(store, memory);
+      memory.cancels.load(store);
       releases();
       for (PriorityBacklog backlog : memory.backlogs.all()) {
         window(backlog);

@@ -3,6 +3,7 @@ package io.querator.queue.memory;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.cancel.CancelMemory;
 import io.querator.queue.chain.ChainMemory;
 import io.querator.queue.checkpoint.CheckpointMemory;
 import io.querator.queue.cron.CronSchedules;
@@ -48,6 +49,7 @@ public final class PartitionMemory {
   public final TransferLanes lanes;
   public final ChainMemory chains;
   public final CheckpointMemory checkpoints;
+  public final CancelMemory cancels;
   public final HeadCaches heads;
   public final LeaseMemory leaseMemory;
   private boolean usesJobFormat;
@@ -123,6 +125,7 @@ public final class PartitionMemory {
     lanes = new TransferLanes(limits.scheduledItems());
     chains = new ChainMemory(this);
     checkpoints = new CheckpointMemory(share());
+    cancels = new CancelMemory(this);
     heads = new HeadCaches(this);
     lowWater = opened.lowWater();
     PositionRange stored = new PositionRange(lowWater.ready(), positions.last());

@@ -105,6 +105,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
 
   private BatchDecision add(Command.Accept command) {
     List<Transfer> transfers = command.transfers();
+    moves.cancels.parts().arriving(transfers);
     incoming.prepare(transfers.stream().map(transfer -> transfer.item().content()));
     RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
     redriven.prefetch(

@@ -81,6 +81,7 @@ public final class OutgoingTransfers {
   /// Applies the result of the background task of a lane.
   public void apply(long dueAt, List<TransferEvent> events) {
     TransferLane lane = memory.lanes.lane(dueAt);
+    moves.cancels.parts().leaving(lane, events);
     // Dropping only the outdated batches could let the others overtake their rows.
     boolean outdated = events.stream().anyMatch(event -> isOutdated(lane, event));
     List<TransferEvent.Held> held = new ArrayList<>();
@@ -120,6 +121,9 @@ public final class OutgoingTransfers {
   /// Adds rows that were read, unless they are items that a command may have deleted since. The
   /// next task then reads them again.
   private void load(TransferLane lane, TransferEvent.Loaded loaded) {
+    if (lane.withdrawnSinceLoad) {
+      return;
+    }
     List<ItemHead> rows = loaded.rows();
     if (loaded.rangeGeneration() == memory.rangeGeneration()
         || rows.stream().noneMatch(ItemHead::isItem)) {
@@ -268,7 +272,10 @@ public final class OutgoingTransfers {
       case TAKE_BACK -> turn.time().refused(missing.rows());
       case GIVE_UP -> {
         lane.waitsFor = "";
-        giveUp(lane, missing.rows(), DropReason.NO_QUEUE);
+        giveUp(
+            lane,
+            missing.rows().stream().filter(row -> lane.get(row.position()) != null).toList(),
+            DropReason.NO_QUEUE);
       }
     }
   }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows with one [ItemHead#lane] that wait to be sent to other partitions, and the open batches
@@ -33,6 +34,9 @@ public final class TransferLane {
 
   /// Whether rows were added that the running load may not have seen.
   private boolean missed;
+
+  /// Whether rows were withdrawn that the running load may still have seen.
+  boolean withdrawnSinceLoad;
 
   Pass pass = new Pass();
   private boolean running;
@@ -145,6 +149,7 @@ public final class TransferLane {
   ///
   /// @return the place after which to read
   Due beginLoad() {
+    withdrawnSinceLoad = false;
     missed = false;
     pass.evicted |= !heads.isEmpty();
     heads.clear();
@@ -166,6 +171,20 @@ public final class TransferLane {
     batches.values().forEach(batch -> batch.rows.remove(position));
     timer.progressed();
     return heads.remove(position);
+  }
+
+  /// See [TransferLanes#withdraw].
+  boolean withdraw(long position) {
+    if (batches.values().stream().anyMatch(batch -> batch.rows.containsKey(position))) {
+      return false;
+    }
+    remove(position);
+    withdrawnSinceLoad = true;
+    return true;
+  }
+
+  Stream<String> receivingQueues() {
+    return batches.values().stream().map(batch -> batch.stored.queue());
   }
 
   /// Returns since when the lane has had rows, and none of them has left.

@@ -81,6 +81,28 @@ public final class TransferLanes {
     lane.add(row, share(lane));
   }
 
+  /// Forgets an outgoing row that is to be deleted without being sent.
+  ///
+  /// @return false if the row must stay, because it is in an open batch
+  public boolean withdraw(ItemHead row) {
+    TransferLane lane = lane(row.lane());
+    boolean withdrawn = lane.withdraw(row.position());
+    if (!lane.isActive()) {
+      removeIfDrained(lane);
+    }
+    return withdrawn;
+  }
+
+  /// Whether there may be [RowState#OUTGOING] rows.
+  public boolean hasOutgoing() {
+    return !ofTargets.isEmpty();
+  }
+
+  /// Returns the queues for which batches of [RowState#OUTGOING] rows are open.
+  public Stream<String> receivingQueues() {
+    return ofTargets.values().stream().flatMap(TransferLane::receivingQueues);
+  }
+
   /// Returns how many rows the lanes have cached.
   public int size() {
     return ofTargets.isEmpty()

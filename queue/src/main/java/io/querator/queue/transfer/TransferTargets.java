@@ -3,6 +3,7 @@ package io.querator.queue.transfer;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.Outcome;
+import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.storage.PartitionKey;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// How a partition reaches the partitions that it transfers items to, on this node or another.
 /// Implementations are thread-safe.
-public interface TransferTargets {
+public interface TransferTargets extends CancelTargets {
   /// Whether all nodes of the cluster know numbered batches. Called by the partition loop, so it
   /// must not block.
   boolean supportsBatches();

@@ -5,6 +5,7 @@ import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
+import io.querator.queue.cancel.CancelDelivery;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.legacy.LegacyDeliveries;
 import io.querator.storage.OpenResult.Opened;
@@ -12,6 +13,7 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.Heads;
+import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.TransferSender;
@@ -108,12 +110,27 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
   private List<TransferEvent> route(List<OutgoingRow> rows, Set<PartitionKey> busy) {
     String queue = rows.getFirst().transfer().target().queue();
     return switch (context.transfers().route(queue, OutgoingRow.transfers(rows))) {
+      case TransferTargets.Routing.Found(var routes)
+          when !routes.stream().allMatch(route -> knowsCancellations(queue, route, rows)) ->
+          List.of(new TransferEvent.Unavailable(queue));
       case TransferTargets.Routing.Found(var routes) ->
           routes.stream().flatMap(route -> routed(queue, route, rows, busy)).toList();
       case TransferTargets.Routing.NoSuchQueue _ ->
           List.of(new TransferEvent.NoSuchQueue(queue, OutgoingRow.heads(rows)));
       case TransferTargets.Routing.Unavailable _ -> List.of(new TransferEvent.Unavailable(queue));
     };
+  }
+
+  private boolean knowsCancellations(
+      String queue, TransferTargets.Route route, List<OutgoingRow> rows) {
+    List<ItemContent> redriven =
+        route.items().stream()
+            .map(index -> rows.get(index).transfer())
+            .filter(transfer -> transfer.reason() == Transfer.Reason.REDRIVE)
+            .map(transfer -> transfer.item().content())
+            .toList();
+    return new CancelDelivery(context.transfers())
+        .prepareRedrive(queue, route.partition(), redriven);
   }
 
   /// Routes the follow-ups or reports for one queue name. Some of them may be meant for an earlier

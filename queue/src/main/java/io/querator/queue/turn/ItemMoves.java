@@ -3,7 +3,9 @@ package io.querator.queue.turn;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
+import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.cancel.CancelTurn;
 import io.querator.queue.chain.ChainTurn;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
@@ -13,7 +15,6 @@ import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.memory.Trail;
 import io.querator.queue.transfer.TransferTarget;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.PauseHistory;
@@ -63,6 +64,7 @@ public final class ItemMoves {
   final TurnTrail trail;
 
   public final ChainTurn chain;
+  public final CancelTurn cancels;
 
   private @Nullable Map<DropReason, Integer> dropped;
 
@@ -92,18 +94,19 @@ public final class ItemMoves {
       PartitionMemory memory,
       QueueSettings settings,
       ItemTotals totals,
-      Trail trail,
+      PartitionContext context,
       TurnBudget budget,
       long now) {
     this.budget = budget;
     changes = new TurnChanges(budget.begin(settings.account()));
-    this.trail = new TurnTrail(trail, memory);
+    this.trail = new TurnTrail(context.trail(), memory);
     this.store = store;
     this.memory = memory;
     this.settings = settings;
     this.totals = totals;
     this.now = now;
     chain = new ChainTurn(store, this);
+    cancels = new CancelTurn(store, this, context.transfers());
   }
 
   /// Locks version 0.3.0 out, because this turn stores something that it would misread.
@@ -130,7 +133,7 @@ public final class ItemMoves {
 
   /// Whether a command must leave `head` to the next turn, because it has filled this one. Items
   /// that follow a requeued item of their group cannot wait, because this turn would release them.
-  boolean defers(ItemHead head) {
+  public boolean defers(ItemHead head) {
     boolean defers =
         changes.isFilledByCommand() && !(head.hasGroup() && cameBack.containsKey(head.subqueue()));
     hasDeferred |= defers;
@@ -179,6 +182,17 @@ public final class ItemMoves {
     }
   }
 
+  /// Ends a leased item if it has been cancelled. Everything that ends a lease must call this
+  /// first, unless it deletes the item.
+  boolean endIfCancelled(ItemHead head) {
+    String reason = memory.cancels.leases.reason(head.position());
+    if (reason != null) {
+      endLeaseInPlace(head); // Other items of the lease may just have been released in place.
+      cancel(head, reason);
+    }
+    return reason != null;
+  }
+
   /// Removes an item from its lease in memory.
   ///
   /// @return the lease if this was its last item, otherwise null
@@ -189,6 +203,7 @@ public final class ItemMoves {
     Lease lease = memory.leases.get(head.position());
     trail.leaseEnded(head, lease);
     memory.chains.watches.leaseEnded(head.position());
+    memory.cancels.leases.leaseEnded(head.position());
     if (memory.hasFlow()) {
       memory.flow().ended(head, lease.since);
     }
@@ -349,7 +364,22 @@ public final class ItemMoves {
     }
   }
 
+  public void cancel(ItemHead head, String reason) {
+    totals.cancelled++;
+    String error = CancelTurn.error(reason);
+    chain.ended(head, ItemChain.Ending.CANCELLED, error);
+    keepOrRemove(head, error);
+  }
+
+  /// A leased part needs no such check, because it was marked when the cancellation arrived.
+  private boolean endIfCancelledPart(ItemHead head) {
+    return trail.endedLease(head) == null && cancels.endIfCancelled(head);
+  }
+
   void complete(ItemHead head, Completion completion) {
+    if (endIfCancelledPart(head)) {
+      return;
+    }
     totals.completed++;
     chain.followUp(head, completion.then());
     chain.ended(head, ItemChain.Ending.completed(completion.result()), "");
@@ -405,6 +435,9 @@ public final class ItemMoves {
   ///
   /// @param error why the item failed, or empty
   public void deadLetter(ItemHead head, DropReason reason, String error) {
+    if (endIfCancelledPart(head)) {
+      return;
+    }
     totals.dead++;
     chain.ended(head, ItemChain.Ending.failed(text(reason)), error);
     if (reason == DropReason.EXPIRED && settings.dropsExpired()) {

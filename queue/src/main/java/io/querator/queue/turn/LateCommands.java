@@ -41,12 +41,15 @@ final class LateCommands {
   List<ItemId> complete(Command.Complete complete) {
     follow(complete.ids());
     List<ItemId> lost =
-        leases.lost(complete.ids()).stream()
-            .filter(id -> !leasedAgain.containsKey(id) && !waiting.containsKey(id))
+        complete.ids().stream()
+            .filter(id ->
+                !waiting.containsKey(id) && !leases.mayComplete(leasedAgain.getOrDefault(id, id)))
             .toList();
     if (lost.isEmpty() || complete.partial()) {
       leases.complete(new Command.Complete(current(complete.ids()), true));
       waiting.values().stream().distinct().forEach(this::completeWaiting);
+    } else {
+      leases.endCancelled(current(lost));
     }
     return lost;
   }
@@ -80,7 +83,7 @@ final class LateCommands {
       ItemHead head = waiting.get(id);
       results.add(
           head == null
-              ? new Extended(id, current.deadline(), current.id())
+              ? new Extended(id, current.deadline(), current.id(), current.cancelReason())
               : Extended.waiting(id, ItemId.of(memory.key(), head)));
     }
     return results;

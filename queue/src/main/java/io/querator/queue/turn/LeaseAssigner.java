@@ -161,8 +161,7 @@ public final class LeaseAssigner {
   /// @return whether an item was added
   private boolean give(Assignment assignment) {
     NextItemSelector choice = nextItems;
-    StoredItem next =
-        choice == null ? memory.backlogs.ready.window.peek() : choice.peek(assignment.items);
+    StoredItem next = peek(assignment);
     if (next == null || turn.isExpired(next.head()) || !reserve(assignment, next.head())) {
       assignment.full = true;
       return false;
@@ -185,6 +184,24 @@ public final class LeaseAssigner {
     assignment.add(item, isolated);
     hasUnread |= !item.hasContent();
     return true;
+  }
+
+  /// Returns the next item, after ending the parts of cancelled jobs that come before it.
+  private @Nullable StoredItem peek(Assignment assignment) {
+    NextItemSelector choice = nextItems;
+    while (true) {
+      StoredItem next =
+          choice == null ? memory.backlogs.ready.window.peek() : choice.peek(assignment.items);
+      if (next == null || !turn.cancels().isCancelled(next)) {
+        return next;
+      }
+      if (!turn.cancels().skip(next)) {
+        return null;
+      }
+      if (choice != null) {
+        choice.removed(next.head());
+      }
+    }
   }
 
   private boolean reserve(Assignment assignment, ItemHead head) {

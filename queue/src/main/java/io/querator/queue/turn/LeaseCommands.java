@@ -49,9 +49,11 @@ final class LeaseCommands {
   }
 
   List<ItemId> complete(Command.Complete complete) {
-    List<ItemId> lost = lost(complete.ids());
+    List<ItemId> lost = lostOrCancelled(complete.ids());
     if (lost.isEmpty() || complete.partial()) {
       complete(complete.ids(), complete.completions());
+    } else {
+      endCancelled(lost);
     }
     return lost;
   }
@@ -72,6 +74,9 @@ final class LeaseCommands {
       if (head != null && !moves.defers(head)) {
         Lease lease = memory.leases.get(head.position());
         named.add(lease);
+        if (moves.endIfCancelled(head)) {
+          continue;
+        }
         if (release.delayMicros() > 0 && lease.client.startsWith(PUSHER)) {
           releaseWithinExpiry(head, release.delayMicros());
         } else {
@@ -86,7 +91,7 @@ final class LeaseCommands {
   }
 
   List<ItemId> next(Command.Next next) {
-    List<ItemId> lost = lost(next.completed());
+    List<ItemId> lost = lostOrCancelled(next.completed());
     List<ItemId> lostToo = lost(ids(next.failed()));
     complete(next.completed(), next.completions());
     next.failed().forEach(this::retry);
@@ -102,6 +107,25 @@ final class LeaseCommands {
     return ids.stream().filter(id -> find(id) == null).toList();
   }
 
+  private List<ItemId> lostOrCancelled(List<ItemId> ids) {
+    return ids.stream().filter(id -> !mayComplete(id)).toList();
+  }
+
+  boolean mayComplete(ItemId id) {
+    return find(id) != null && !memory.cancels.leases.isCancelled(id.position());
+  }
+
+  /// Ends the cancelled items of a complete that is refused. Such a command is not continued, so
+  /// the items that do not fit into the turn end when their leases expire.
+  void endCancelled(List<ItemId> ids) {
+    for (ItemId id : ids) {
+      ItemHead head = find(id);
+      if (head != null && !moves.changes.isFilledByCommand()) {
+        moves.endIfCancelled(head);
+      }
+    }
+  }
+
   /// Returns the leased item with this id, or null.
   private @Nullable ItemHead find(ItemId id) {
     return id.partition().equals(memory.key()) ? memory.leases.find(id) : null;
@@ -111,7 +135,7 @@ final class LeaseCommands {
     for (ItemId id : ids) {
       ItemHead head = find(id);
       // There is no head if the lease has ended, or if the command lists the id twice.
-      if (head != null && !moves.defers(head)) {
+      if (head != null && !moves.defers(head) && !moves.endIfCancelled(head)) {
         moves.endLease(head);
         moves.complete(head, completions.getOrDefault(id, Completion.NONE));
       }
@@ -120,6 +144,9 @@ final class LeaseCommands {
 
   boolean split(Command.Split split) {
     ItemHead head = find(split.id());
+    if (head != null && moves.endIfCancelled(head)) {
+      return false;
+    }
     if (head != null) {
       moves.endLease(head);
       moves.split(head, split.request());
@@ -129,7 +156,7 @@ final class LeaseCommands {
 
   private void retry(RetryItem item) {
     ItemHead head = find(item.id());
-    if (head == null || moves.defers(head)) {
+    if (head == null || moves.defers(head) || moves.endIfCancelled(head)) {
       return;
     }
     moves.endLease(head);
@@ -213,6 +240,9 @@ final class LeaseCommands {
   /// item that was leased during a clear, whose position now counts as cleared, and an item of a
   /// group, which needs a new id.
   private void putBack(ItemHead head) {
+    if (moves.endIfCancelled(head)) {
+      return;
+    }
     moves.endLeaseInPlace(head);
     if (memory.isCleared(head) || head.hasGroup()) {
       moves.requeue(head, uncounted(head));
@@ -245,14 +275,20 @@ final class LeaseCommands {
       }
     }
     leases.forEach(lease -> extend(lease, wanted, moves.now + micros, extend.exact()));
-    return extend.ids().stream()
-        .map(id -> find(id) == null ? Extended.lost(id) : extended(id))
-        .toList();
+    return check(extend.ids());
+  }
+
+  List<Extended> check(List<ItemId> ids) {
+    return ids.stream().map(id -> find(id) == null ? Extended.lost(id) : extended(id)).toList();
   }
 
   /// Returns the current deadline of a leased item.
   Extended extended(ItemId id) {
-    return new Extended(id, memory.leases.get(id.position()).deadline);
+    return new Extended(
+        id,
+        memory.leases.get(id.position()).deadline,
+        id,
+        memory.cancels.leases.reason(id.position()));
   }
 
   /// Replaces `lease` with a lease that ends at `until`. Items that are not `wanted` keep the old
@@ -301,7 +337,8 @@ final class LeaseCommands {
                 lease.deadline,
                 attempts,
                 lease.client,
-                memory.chains.watches.progress(position)));
+                memory.chains.watches.progress(position),
+                memory.cancels.leases.isCancelled(position)));
       }
       int released = memory.releases.of(position);
       if (released > 0) {

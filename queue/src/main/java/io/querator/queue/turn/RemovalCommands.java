@@ -2,6 +2,7 @@ package io.querator.queue.turn;
 
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.cancel.CancelResult;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
@@ -37,6 +38,7 @@ public final class RemovalCommands {
         memory.leases.forEach(head -> memory.chains.cleared.leaseCleared(head.position()));
         memory.leases.clear();
         memory.chains.watches.leasesCleared();
+        memory.cancels.leases.leasesCleared();
       }
       memory.clearQueued(moves.changes);
     }
@@ -72,6 +74,10 @@ public final class RemovalCommands {
       }
     }
     return true;
+  }
+
+  CancelResult cancel(Command.Cancel cancel) {
+    return moves.cancels.cancel(cancel, stored);
   }
 
   Command.Redriven redrive(Command.Redrive redrive) {
@@ -123,12 +129,17 @@ public final class RemovalCommands {
 
   /// Completes an item that is waiting or delayed.
   void completeUnleased(ItemHead head) {
+    takeUnleased(head);
+    moves.complete(head, Completion.NONE);
+  }
+
+  /// Removes a waiting or delayed item from the caches, so that it can be moved or deleted.
+  public void takeUnleased(ItemHead head) {
     if (head.isQueued()) {
       takeFromWindow(head);
     } else if (memory.delayed.remove(head.position()) == null) {
       memory.touchRange();
     }
-    moves.complete(head, Completion.NONE);
   }
 
   /// Completes up to `max` waiting items of a topic. An item that this turn has added must be

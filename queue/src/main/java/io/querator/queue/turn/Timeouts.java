@@ -94,6 +94,9 @@ public final class Timeouts {
       if (head.hasGroup()) {
         groups.add(head.subqueue());
       }
+      if (moves.endIfCancelled(head)) {
+        continue;
+      }
       moves.totals.leasesExpired++;
       moves.endLease(head);
       if (!notBegun.contains(head.position())) {

@@ -5,6 +5,7 @@ import io.querator.queue.DropReason;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.cancel.CancelTurn;
 import io.querator.queue.checkpoint.CheckpointTurn;
 import io.querator.queue.cron.CronTurn;
 import io.querator.queue.flow.NextItemSelector;
@@ -75,7 +76,7 @@ public final class Turn {
     this.store = store;
     this.context = context;
     memory.beginTurn(settings, now);
-    moves = new ItemMoves(store, memory, settings, totals, context.trail(), budget, now);
+    moves = new ItemMoves(store, memory, settings, totals, context, budget, now);
     time = new Timeouts(moves, rowsMax);
     incoming = new IncomingItems(moves, prefetch.keys());
     leased = new LeaseCommands(moves, context.random(), replies);
@@ -106,6 +107,10 @@ public final class Turn {
 
   public Timeouts time() {
     return time;
+  }
+
+  CancelTurn cancels() {
+    return moves.cancels;
   }
 
   public CronTurn cron() {
@@ -194,6 +199,7 @@ public final class Turn {
     cancelUndelivered();
     time.run(subqueues);
     leased.releaseFollowers();
+    moves.cancels.parts().sweep();
     if (memory().cron.nextStep() <= moves.now) {
       cron().runDue();
     }
@@ -305,6 +311,9 @@ public final class Turn {
           case Command.Retry retry -> leased.retry(retry);
           case Command.Release release -> leased.release(release);
           case Command.Extend extend -> extend(extend);
+          case Command.CheckLeases(var ids) -> leased.check(ids);
+          case Command.Cancel cancel -> removals.cancel(cancel);
+          case Command.CancelParts parts -> moves.cancels.parts().accept(parts);
           case Command.Next next -> leased.next(next);
           case Command.GiveBack lease -> leased.giveBack(lease);
           case Command.Describe describe -> leased.describe(describe);

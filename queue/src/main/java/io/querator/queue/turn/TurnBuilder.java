@@ -87,6 +87,7 @@ public final class TurnBuilder {
       assigner.assign(clock);
       turn.finishAssignment();
     }
+    turn.cancels().finish();
     turn.memory().endedLeases.deleteIfDue(turn.changes(), now);
     turn.chooseTransferProtocol();
     turn.memory().writeLowWaterRecords(turn.changes());

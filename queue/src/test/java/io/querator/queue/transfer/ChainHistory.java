@@ -528,7 +528,7 @@ final class ChainHistory {
         partition.state(StateKind.CHAIN_SUMMARY).stream()
             .map(ChainSummary::decode)
             .findAny()
-            .orElse(new ChainSummary(0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+            .orElse(new ChainSummary(0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), 0));
     assertThat(rows.stream().filter(ItemHead::isKept).count())
         .as("the count of kept rows")
         .isEqualTo(summary.kept());

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.Outcome;
+import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunTargets;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// Connects the partitions of a [TransferHistory]. It loses offers and answers, delivers copies of
 /// offers at any later time, and sometimes routes by an outdated definition of a queue.
@@ -170,6 +172,39 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
       return new Outcome.Done<>(BatchDecision.declined(command.batch()));
     }
     return call(target, command);
+  }
+
+  @Override
+  public CancelTargets.@Nullable Target queue(String name) {
+    SimulatedQueue queue = queues.get(name);
+    return queue == null
+        ? null
+        : new CancelTargets.Target(
+            queue.partitions().getFirst().settings,
+            queue.partitions().stream().map(one -> one.key).toList());
+  }
+
+  @Override
+  public Set<String> queueNames() {
+    return queues.keySet();
+  }
+
+  @Override
+  public boolean catchUp() {
+    return !fails();
+  }
+
+  @Override
+  public <R> List<Outcome<R>> executeAll(List<CancelTargets.Request<R>> requests) {
+    List<Outcome<R>> outcomes = new ArrayList<>();
+    for (CancelTargets.Request<R> request : requests) {
+      Outcome<R> outcome =
+          fails()
+              ? new Outcome.Unknown<>()
+              : call(find(request.partition()).orElseThrow(), request.command());
+      outcomes.add(fails() ? new Outcome.Unknown<>() : outcome);
+    }
+    return outcomes;
   }
 
   @Override

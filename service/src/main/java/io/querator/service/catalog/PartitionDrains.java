@@ -5,6 +5,7 @@ import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
+import io.querator.queue.cancel.OutgoingCancellations;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.loop.Seal;
 import io.querator.queue.memory.LowWaterMarks;
@@ -189,6 +190,7 @@ public final class PartitionDrains implements OwnerTask {
     PositionRange notReady = new PositionRange(Math.min(marks.subqueues(), marks.notQueued()), -1);
     return store.heads(opened, new PositionRange(marks.ready(), Long.MAX_VALUE), 1).isEmpty()
         && !(marks.hasSubqueues() && new ChainReader(store, opened).hasRows())
+        && !(partition.usesJobFormat() && OutgoingCancellations.exist(store, opened))
         && RowPages.first(store, opened, notReady, marks::isLive) == null;
   }
 

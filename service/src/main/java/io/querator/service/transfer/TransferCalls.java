@@ -3,6 +3,7 @@ package io.querator.service.transfer;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.Outcome;
+import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTargets;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,6 +179,30 @@ public final class TransferCalls implements TransferTargets {
         .log(
             "the storage of a queue refuses dead-lettered or redriven items; they stay in their"
                 + " source and are retried");
+  }
+
+  @Override
+  public CancelTargets.@Nullable Target queue(String name) {
+    ServedQueue queue = directory.find(name);
+    return queue == null
+        ? null
+        : new CancelTargets.Target(
+            queue.settings(), queue.partitions().stream().map(PartitionSlot::key).toList());
+  }
+
+  @Override
+  public List<String> queueNames() {
+    return directory.queues().all().stream().map(ServedQueue::name).toList();
+  }
+
+  @Override
+  public boolean catchUp() {
+    return directory.catchUp().test(TIMEOUT);
+  }
+
+  @Override
+  public <R> List<Outcome<R>> executeAll(List<CancelTargets.Request<R>> requests) {
+    return Parallel.map(requests, one -> execute(one.queue(), one.partition(), one.command()));
   }
 
   @Override

@@ -38,7 +38,7 @@ public record ItemChain(
 
   private static final String FIELD = "chain";
   private static final int FAILURES_MAX = 10;
-  private static final int EVENTS_MAX = 20;
+  public static final int EVENTS_MAX = 20;
 
   public ItemChain {
     failures = List.copyOf(failures);
@@ -54,7 +54,20 @@ public record ItemChain(
   /// @param join the position at which the parent waits for its parts
   /// @param number the index among the parts, from 0
   /// @param required whether the join keeps waiting for the part while it is a dead letter
-  public record Part(long partition, long join, int number, boolean required) {}
+  /// @param ancestors the [ItemExtra#partOf] of the parent. Version 0.3.0 did not store them
+  public record Part(
+      long partition, long join, int number, boolean required, List<String> ancestors) {
+    private static final int ANCESTORS_MAX = 8;
+
+    public Part {
+      ancestors = ancestors.stream().limit(ANCESTORS_MAX).toList();
+    }
+
+    /// Creates a part of an item that is not a part itself.
+    public Part(long partition, long join, int number, boolean required) {
+      this(partition, join, number, required, List.of());
+    }
+  }
 
   /// @param step how often the item has split
   /// @param join the position at which the item waits, or has waited, for these parts
@@ -136,6 +149,7 @@ public record ItemChain(
   /// @param reason why the item failed, or empty if it was completed
   public record Ending(String reason, String result) {
     public static final Ending REMOVED = failed("removed");
+    public static final Ending CANCELLED = failed("cancelled");
 
     public static Ending completed(String result) {
       return new Ending("", result);

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An item's optional metadata. Every database stores it as one JSON object in [ItemContent#extra],
@@ -155,6 +157,15 @@ public record ItemExtra(
     return extra != null
         && new String(extra, StandardCharsets.ISO_8859_1).contains(UNIQUE_KEY)
         && !waitsWith(extra).uniqueKey().isEmpty();
+  }
+
+  /// Returns the origins of the jobs of which the item is a direct or indirect part, the parent
+  /// first. A dead letter is not a part in its dead-letter queue.
+  public List<String> partOf() {
+    return chain.parent() == null || chain.part() == null || !death.equals(Death.NONE)
+        ? List.of()
+        : Stream.concat(Stream.of(chain.parent().origin()), chain.part().ancestors().stream())
+            .toList();
   }
 
   public int priority() {

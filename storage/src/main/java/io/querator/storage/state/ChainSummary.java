@@ -1,6 +1,7 @@
 package io.querator.storage.state;
 
 import io.querator.storage.encoding.StoredJson;
+import java.util.List;
 
 /// The totals of a partition's [io.querator.storage.item.ChainRows]. The record exists from the
 /// first use of such rows, and is written with each change, so that the rows are never counted.
@@ -17,6 +18,7 @@ import io.querator.storage.encoding.StoredJson;
 
 /// @param locatedFrom the position number from which every unfinished item that has moved has a
 ///   [LocationRecord], or 0 if the queue has no `keep`
+/// @param nestedQueues the queues to which parts in this partition have sent parts of their own
 public record ChainSummary(
     long kept,
     long keptFrom,
@@ -27,6 +29,7 @@ public record ChainSummary(
     long definedAt,
     long clearedSubqueues,
     long clearedNotQueued,
+    List<String> nestedQueues,
     long locatedFrom) {
   private static final StateKey KEY = new StateKey(StateKind.CHAIN_SUMMARY, "summary");
 

@@ -36,6 +36,9 @@ public enum KeyKind implements StoredKind {
   /// See [io.querator.storage.state.redrive.KeptJoinRecord].
   KEPT_JOIN('\0', 0xFFFF_FFF6),
 
+  /// See [io.querator.storage.state.cancel.CancelledJobRecord].
+  CANCELLED_JOB('x', 0xFFFF_FFF3),
+
   /// See [UniqueRecord].
   UNIQUE_KEY('k', 0xFFFF_FFFC),
   /// See [AffinityPinRecord].

@@ -34,7 +34,16 @@ public enum StateKind implements StoredKind {
   CHECKPOINT(12),
 
   /// The jobs that this partition took back during a redrive, because they could not be resumed.
-  REFUSED_RESUMES(14);
+  REFUSED_RESUMES(14),
+
+  /// Leased items that have been cancelled.
+  CANCEL_MARK(8),
+
+  /// Cancelled jobs whose parts this partition is removing.
+  TOMBSTONE(9),
+
+  /// A cancellation on its way to the queues of the parts.
+  OUTGOING_CANCELLATION(17);
 
   private final int number;
 

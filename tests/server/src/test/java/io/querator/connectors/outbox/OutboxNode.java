@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.access.AccessData;
-import io.querator.access.NamePattern;
 import io.querator.api.outbox.OutboxCalls;
 import io.querator.api.outbox.OutboxTargets;
 import io.querator.api.quota.Quotas;
@@ -20,6 +19,7 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Faults;
 import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.catalog.NamePattern;
 import io.querator.storage.memory.MemoryAccessLog;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;

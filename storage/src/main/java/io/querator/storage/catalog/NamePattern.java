@@ -1,4 +1,4 @@
-package io.querator.access;
+package io.querator.storage.catalog;
 
 import static java.util.Objects.requireNonNull;
 

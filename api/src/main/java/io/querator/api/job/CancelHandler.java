@@ -1,0 +1,185 @@
+package io.querator.api.job;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.api.CallHandler;
+import io.querator.api.QueueLookup;
+import io.querator.api.Refusals;
+import io.querator.api.ReplyException;
+import io.querator.api.RequestContext;
+import io.querator.api.field.Deadlines;
+import io.querator.api.field.RequestTimeout;
+import io.querator.api.field.Texts;
+import io.querator.api.item.ItemSearches;
+import io.querator.client.ReplyCode;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCancelResponse;
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.cancel.CancelDelivery;
+import io.querator.queue.cancel.CancelResult;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.job.Job;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Parallel;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.Cancellation;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Handles `queue.cancel`. It locates the jobs and sends their current ids to their partitions. A
+/// job that has moved in between is located again.
+public record CancelHandler(NodeService service)
+    implements CallHandler<QueueCancelRequest, QueueCancelResponse> {
+  private static final int REASON_BYTES_MAX = 1_024;
+  private static final String GONE = "gone";
+
+  @Override
+  public QueueCancelResponse handle(QueueCancelRequest request, RequestContext context) {
+    ServedQueue queue = new QueueLookup(service).find(request.getQueueName(), context.access());
+    Texts.checkSize("reason", request.getReason(), REASON_BYTES_MAX);
+    checkIds(request, context.listed());
+    return new Run(service, queue, request, context).execute();
+  }
+
+  private static void checkIds(QueueCancelRequest request, int count) {
+    if (request.getAlias().isEmpty() == (count == 0)) {
+      throw Refusals.invalid("ids is invalid; give either 'ids' or 'alias'");
+    }
+    if (count > Cancellation.IDS_MAX) {
+      throw Refusals.invalid("ids is invalid; max_items is 1000 but received " + count);
+    }
+  }
+
+  /// The state of one call.
+  private static final class Run {
+    private final NodeService service;
+    private final ServedQueue queue;
+    private final QueueCancelRequest request;
+    private final RequestContext context;
+    private final JobRoutes routes;
+    private final Duration timeout;
+    private final CancelScope scope;
+    private final Map<ItemId, String> states = new HashMap<>();
+    private final Set<String> partQueues = new HashSet<>();
+    private boolean hasSent;
+
+    private Run(
+        NodeService service,
+        ServedQueue queue,
+        QueueCancelRequest request,
+        RequestContext context) {
+      this.service = service;
+      this.queue = queue;
+      this.request = request;
+      this.context = context;
+      routes = new JobRoutes(service);
+      timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
+      scope =
+          context.caller().enforced()
+              ? context
+                  .caller()
+                  .rights()
+                  .cancelScope()
+                  .storable(queue.record().namespace(), queue.name())
+              : CancelScope.ALL;
+    }
+
+    private QueueCancelResponse execute() {
+      List<ItemId> ids =
+          request.getAlias().isEmpty()
+              ? request.getIdsList().stream().map(ItemSearches::id).toList()
+              : routes.locate(queue, "", request.getAlias(), context, timeout).stream()
+                  .map(Job::origin)
+                  .toList();
+      try {
+        cancel(ids);
+      } catch (ReplyException e) {
+        throw hasSent && e.code() == ReplyCode.RETRY_REQUEST ? withUnknownOutcome(e) : e;
+      }
+      QueueCancelResponse.Builder response = QueueCancelResponse.newBuilder();
+      ids.forEach(id ->
+          response.addItemsBuilder().setId(id.toString()).setState(states.getOrDefault(id, GONE)));
+      if (ids.isEmpty()) {
+        response.addItemsBuilder().setState(GONE);
+      }
+      return response
+          .addAllSkippedQueues(new CancelDelivery(service.transfers()).skipped(scope, partQueues))
+          .build();
+    }
+
+    /// Other partitions may have cancelled their jobs.
+    private static ReplyException withUnknownOutcome(ReplyException error) {
+      Map<String, String> details = new LinkedHashMap<>(error.details());
+      details.put("outcome", "unknown");
+      return new ReplyException(error.code(), error.text(), details);
+    }
+
+    /// The loop ends at the call's deadline, after which lookups and commands fail.
+    private void cancel(List<ItemId> ids) {
+      // By the id in the request, the id to look for.
+      Map<ItemId, ItemId> open = new HashMap<>();
+      ids.forEach(id -> open.put(id, id));
+      while (!open.isEmpty()) {
+        Map<ItemId, Job> jobs = routes.locate(queue, Set.copyOf(open.values()), context, timeout);
+        Map<ItemId, String> byRow = cancelRows(jobs.values());
+        Map.copyOf(open)
+            .forEach((id, wanted) -> {
+              Job job = jobs.get(wanted);
+              String state = job == null ? GONE : byRow.get(job.id());
+              if (state == null) {
+                open.put(id, requireNonNull(job).origin());
+              } else {
+                open.remove(id);
+                states.put(id, state);
+              }
+            });
+      }
+    }
+
+    /// Returns the states by the ids of the rows, without the jobs that have moved.
+    private Map<ItemId, String> cancelRows(Collection<Job> jobs) {
+      Map<ItemId, String> byRow = new HashMap<>();
+      Map<PartitionSlot, Set<ItemId>> bySlot = new LinkedHashMap<>();
+      for (Job job : jobs) {
+        switch (job.stage()) {
+          case COMPLETED -> byRow.put(job.id(), "completed");
+          case DEAD, DYING -> byRow.put(job.id(), "dead");
+          case REDRIVEN -> byRow.put(job.id(), GONE);
+          case UNFINISHED, CANCELLED ->
+              bySlot.computeIfAbsent(job.slot(), _ -> new TreeSet<>()).add(job.id());
+        }
+      }
+      hasSent |= !bySlot.isEmpty();
+      for (Answer answer :
+          Parallel.map(bySlot.entrySet(), one -> send(one.getKey(), List.copyOf(one.getValue())))) {
+        partQueues.addAll(answer.result().partQueues());
+        for (int i = 0; i < answer.rows().size(); i++) {
+          switch (answer.result().states().get(i)) {
+            case CANCELLED -> byRow.put(answer.rows().get(i), "cancelled");
+            case CANCELLING -> byRow.put(answer.rows().get(i), "cancelling");
+            case MOVED -> {}
+          }
+        }
+      }
+      return byRow;
+    }
+
+    private record Answer(List<ItemId> rows, CancelResult result) {}
+
+    private Answer send(PartitionSlot slot, List<ItemId> rows) {
+      Command.Cancel command = new Command.Cancel(rows, request.getReason(), scope);
+      long deadline = new Deadlines(service.clock()).of(context, timeout);
+      return new Answer(
+          rows, Refusals.value(slot.index(), service.router().onOwner(slot, command, deadline)));
+    }
+  }
+}

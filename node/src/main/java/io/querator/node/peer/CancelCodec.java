@@ -1,0 +1,83 @@
+package io.querator.node.peer;
+
+import io.querator.node.peer.message.Wire;
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.cancel.CancelResult;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.Cancellation;
+import java.util.List;
+
+/// Converts the commands that cancel jobs to and from the messages of `peer.proto`.
+final class CancelCodec {
+  /// The index of a state is its number in a message.
+  private static final List<CancelResult.State> STATES =
+      List.of(
+          CancelResult.State.MOVED, CancelResult.State.CANCELLED, CancelResult.State.CANCELLING);
+
+  private CancelCodec() {}
+
+  static Wire.Cancel message(Wire.Partition partition, Command.Cancel command) {
+    List<String> ids = command.ids().stream().map(ItemId::toString).toList();
+    return Wire.Cancel.newBuilder()
+        .setPartition(partition)
+        .setItems(message(new Cancellation(ids, command.reason(), command.scope())))
+        .build();
+  }
+
+  static Wire.CancelParts message(Wire.Partition partition, Command.CancelParts command) {
+    Wire.CancelParts.Builder message =
+        Wire.CancelParts.newBuilder()
+            .setPartition(partition)
+            .setOnlyWithParts(command.onlyWithParts());
+    command.cancellations().forEach(one -> message.addCancellations(message(one)));
+    return message.build();
+  }
+
+  static Wire.CommandOutcome message(CancelResult result) {
+    return done(result.partQueues())
+        .addAllCancelStates(result.states().stream().map(STATES::indexOf).toList())
+        .build();
+  }
+
+  private static Wire.Cancellation message(Cancellation cancellation) {
+    CancelScope scope = cancellation.scope();
+    return Wire.Cancellation.newBuilder()
+        .addAllIds(cancellation.ids())
+        .setReason(cancellation.reason())
+        .setEverywhere(scope.everywhere())
+        .addAllNamespaces(scope.namespaces())
+        .addAllPatterns(scope.patterns())
+        .build();
+  }
+
+  static Wire.CommandOutcome.Builder done(List<String> partQueues) {
+    return Wire.CommandOutcome.newBuilder().setDone(true).addAllPartQueues(partQueues);
+  }
+
+  static Command.Cancel command(Wire.Cancel message) {
+    Cancellation items = cancellation(message.getItems());
+    return new Command.Cancel(
+        items.ids().stream().map(ItemId::parse).toList(), items.reason(), items.scope());
+  }
+
+  static Command.CancelParts command(Wire.CancelParts message) {
+    return new Command.CancelParts(
+        message.getCancellationsList().stream().map(CancelCodec::cancellation).toList(),
+        message.getOnlyWithParts());
+  }
+
+  static CancelResult result(Wire.CommandOutcome outcome) {
+    return new CancelResult(
+        outcome.getCancelStatesList().stream().map(STATES::get).toList(),
+        outcome.getPartQueuesList());
+  }
+
+  private static Cancellation cancellation(Wire.Cancellation message) {
+    return new Cancellation(
+        message.getIdsList(),
+        message.getReason(),
+        new CancelScope(
+            message.getEverywhere(), message.getNamespacesList(), message.getPatternsList()));
+  }
+}

@@ -1,0 +1,168 @@
+package io.querator.queue.cancel;
+
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.Outcome;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.StateKey;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.Cancellation;
+import io.querator.storage.state.cancel.CancelledJobRecord;
+import io.querator.storage.state.cancel.OutgoingCancellation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Takes cancellations to all partitions that may have parts of their jobs. A repeated delivery is
+/// harmless, so it needs no numbered batch. All methods block, and any thread may call them.
+public record CancelDelivery(CancelTargets targets) {
+  /// Records with the same route are sent together.
+  private record Route(CancelScope scope, List<String> queues, boolean anyQueue) {}
+
+  /// Returns the keys of the records that have reached all their partitions.
+  List<StateKey> deliver(List<OutgoingCancellation> records) {
+    Map<Route, List<OutgoingCancellation>> byRoute = new LinkedHashMap<>();
+    for (OutgoingCancellation one : records) {
+      Route route = new Route(one.cancellation().scope(), one.queues(), one.anyQueue());
+      byRoute.computeIfAbsent(route, _ -> new ArrayList<>()).add(one);
+    }
+    List<StateKey> delivered = new ArrayList<>();
+    byRoute.forEach((route, some) -> {
+      if (deliver(route, some.stream().map(OutgoingCancellation::cancellation).toList())) {
+        some.forEach(one -> delivered.add(one.key()));
+      }
+    });
+    return delivered;
+  }
+
+  /// Each partition responds with the queues to which its parts have sent parts, and those are
+  /// visited next. A partition may be added meanwhile, so the delivery is complete only if the
+  /// latest definitions show none that was left out.
+  private boolean deliver(Route route, List<Cancellation> cancellations) {
+    Set<String> queues = new TreeSet<>(route.queues());
+    Set<PartitionKey> visited = new HashSet<>();
+    boolean succeeded = true;
+    boolean isCurrent = false;
+    while (true) {
+      List<CancelTargets.Request<Optional<List<String>>>> requests = new ArrayList<>();
+      for (String name : route.anyQueue() ? targets.queueNames() : queues) {
+        CancelTargets.Target queue = targets.queue(name);
+        if (queue != null && (queues.contains(name) || queue.isIn(route.scope()))) {
+          List<Cancellation> allowed = queue.isIn(route.scope()) ? cancellations : List.of();
+          requests.addAll(
+              requests(queue, new Command.CancelParts(allowed, !queues.contains(name)), visited));
+        }
+      }
+      if (!requests.isEmpty()) {
+        succeeded &= send(requests, queues);
+        isCurrent = false;
+      } else if (isCurrent) {
+        return succeeded;
+      } else if (targets.catchUp()) {
+        isCurrent = true;
+      } else {
+        return false;
+      }
+    }
+  }
+
+  /// Returns the queues outside of `scope` that may have parts of a job whose own parts are in
+  /// `partQueues`. It does not look beyond those queues, or into partitions that are unavailable.
+  public List<String> skipped(CancelScope scope, Collection<String> partQueues) {
+    Set<String> queues = new TreeSet<>(partQueues);
+    Set<String> skipped = new TreeSet<>();
+    Set<PartitionKey> visited = new HashSet<>();
+    int known = 0;
+    while (known < queues.size() && !scope.equals(CancelScope.ALL)) {
+      known = queues.size();
+      for (String name : List.copyOf(queues)) {
+        CancelTargets.Target queue = targets.queue(name);
+        if (queue != null && queue.isIn(scope)) {
+          send(requests(queue, new Command.CancelParts(List.of(), false), visited), queues);
+        } else if (queue != null) {
+          skipped.add(name);
+        }
+      }
+    }
+    return List.copyOf(skipped);
+  }
+
+  /// Prepares a partition for redriven parts that it has not had before. It may have been added
+  /// after their jobs were cancelled, whereas partition 0 has received every cancellation.
+  ///
+  /// @return false if the items must not be sent yet
+  public boolean prepareRedrive(String name, PartitionKey partition, List<ItemContent> items) {
+    List<String> jobs =
+        items.stream()
+            .map(ItemContent::extra)
+            .filter(ItemChain::mayHavePart)
+            .map(ItemExtra::decode)
+            .filter(item ->
+                item.origin().isEmpty()
+                    || !ItemId.parse(item.origin()).partition().equals(partition))
+            .flatMap(item -> item.partOf().stream())
+            .distinct()
+            .toList();
+    if (jobs.isEmpty()) {
+      return true;
+    }
+    CancelTargets.Target queue = targets.queue(name);
+    if (queue == null) {
+      return false;
+    }
+    PartitionKey first = queue.partitions().getFirst();
+    List<Outcome<Optional<KeyEntry>>> keys =
+        targets.executeAll(
+            jobs.stream()
+                .map(job ->
+                    new CancelTargets.Request<>(
+                        name, first, new Command.FindKey(CancelledJobRecord.hash(job))))
+                .toList());
+    List<String> cancelled = new ArrayList<>();
+    for (int i = 0; i < jobs.size(); i++) {
+      if (!(keys.get(i) instanceof Outcome.Done<Optional<KeyEntry>>(var key))) {
+        return false;
+      }
+      if (key.isPresent()) {
+        cancelled.add(jobs.get(i));
+      }
+    }
+    Command.CancelParts command =
+        new Command.CancelParts(CancelledParts.ofLateParts(cancelled), false);
+    return cancelled.isEmpty()
+        || send(List.of(new CancelTargets.Request<>(name, partition, command)), new HashSet<>());
+  }
+
+  private static <R> List<CancelTargets.Request<R>> requests(
+      CancelTargets.Target queue, Command<R> command, Set<PartitionKey> visited) {
+    return queue.partitions().stream()
+        .filter(visited::add)
+        .map(partition -> new CancelTargets.Request<>(queue.settings().queue(), partition, command))
+        .toList();
+  }
+
+  /// Adds the queues in the responses to `queues`, and returns whether all requests have succeeded.
+  private boolean send(
+      List<CancelTargets.Request<Optional<List<String>>>> requests, Set<String> queues) {
+    boolean succeeded = true;
+    for (Outcome<Optional<List<String>>> outcome : targets.executeAll(requests)) {
+      if (outcome instanceof Outcome.Done<Optional<List<String>>>(var nested)
+          && nested.isPresent()) {
+        queues.addAll(nested.get());
+      } else {
+        succeeded = false;
+      }
+    }
+    return succeeded;
+  }
+}

@@ -1,0 +1,244 @@
+package io.querator.queue.cancel;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.RemovalCommands;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Move;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.cancel.CancelMark;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.Cancellation;
+import io.querator.storage.state.cancel.Tombstone;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Adds cancellations to a turn. Owned by the partition loop; lives for one turn.
+///
+/// A waiting item ends at once. A leased item gets a [CancelMark], and ends with its lease. If the
+/// item has sent parts, the same commit stores an [OutgoingCancellation]. [CancelDelivery] takes it
+/// to the partitions of the parts, where [CancelledParts] finds them and cancels them in turn.
+///
+/// In a partition in which nothing is cancelled, nothing is read or written.
+public final class CancelTurn {
+  /// The rows after the one that is asked for, whose `extra` the same query reads.
+  private static final int READ_AHEAD = 250;
+
+  private final PartitionStore store;
+  private final ItemMoves moves;
+  private final PartitionMemory memory;
+  private final CancelMemory cancels;
+  private final CancelTargets targets;
+  private @Nullable Cascade cascade;
+  private Map<Long, ItemExtra> readAhead = Map.of();
+  private int skipped;
+
+  public CancelTurn(PartitionStore store, ItemMoves moves, CancelTargets targets) {
+    this.store = store;
+    this.moves = moves;
+    this.targets = targets;
+    memory = moves.memory;
+    cancels = memory.cancels;
+  }
+
+  /// Returns the error that is stored with a cancelled item.
+  public static String error(String reason) {
+    return reason.isEmpty() ? ItemChain.Ending.CANCELLED.reason() : reason;
+  }
+
+  public CancelledParts parts() {
+    return new CancelledParts(store, moves, targets);
+  }
+
+  /// Executes a cancel. Repeating it sends the cancellation to the parts again, because the new
+  /// caller may have rights in more queues. Blocks.
+  ///
+  /// @param stored the rows that were prefetched for the turn's commands, by position
+  public CancelResult cancel(Command.Cancel command, Map<Long, ItemHead> stored) {
+    Cancellation cause = new Cancellation(List.of(), command.reason(), command.scope());
+    Map<Long, ItemExtra> extras = extras(command.ids().stream().map(ItemId::position).toList());
+    List<CancelResult.State> states = new ArrayList<>();
+    List<String> partQueues = new ArrayList<>();
+    List<Long> leased = new ArrayList<>();
+    for (ItemId id : command.ids()) {
+      ItemExtra extra = requireNonNull(extras.get(id.position()));
+      CancelResult.State state = cancel(id, stored.get(id.position()), extra, command.reason());
+      states.add(state);
+      if (state == CancelResult.State.CANCELLING) {
+        leased.add(id.position());
+      }
+      if (state != CancelResult.State.MOVED) {
+        cascade().add(extra, cause);
+        partQueues.addAll(Cascade.partQueues(extra.chain()));
+      }
+    }
+    mark(leased, command.reason());
+    return new CancelResult(states, partQueues);
+  }
+
+  private CancelResult.State cancel(
+      ItemId id, @Nullable ItemHead row, ItemExtra extra, String reason) {
+    if (row == null || !id.partition().equals(memory.key()) || !id.names(row)) {
+      return CancelResult.State.MOVED;
+    }
+    if (memory.leases.holds(row.position())) {
+      return CancelResult.State.CANCELLING;
+    }
+    if (row.isUnfinished() && moves.rows().waits(row) && !moves.defers(row)) {
+      endWaiting(row, reason);
+      return CancelResult.State.CANCELLED;
+    }
+    return row.isKept() && ItemChain.Ending.CANCELLED.equals(extra.chain().ending())
+        ? CancelResult.State.CANCELLED
+        : CancelResult.State.MOVED;
+  }
+
+  private void endWaiting(ItemHead head, String reason) {
+    new RemovalCommands(moves, Map.of()).takeUnleased(head);
+    moves.cancel(head, reason);
+  }
+
+  /// Ends a part that is waiting or delayed.
+  void endWaiting(ItemHead head, ItemExtra extra, Tombstone tombstone) {
+    cascade().add(extra, tombstone.cancellation());
+    endWaiting(head, tombstone.cancellation().reason());
+  }
+
+  /// Marks leased items as cancelled. An item that is marked already keeps its first reason.
+  void mark(List<Long> leased, String reason) {
+    List<Long> positions = leased.stream().filter(at -> !cancels.leases.isCancelled(at)).toList();
+    if (!positions.isEmpty()) {
+      CancelMark mark = new CancelMark(memory.nextLease(), reason, positions);
+      moves.useJobFormat();
+      moves.changes.putState(mark.encode());
+      cancels.leases.add(mark, memory.leases::holds);
+      positions.forEach(memory.chains.watches::changed);
+    }
+  }
+
+  void addTombstone(Cancellation cancellation, boolean unsentOnly) {
+    Tombstone tombstone = new Tombstone(memory.nextLease(), cancellation, unsentOnly);
+    moves.changes.putState(tombstone.encode());
+    cancels.tombstones.add(tombstone);
+  }
+
+  // The checks for parts that the sweeps have not reached yet
+
+  /// Whether a waiting item is a part of a cancelled job. May block.
+  public boolean isCancelled(StoredItem item) {
+    return !cancels.tombstones.isEmpty()
+        && (!item.hasContent() || ItemChain.mayHavePart(item.content().extra()))
+        && cancels.tombstones.ofItem(extra(item)) != null;
+  }
+
+  /// Ends an item that is next to be leased, and for which [#isCancelled] is true.
+  ///
+  /// @return false if that must be left to the next turn
+  public boolean skip(StoredItem item) {
+    if (moves.changes.writes(item.position())
+        || moves.changes.isFull()
+        || skipped++ >= PartSweep.PAGE_ROWS) {
+      return false;
+    }
+    ItemExtra extra = extra(item);
+    endWaiting(item.head(), extra, requireNonNull(cancels.tombstones.ofItem(extra)));
+    return true;
+  }
+
+  /// Ends an item as cancelled if it is a part of a cancelled job. The caller has taken it from its
+  /// window in order to end it in another way. May block.
+  public boolean endIfCancelled(ItemHead head) {
+    if (cancels.tombstones.isEmpty()) {
+      return false;
+    }
+    ItemExtra extra = extra(StoredItem.withoutContent(head));
+    Tombstone tombstone = cancels.tombstones.ofItem(extra);
+    if (tombstone != null) {
+      cascade().add(extra, tombstone.cancellation());
+      moves.cancel(head, tombstone.cancellation().reason());
+    }
+    return tombstone != null;
+  }
+
+  /// Deletes an outgoing row if it is a part of a cancelled job. A row in an open batch stays until
+  /// its target has decided about that batch.
+  ///
+  /// @return whether the row was deleted
+  public boolean endIfCancelled(ItemHead outgoing, ItemExtra extra) {
+    Tombstone tombstone =
+        cancels.tombstones.above(extra).filter(one -> covers(one, extra)).findFirst().orElse(null);
+    if (tombstone == null) {
+      return false;
+    }
+    if (!memory.lanes.withdraw(outgoing)) {
+      cancels.tombstones.unsent.addLater(tombstone.number(), moves.now);
+      return false;
+    }
+    moves.totals.cancelled++;
+    moves.chain.cancelUnsent(outgoing, extra.chain(), error(tombstone.cancellation().reason()));
+    return true;
+  }
+
+  private boolean covers(Tombstone tombstone, ItemExtra outgoing) {
+    CancelScope scope = tombstone.cancellation().scope();
+    CancelTargets.Target queue = targets.queue(requireNonNull(outgoing.chain().send()).queue());
+    return queue == null ? scope.equals(CancelScope.ALL) : queue.isIn(scope);
+  }
+
+  /// Writes and deletes the records that follow from the turn. Must be called after the assignment.
+  public void finish() {
+    if (cascade != null) {
+      cascade.write(moves);
+    }
+    cancels.leases.deleteEnded(moves.changes);
+    cancels.tombstones.deleteSwept(moves.changes);
+  }
+
+  Cascade cascade() {
+    if (cascade == null) {
+      cascade = new Cascade();
+    }
+    return cascade;
+  }
+
+  private ItemExtra extra(StoredItem item) {
+    StoredItem known = item.hasContent() ? item : moves.changes.inserted(item.position());
+    if (known != null) {
+      return known.extra();
+    }
+    Move move = moves.changes.movedTo(item.position());
+    long position = move == null ? item.position() : move.from();
+    if (!readAhead.containsKey(position)) {
+      readAhead = extras(LongStream.rangeClosed(position, position + READ_AHEAD).boxed().toList());
+    }
+    return requireNonNull(readAhead.get(position));
+  }
+
+  /// Reads the `extra` of one page of stored rows. The result has an entry for each position.
+  Map<Long, ItemExtra> extras(List<Long> positions) {
+    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().distinct().toArray();
+    Map<Long, byte[]> stored =
+        sorted.length == 0 ? Map.of() : store.extras(memory.opened(), sorted);
+    Map<Long, ItemExtra> extras = new HashMap<>();
+    positions.forEach(position -> extras.put(position, ItemExtra.decode(stored.get(position))));
+    return extras;
+  }
+
+  /// Divides ids or positions into pages that fit into one record.
+  static <T> List<List<T>> pages(Collection<T> all) {
+    return all.stream().gather(Gatherers.windowFixed(Cancellation.IDS_MAX)).toList();
+  }
+}

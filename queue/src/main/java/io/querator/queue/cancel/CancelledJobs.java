@@ -1,0 +1,99 @@
+package io.querator.queue.cancel;
+
+import io.querator.queue.QueueSettings;
+import io.querator.queue.loop.ExpirySweep;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.Micros;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.KeyKind;
+import io.querator.storage.state.cancel.CancelledJobRecord;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Reads, writes and expires the [CancelledJobRecord]s, none of which is kept in memory. Owned by
+/// the partition loop.
+final class CancelledJobs {
+  private static final int PAGE_KEYS = 1_000;
+
+  /// Expiry times are rounded up to this, so that the keys are read at most once in such a period.
+  private static final long PERIOD_MICROS = Micros.of(Duration.ofHours(1));
+
+  private final ExpirySweep sweep = new ExpirySweep();
+  private KeyEntry after = KeyKind.CANCELLED_JOB.start();
+
+  /// Starts the search for the keys that were stored before the load.
+  void search(long now) {
+    sweep.watch(now);
+  }
+
+  long nextStep() {
+    return sweep.nextStep();
+  }
+
+  boolean mayExist() {
+    return nextStep() != Long.MAX_VALUE;
+  }
+
+  /// Returns those of `origins` that have a key. May block.
+  List<String> among(Collection<String> origins, ItemMoves moves) {
+    if (origins.isEmpty() || !mayExist()) {
+      return List.of();
+    }
+    Map<KeyHash, String> byHash = new LinkedHashMap<>();
+    origins.forEach(origin -> byHash.put(CancelledJobRecord.hash(origin), origin));
+    Set<KeyHash> stored = moves.rows().keysFrom(KeyEntry.KEPT, byHash.keySet()).keySet();
+    byHash.keySet().removeIf(hash -> !stored.contains(hash) && moves.changes.added(hash) == null);
+    return List.copyOf(byHash.values());
+  }
+
+  /// Adds keys that last at least an hour longer than a dead letter of this queue can.
+  void add(List<String> origins, ItemMoves moves, CancelTargets targets) {
+    long now = moves.now + moves.memory.clockOffset;
+    long until =
+        ((now + deadLetterMicros(moves.settings, targets)) / PERIOD_MICROS + 2) * PERIOD_MICROS;
+    origins.forEach(origin -> moves.changes.addKey(new CancelledJobRecord(origin, until).encode()));
+    sweep.watch(until - moves.memory.clockOffset);
+  }
+
+  private static long deadLetterMicros(QueueSettings queue, CancelTargets targets) {
+    long micros = 0;
+    Set<String> seen = new HashSet<>();
+    QueueSettings from = queue;
+    while (!from.deadQueue().isEmpty() && seen.add(from.deadQueue())) {
+      CancelTargets.Target dead = targets.queue(from.deadQueue());
+      from = dead == null ? from : dead.settings();
+      micros += from.expireMicros();
+    }
+    return micros;
+  }
+
+  /// Deletes one page of expired keys if that is due. Blocks in that case.
+  void step(ItemMoves moves) {
+    if (moves.now < sweep.nextStep()) {
+      return;
+    }
+    if (sweep.begin()) {
+      after = KeyKind.CANCELLED_JOB.start();
+    }
+    List<KeyEntry> page = moves.rows().keysAfter(after, PAGE_KEYS);
+    int expired = 0;
+    for (KeyEntry row : page.stream().filter(CancelledJobRecord::is).toList()) {
+      long expiry = CancelledJobRecord.expiryOf(row) - moves.memory.clockOffset;
+      if (expiry <= moves.now) {
+        moves.changes.removeKey(row.hash());
+        expired++;
+      } else {
+        sweep.watch(expiry);
+      }
+    }
+    after = page.isEmpty() ? after : page.getLast();
+    boolean isLast = page.size() < PAGE_KEYS || !KeyKind.CANCELLED_JOB.isPrefixOf(after.hash());
+    sweep.end(isLast, ExpirySweep.isWorthwhile(expired, PAGE_KEYS), moves.now);
+  }
+}

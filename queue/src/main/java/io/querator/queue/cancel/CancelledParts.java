@@ -1,0 +1,190 @@
+package io.querator.queue.cancel;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.queue.Command;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.transfer.Transfer;
+import io.querator.queue.transfer.TransferEvent;
+import io.querator.queue.transfer.TransferLane;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.item.ItemAttributes;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.TransferSource;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.Cancellation;
+import io.querator.storage.state.cancel.Tombstone;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// Finds the parts of cancelled jobs in a partition, whether they are leased, waiting, unsent or
+/// just arriving. Owned by the partition loop; lives for one turn. All methods may block.
+public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTargets targets) {
+  /// A [CancelledJobRecord] has no room for the caller's reason.
+  private static final String LATE_REASON = "its workflow was cancelled";
+
+  /// Reading no more than this does not wait for memory behind large items.
+  private static final long UNRESERVED_BYTES_MAX = 256 << 10;
+
+  /// Returns the cancellations for parts that arrive after the tombstones of their jobs are gone.
+  static List<Cancellation> ofLateParts(List<String> jobs) {
+    return CancelTurn.pages(jobs).stream()
+        .map(page -> new Cancellation(page, LATE_REASON, CancelScope.NONE))
+        .toList();
+  }
+
+  private CancelMemory cancels() {
+    return moves.memory.cancels;
+  }
+
+  /// Executes a [Command.CancelParts].
+  public Optional<List<String>> accept(Command.CancelParts command) {
+    PartitionMemory memory = moves.memory;
+    boolean hasParts = memory.chains.isInUse();
+    boolean added = false;
+    boolean full = false;
+    for (Cancellation cancellation : command.cancellations()) {
+      // Only a commit shows that no newer owner knows more than this one.
+      moves.changes.lowWater(memory.lowWater());
+      List<String> jobs = hasParts || !command.onlyWithParts() ? unknown(cancellation) : List.of();
+      full |= !jobs.isEmpty() && cancels().tombstones.isFull();
+      if (!jobs.isEmpty() && !full) {
+        moves.useJobFormat();
+        cancels().jobs.add(jobs, moves, targets);
+        if (hasParts) {
+          moves.cancels.addTombstone(cancellation.of(jobs), false);
+          added = true;
+        }
+      }
+    }
+    if (added) {
+      markLeased();
+    }
+    return full ? Optional.empty() : Optional.of(memory.chains.nestedQueues());
+  }
+
+  private List<String> unknown(Cancellation cancellation) {
+    Set<String> known = Set.copyOf(cancels().jobs.among(cancellation.ids(), moves));
+    return cancellation.ids().stream().filter(job -> !known.contains(job)).toList();
+  }
+
+  private void markLeased() {
+    Map<String, List<Long>> byReason = new TreeMap<>();
+    List<ItemHead> page = new ArrayList<>();
+    BiConsumer<ItemHead, ItemExtra> check =
+        (head, extra) -> {
+          Tombstone tombstone = cancels().tombstones.ofItem(extra);
+          if (tombstone != null) {
+            moves.cancels.cascade().add(extra, tombstone.cancellation());
+            byReason
+                .computeIfAbsent(tombstone.cancellation().reason(), _ -> new ArrayList<>())
+                .add(head.position());
+          }
+        };
+    moves.memory.leases.forEach(head -> {
+      if (!cancels().leases.isCancelled(head.position())) {
+        page.add(head);
+      }
+      if (page.size() == PartSweep.PAGE_ROWS) {
+        withExtras(page, check);
+        page.clear();
+      }
+    });
+    withExtras(page, check);
+    byReason.forEach((reason, positions) ->
+        CancelTurn.pages(positions).forEach(some -> moves.cancels.mark(some, reason)));
+  }
+
+  /// Must be called for the items of an accepted batch. Those that are parts of cancelled jobs are
+  /// added like the others, but get a tombstone in the same commit.
+  public void arriving(List<Transfer> transfers) {
+    if (!cancels().jobs.mayExist()) {
+      return;
+    }
+    Set<String> jobs = new LinkedHashSet<>();
+    for (Transfer transfer : transfers) {
+      byte[] stored = transfer.item().content().extra();
+      ItemExtra item = ItemChain.mayHavePart(stored) ? ItemExtra.decode(stored) : ItemExtra.NONE;
+      cancels().tombstones.sweepAgainFor(item);
+      if (cancels().tombstones.ofItem(item) == null) {
+        jobs.addAll(item.partOf());
+      }
+    }
+    ofLateParts(cancels().jobs.among(jobs, moves))
+        .forEach(late -> moves.cancels.addTombstone(late, false));
+  }
+
+  /// Deletes the cancelled parts among the rows of `lane` that are about to be put into batches.
+  public void leaving(TransferLane lane, List<TransferEvent> events) {
+    if (cancels().tombstones.isEmpty() || lane.source() != TransferSource.OUTGOING) {
+      return;
+    }
+    for (TransferEvent event : events) {
+      if (event instanceof TransferEvent.Routed routed) {
+        for (int i = 0; i < routed.rows().size(); i++) {
+          ItemHead row = routed.rows().get(i);
+          if (lane.get(row.position()) != null) {
+            moves.cancels.endIfCancelled(
+                row, ItemExtra.decode(routed.transfers().get(i).item().content().extra()));
+          }
+        }
+      }
+    }
+  }
+
+  /// Runs the next pages of the sweeps that are due. Must be called after the turn's timeouts, and
+  /// before its commands.
+  public void sweep() {
+    cancels().jobs.step(moves);
+    Tombstones tombstones = cancels().tombstones;
+    if (!tombstones.isEmpty()) {
+      tombstones.swept(
+          tombstones.unsent.step(store, moves, rows -> withExtras(rows, this::sweepUnsent)));
+      tombstones.swept(
+          tombstones.items.step(
+              store,
+              moves,
+              rows ->
+                  withExtras(rows.stream().filter(moves.rows()::waits).toList(), this::sweepItem)));
+    }
+  }
+
+  private void sweepUnsent(ItemHead row, ItemExtra extra) {
+    if (!moves.changes.isFull()) {
+      moves.cancels.endIfCancelled(row, extra);
+    }
+  }
+
+  private void sweepItem(ItemHead head, ItemExtra extra) {
+    Tombstone tombstone = cancels().tombstones.ofItem(extra);
+    if (tombstone != null && !moves.changes.isFull()) {
+      moves.cancels.endWaiting(head, extra, tombstone);
+    }
+  }
+
+  private void withExtras(List<ItemHead> page, BiConsumer<ItemHead, ItemExtra> action) {
+    long bytes =
+        page.stream()
+            .mapToLong(head -> Math.min(head.sizeBytes(), ItemAttributes.SMALL_EXTRA_BYTES))
+            .sum();
+    boolean reserves = bytes > UNRESERVED_BYTES_MAX;
+    if (reserves) {
+      moves.budget.reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
+    }
+    Map<Long, ItemExtra> extras =
+        moves.cancels.extras(page.stream().map(ItemHead::position).toList());
+    page.forEach(head -> action.accept(head, requireNonNull(extras.get(head.position()))));
+    if (reserves) {
+      moves.budget.release(2 * bytes);
+    }
+  }
+}

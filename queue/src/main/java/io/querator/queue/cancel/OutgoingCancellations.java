@@ -1,0 +1,106 @@
+package io.querator.queue.cancel;
+
+import io.querator.queue.turn.TurnChanges;
+import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
+import io.querator.storage.state.StateKind;
+import io.querator.storage.state.cancel.OutgoingCancellation;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Tracks which [OutgoingCancellation]s must be sent. The records themselves stay in the store.
+/// Owned by the partition loop.
+///
+/// First attempts and retries are separate background tasks, so that a record whose target hangs
+/// delays the later records only once.
+public final class OutgoingCancellations {
+  private static final long RETRY_MICROS = 500_000;
+
+  /// The name of the last record that has had its first attempt.
+  private String attempted = "";
+
+  /// The name of the record after which the retries continue.
+  private String retried = "";
+
+  private boolean hasNew;
+  private boolean addedDuringTask;
+  private boolean hasFailed;
+  private boolean failedDuringRound;
+  private long retryAt;
+
+  /// What a task has done with one page of records.
+  ///
+  /// @param last the name after which the next page begins
+  /// @param more whether further records may follow
+  public record Progress(
+      boolean isRetry, String last, boolean more, List<StateKey> delivered, boolean failed) {}
+
+  /// Whether the partition has stored records. Blocks, and any thread may call it.
+  public static boolean exist(PartitionStore store, Opened opened) {
+    return !store.state(opened, StateKind.OUTGOING_CANCELLATION, "", 1).isEmpty();
+  }
+
+  void added() {
+    hasNew = true;
+    addedDuringTask = true;
+  }
+
+  public boolean isEmpty() {
+    return !hasNew && !hasFailed;
+  }
+
+  public boolean hasNew() {
+    return hasNew;
+  }
+
+  public boolean hasFailed() {
+    return hasFailed;
+  }
+
+  public long retryAt() {
+    return retryAt;
+  }
+
+  /// Returns the task for the next page. It blocks, and does not touch the loop's state.
+  public Supplier<Progress> task(
+      boolean isRetry, PartitionStore store, Opened opened, CancelTargets targets) {
+    if (!isRetry) {
+      addedDuringTask = false;
+    } else if (retried.isEmpty()) {
+      failedDuringRound = false;
+    }
+    String after = isRetry ? retried : attempted;
+    return () -> {
+      List<StateEntry> page =
+          store.state(opened, StateKind.OUTGOING_CANCELLATION, after, CancelMemory.PAGE_RECORDS);
+      List<StateKey> delivered =
+          new CancelDelivery(targets)
+              .deliver(page.stream().map(OutgoingCancellation::decode).toList());
+      String last = page.isEmpty() ? after : page.getLast().key().name();
+      return new Progress(
+          isRetry,
+          last,
+          page.size() == CancelMemory.PAGE_RECORDS,
+          delivered,
+          delivered.size() < page.size());
+    };
+  }
+
+  public void apply(Progress progress, TurnChanges changes, long now) {
+    progress.delivered().forEach(changes::deleteState);
+    if (progress.failed() && (progress.isRetry() || !hasFailed)) {
+      retryAt = now + RETRY_MICROS;
+    }
+    failedDuringRound |= progress.failed();
+    if (progress.isRetry()) {
+      retried = progress.more() ? progress.last() : "";
+      hasFailed = progress.more() || failedDuringRound;
+    } else {
+      attempted = progress.last();
+      hasNew = progress.more() || addedDuringTask;
+      hasFailed |= progress.failed();
+    }
+  }
+}

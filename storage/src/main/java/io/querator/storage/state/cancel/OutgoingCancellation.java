@@ -1,0 +1,30 @@
+package io.querator.storage.state.cancel;
+
+import io.querator.storage.encoding.StoredJson;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
+import io.querator.storage.state.StateKind;
+import java.util.List;
+
+/// A cancellation that has not reached all partitions that may have parts of its jobs.
+///
+/// @param queues the queues to which the jobs are known to have sent parts
+/// @param anyQueue whether they may also have sent parts to other queues
+public record OutgoingCancellation(
+    long number, Cancellation cancellation, List<String> queues, boolean anyQueue) {
+  public OutgoingCancellation {
+    queues = List.copyOf(queues);
+  }
+
+  public StateKey key() {
+    return Cancellation.key(StateKind.OUTGOING_CANCELLATION, number);
+  }
+
+  public StateEntry encode() {
+    return new StateEntry(key(), StoredJson.write(this));
+  }
+
+  public static OutgoingCancellation decode(StateEntry entry) {
+    return StoredJson.read(entry.value(), OutgoingCancellation.class);
+  }
+}
