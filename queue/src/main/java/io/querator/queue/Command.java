@@ -728,6 +728,19 @@ public sealed interface Command<R> {
     }
   }
 
+  /// Moves waiting or delayed items to the time `at`. Answers with those of `ids` that are leased
+  /// or suspended, or do not exist.
+  record Reschedule(List<ItemId> ids, long at) implements Command<List<ItemId>> {
+    public Reschedule {
+      ids = List.copyOf(ids);
+    }
+
+    @Override
+    public int items() {
+      return Math.max(1, ids.size());
+    }
+  }
+
   /// Deletes one page of the items that a clear by tenant or group has found.
   ///
   /// @param leased whether to delete leased items too

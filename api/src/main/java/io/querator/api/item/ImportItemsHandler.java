@@ -4,6 +4,7 @@ import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
+import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Texts;
 import io.querator.api.field.Timestamps;
@@ -40,6 +41,7 @@ public record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Admiss
     }
     List<ImportItem> imports = new ArrayList<>(request.getItemsCount());
     request.getItemsList().forEach(item -> imports.add(given(item)));
+    request.getItemsList().forEach(item -> AliasFields.check(item.getAlias(), queue));
     Refusals.checkAdmitted(admission.decide(queue, Source.IMPORT, imports.size()));
     Import command = new Import(imports, Timestamps.microsUp(context.arrival()));
     List<Optional<ItemHead>> heads =

@@ -1,5 +1,6 @@
 package io.querator.api.item;
 
+import com.google.protobuf.Timestamp;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -8,6 +9,7 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.job.JobRoutes;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
+import io.querator.api.work.ProduceHandler;
 import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.message.StorageItemsRunRequest;
@@ -49,6 +51,8 @@ final class RunItemsHandler
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     PartitionSlot named = QueueLookup.partition(queue, request.getPartition());
     List<ItemId> ids = ids(request, context);
+    var _ = command(ids, request); // Rejects an invalid time even if no item is found.
+
     BiFunction<PartitionSlot, Set<String>, List<String>> run =
         (slot, some) ->
             partition
@@ -84,7 +88,7 @@ final class RunItemsHandler
       PartitionSlot slot,
       StorageItemsRunRequest request,
       RequestContext context) {
-    Command<List<ItemId>> run = new Command.RunNow(ids(request, context));
+    Command<List<ItemId>> run = command(ids(request, context), request);
     List<ItemId> skipped =
         Refusals.value(slot.index(), queue.call(slot, run, deadlines.byDefault(context)));
     return StorageItemsRunResponse.newBuilder()
@@ -98,5 +102,14 @@ final class RunItemsHandler
           "ids is invalid; must have 1 to " + Limits.SELECTED_ITEMS_MAX + " ids");
     }
     return request.getIdsList().stream().map(ItemSearches::id).toList();
+  }
+
+  private Command<List<ItemId>> command(List<ItemId> ids, StorageItemsRunRequest request) {
+    if (request.getDelay().isEmpty() && !request.hasEnqueueAt()) {
+      return new Command.RunNow(ids);
+    }
+    Timestamp time = request.hasEnqueueAt() ? request.getEnqueueAt() : null;
+    return new Command.Reschedule(
+        ids, ProduceHandler.enqueueAt(request.getDelay(), time, deadlines.clock()));
   }
 }

@@ -1,10 +1,13 @@
 package io.querator.api.outbox;
 
+import io.querator.api.Refusals;
+import io.querator.api.field.AliasFields;
 import io.querator.api.push.PushRoutes;
 import io.querator.api.queue.QueueChecks;
 import io.querator.api.quota.Quotas;
 import io.querator.api.work.ItemHeaders;
 import io.querator.api.work.ProduceHandler;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.cluster.Release;
 import io.querator.queue.Command;
@@ -86,10 +89,26 @@ public final class OutboxCalls implements OutboxTargets {
     ServedQueue served = service.queues().find(queue);
     if (served != null) {
       PushRoutes.check(served.record().definition(), List.of(item));
+      AliasFields.check(item.getAlias(), served);
     }
     Instant now = service.clock().instant();
     InstantSource insertedAt = InstantSource.fixed(createdAt.isAfter(now) ? now : createdAt);
-    return new CheckedItem(ProduceHandler.newItem(item, HEADERS, insertedAt));
+    Command.NewItem checked = ProduceHandler.newItem(item, HEADERS, insertedAt);
+    if (!item.getAlias().isEmpty()) {
+      checkAliased(checked);
+    }
+    return new CheckedItem(checked);
+  }
+
+  private void checkAliased(Command.NewItem item) {
+    if (item.unique() != null) {
+      // The row's writer would not learn that it was a duplicate, and would wait for it in vain.
+      throw Refusals.invalid("alias is invalid; an outbox row cannot also be unique");
+    }
+    if (!service.clusterSupports(Release.V0_4)) {
+      throw Refusals.invalid(
+          RefusalCode.TOO_OLD, "alias cannot be used; a node of the cluster is too old");
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.push.PushRoutes;
 import io.querator.api.quota.Quotas;
@@ -58,6 +59,7 @@ public record ScheduleHandlers(
     context.access().check(Permission.QUEUE_PRODUCE, queue.record().namespace(), queue.name());
     ScheduleDefinition definition = ScheduleChecks.definition(request, deadlines.clock().instant());
     PushRoutes.check(queue.record().definition(), List.of(request.getItem()));
+    AliasFields.check(request.getItem().getAlias(), queue);
     boolean keepPaused = request.getKeepPaused() && !request.hasPaused();
     if (keepPaused && !queues.service().clusterSupports(Release.V0_3)) {
       Schedule explicit = withStoredPause(request, context);

@@ -5,6 +5,7 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.field.AliasFields;
 import io.querator.api.field.Texts;
 import io.querator.api.push.PushRoutes;
 import io.querator.client.Limits;
@@ -190,6 +191,7 @@ record FollowUps(QueueLookup queues, AdmissionRules admission, InstantSource clo
       }
       Command.NewItem converted =
           ProduceHandler.newItem(item.toBuilder().clearQueueName().build(), headers, clock);
+      AliasFields.check(item.getAlias(), target.queue);
       if (target.routes != null) {
         var _ = target.routes.destination(item.getTenant(), item.getHeadersMap());
       }

@@ -102,6 +102,9 @@ public final class IdempotencyKey {
     if (!item.getUniqueKey().isEmpty()) {
       add(digest, ('\0' + item.getUniqueKey()).getBytes(StandardCharsets.UTF_8));
     }
+    if (!item.getAlias().isEmpty()) {
+      add(digest, ("\0alias\0" + item.getAlias()).getBytes(StandardCharsets.UTF_8));
+    }
     addAttributes(digest, item);
     new TreeMap<>(item.getHeadersMap())
         .forEach(

@@ -1,6 +1,7 @@
 package io.querator.api.work;
 
 import io.querator.api.Refusals;
+import io.querator.api.field.AliasFields;
 import io.querator.api.field.Timestamps;
 import io.querator.client.MessageId;
 import io.querator.client.message.QueueLeaseItem;
@@ -24,6 +25,7 @@ public final class ItemFields {
     }
     return ItemExtra.NONE
         .with(ItemFlows.of(item))
+        .with(AliasFields.of(item.getAlias()))
         .with(
             AttributeFields.of(
                 item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
@@ -35,6 +37,7 @@ public final class ItemFields {
     return ItemExtra.NONE
         .withHeaders(item.getHeadersMap())
         .with(ItemFlows.of(item))
+        .with(AliasFields.of(item.getAlias()))
         .with(
             AttributeFields.of(
                 item.getAttributesList(), item.getTraceHeader(), item.getDeduplicationId()));
@@ -47,6 +50,7 @@ public final class ItemFields {
         .setError(extra.error())
         .setTenant(extra.flow().tenant())
         .setGroup(extra.flow().group())
+        .setAlias(extra.alias().name())
         .setUniqueKey(extra.flow().uniqueKey())
         .setReleases(extra.releases())
         .setDeadFrom(extra.death().from())
@@ -66,6 +70,7 @@ public final class ItemFields {
         .setError(extra.error())
         .setTenant(extra.flow().tenant())
         .setGroup(extra.flow().group())
+        .setAlias(extra.alias().name())
         .setUniqueKey(extra.flow().uniqueKey())
         .setReleases(extra.releases())
         .setDeadFrom(extra.death().from())
@@ -86,6 +91,7 @@ public final class ItemFields {
     item.putAllHeaders(extra.headers())
         .setTenant(extra.flow().tenant())
         .setGroup(extra.flow().group())
+        .setAlias(extra.alias().name())
         .addAllAttributes(AttributeFields.messages(extra.attributes()))
         .setTraceHeader(extra.attributes().traceHeader())
         .setDeduplicationId(extra.attributes().deduplicationId());

@@ -1,10 +1,12 @@
 package io.querator.api.work;
 
+import com.google.protobuf.Timestamp;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
+import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.Durations;
 import io.querator.api.field.RequestTimeout;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Handles `queue.produce`.
 public final class ProduceHandler implements CallHandler<QueueProduceRequest, Reply> {
@@ -118,6 +121,7 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
           "items is invalid; max_produce_batch_size is 1000 but received " + count);
     }
     List<NewItem> items = items(request, new ItemHeaders(trace(context)));
+    request.getItemsList().forEach(item -> AliasFields.check(item.getAlias(), queue));
     PushRoutes.check(queue.record().definition(), request.getItemsList());
     // The owner checks the queue again, but only the receiving node counts the items.
     Refusals.checkAdmitted(admission.decide(queue, Source.PRODUCE, 0));
@@ -169,7 +173,8 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
   /// @throws ReplyException if the item is invalid
   public static NewItem newItem(QueueProduceItem item, ItemHeaders headers, InstantSource clock) {
     Texts.checkItem(item.getKind(), item.getReference(), item.getEncoding());
-    long enqueueAt = enqueueAt(item, clock);
+    long enqueueAt =
+        enqueueAt(item.getDelay(), item.hasEnqueueAt() ? item.getEnqueueAt() : null, clock);
     return new NewItem(content(item, headers), enqueueAt, ItemFlows.unique(item));
   }
 
@@ -183,16 +188,15 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
         : new ItemContent(kind, reference, encoding, payload(item), extra);
   }
 
-  private static long enqueueAt(QueueProduceItem item, InstantSource clock) {
-    if (item.getDelay().isEmpty()) {
-      return item.hasEnqueueAt()
-          ? Timestamps.micros("enqueue_at", item.getEnqueueAt())
-          : Command.AT_ONCE;
+  /// Returns the time that the fields `delay` and `enqueue_at` give, or [Command#AT_ONCE].
+  public static long enqueueAt(String delay, @Nullable Timestamp time, InstantSource clock) {
+    if (delay.isEmpty()) {
+      return time == null ? Command.AT_ONCE : Timestamps.micros("enqueue_at", time);
     }
-    if (item.hasEnqueueAt()) {
+    if (time != null) {
       throw Refusals.invalid("delay is invalid; give either 'delay' or 'enqueue_at'");
     }
-    return Micros.of(clock.instant().plus(Durations.delay("delay", item.getDelay())));
+    return Micros.of(clock.instant().plus(Durations.delay("delay", delay)));
   }
 
   /// Returns the item's payload: `bytes` if that is not empty, and otherwise `utf8`.

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 /// An item as `items`, `tail` and `export` print it, and as `import` reads it.
 public final class ItemJson {
   private static final String FIELDS =
-      "an item has utf8 or bytes (base64), and may have kind, reference, encoding, headers, attributes, trace_header, deduplication_id, priority, tenant, group, unique_key, unique_scope, unique, replace, max_delay, and enqueue_at or delay";
+      "an item has utf8 or bytes (base64), and may have kind, reference, alias, encoding, headers, attributes, trace_header, deduplication_id, priority, tenant, group, unique_key, unique_scope, unique, replace, max_delay, and enqueue_at or delay";
 
   private static final String ATTRIBUTES =
       "attributes must be a list of objects with name, type, and text or bytes (base64)";
@@ -71,6 +71,12 @@ public final class ItemJson {
           "failures",
           "progress",
           "result",
+          "events",
+          "require_success",
+          "part_queues",
+          "until",
+          "has_checkpoints",
+          "gather",
           "ended_at",
           "dead_at");
 
@@ -157,6 +163,7 @@ public final class ItemJson {
         }
         item.setPriority(field.getValue().intValue());
       }
+      case "alias" -> item.setAlias(text(field));
       case "tenant" -> item.setTenant(text(field));
       case "group" -> item.setGroup(text(field));
       case "unique_key" -> item.setUniqueKey(text(field));

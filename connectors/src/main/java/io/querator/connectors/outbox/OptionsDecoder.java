@@ -28,6 +28,7 @@ public final class OptionsDecoder {
           "group",
           "tenant",
           "reference",
+          "alias",
           "unique_key",
           "uniqueKey",
           "deduplication_id",

@@ -20,7 +20,7 @@ record Attachments(ItemMoves moves, Joins joins) {
 
   /// May block.
   void release(List<LastRow> rows) {
-    // The alias
+    rows.forEach(moves.chain.aliases::release);
 
     if (moves.memory.checkpoints.isInUse()) {
       discardCheckpoints(rows);

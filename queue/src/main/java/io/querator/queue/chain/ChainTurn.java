@@ -45,6 +45,7 @@ public final class ChainTurn {
   /// A turn that reads no more than this does not wait for memory behind large items.
   private static final long UNRESERVED_BYTES_MAX = 256 << 10;
 
+  public final Aliases aliases;
   private final PartitionStore store;
   private final ItemMoves moves;
   private final PartitionMemory memory;
@@ -62,6 +63,7 @@ public final class ChainTurn {
     this.moves = moves;
     memory = moves.memory;
     chains = memory.chains;
+    aliases = new Aliases(moves);
     chains.writesLocations(moves.settings.keeping().keeps());
     if (moves.settings.keeping().keeps()) {
       chains.use();
@@ -275,6 +277,7 @@ public final class ChainTurn {
     new DepartureEffects(moves, reader(), joins()).write(departures.values());
     if (Attachments.mayExist(memory)) {
       releaseAttachments();
+      aliases.writeArrivals();
     }
     departures.clear();
     joins().write(moves.changes);

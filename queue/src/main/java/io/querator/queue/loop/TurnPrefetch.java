@@ -50,6 +50,8 @@ public record TurnPrefetch(
       addKeys(submission.command, hashes);
       switch (submission.command) {
         case Command.ClearPage(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
+        case Command.Reschedule(var ids, _) ->
+            ids.forEach(id -> addPosition(id, memory, positions));
         case Command.RunNow(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Cancel(var ids, _, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Delete(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
@@ -139,6 +141,7 @@ public record TurnPrefetch(
           Command.LegacyForgetDead _,
           Command.Delete _,
           Command.RunNow _,
+          Command.Reschedule _,
           Command.Redrive _,
           Command.Describe _,
           Command.Holders _,

@@ -160,6 +160,13 @@ public final class IncomingItems {
   ///
   /// @param createdAt in the past if the item replaces an existing item
   public ItemHead insert(NewItem item, long createdAt) {
+    return moves.chain.aliases.insert(
+        item.content(),
+        createdAt,
+        content -> insertRow(new NewItem(content, item.enqueueAt(), item.unique()), createdAt));
+  }
+
+  private ItemHead insertRow(NewItem item, long createdAt) {
     long expireMicros = moves.settings.expireMicros();
     return isScheduled(item)
         ? insertScheduled(item, createdAt, item.enqueueAt() + expireMicros)
@@ -232,7 +239,9 @@ public final class IncomingItems {
         answers.add(Optional.empty());
         continue;
       }
-      ItemHead head = imported(item, createdAt);
+      ItemHead head =
+          moves.chain.aliases.insert(
+              item.content(), createdAt, content -> imported(item, content, createdAt));
       answers.add(Optional.of(head));
       if (item.leaseDeadline() > moves.now) {
         byDeadline.computeIfAbsent(item.leaseDeadline(), _ -> new ArrayList<>()).add(head);
@@ -251,8 +260,8 @@ public final class IncomingItems {
     return answers;
   }
 
-  private ItemHead imported(ImportItem item, long createdAt) {
-    long dueAt = subqueue(item.content());
+  private ItemHead imported(ImportItem item, ItemContent content, long createdAt) {
+    long dueAt = subqueue(content);
     PriorityBacklog backlog = memory.backlogs.of(dueAt);
     long before = backlog.tail();
     ItemHead head =
@@ -267,9 +276,9 @@ public final class IncomingItems {
                 item.attempts(),
                 item.maxAttempts(),
                 item.sourceId())
-            .sizedFor(item.content());
+            .sizedFor(content);
     if (item.leaseDeadline() > moves.now) {
-      moves.changes.insert(new StoredItem(head, item.content()));
+      moves.changes.insert(new StoredItem(head, content));
       if (!Subqueue.isKeyed(dueAt)) {
         backlog.appendLeased(head.position(), before);
       } else {
@@ -277,7 +286,7 @@ public final class IncomingItems {
       }
       memory.counts.add(head);
     } else {
-      insertQueued(head, item.content(), before);
+      insertQueued(head, content, before);
     }
     return head;
   }
@@ -290,7 +299,11 @@ public final class IncomingItems {
       return null;
     }
     long expireAt = moves.now + moves.settings.expireMicros();
-    ItemHead head = insertQueued(item.content(), moves.now, expireAt, item.sourceId());
+    ItemHead head =
+        moves.chain.aliases.insert(
+            item.content(),
+            moves.now,
+            content -> insertQueued(content, moves.now, expireAt, item.sourceId()));
     moves.rememberSource(item.sourceId(), head.position());
     String origin =
         moves.settings.keeping().keeps() ? ItemExtra.decode(item.content().extra()).origin() : "";

@@ -326,6 +326,38 @@ public final class ItemMoves {
     memory.counts.addScheduled(head.after(move));
   }
 
+  /// Delays a waiting or delayed item until `at`, from which its expire timeout then counts.
+  ///
+  /// @return the new row
+  ItemHead reschedule(ItemHead head, long at) {
+    ItemExtra newExtra = newExtra(head, "", Death.NONE);
+    Move move =
+        move(
+            head,
+            memory.nextNotReady(),
+            at,
+            head.attempts(),
+            null,
+            at + settings.expireMicros(),
+            newExtra);
+    ItemHead moved = head.after(move);
+    changes.move(head, move);
+    trail.moved(head, moved);
+    memory.delayed.add(moved);
+    if (head.isQueued()) {
+      memory.counts.remove(head);
+    } else {
+      memory.counts.removeScheduled(head);
+    }
+    memory.counts.addScheduled(moved);
+    return moved;
+  }
+
+  /// Like [#reschedule], for an item that keeps its place and blocks its group until `at`.
+  void delayGroup(ItemHead head, long at) {
+    keepPlace(head, head.attempts(), at, at + settings.expireMicros(), Failure.NONE);
+  }
+
   /// Moves an item whose delay has ended to the tail of the subqueue `dueAt`.
   ///
   /// @param expireAt the new expiry time, or null to keep the current one

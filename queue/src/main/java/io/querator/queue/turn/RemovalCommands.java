@@ -170,7 +170,7 @@ public final class RemovalCommands {
     moves.removeReady(head);
   }
 
-  private void takeFromWindow(ItemHead head) {
+  void takeFromWindow(ItemHead head) {
     if (head.isKeyed()) {
       memory.flow().remove(head);
       return;

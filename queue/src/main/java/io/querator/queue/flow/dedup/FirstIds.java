@@ -26,6 +26,19 @@ record FirstIds(ItemMoves moves) {
     }
   }
 
+  /// Replaces what [#remember] has recorded if the item had moved before, so that [#ofKeys] follows
+  /// at most two records however often an item is rescheduled.
+  void shorten(UniqueRecord key, ItemHead moved) {
+    KeyHash hash = UniqueRecord.hashOfFirstPlace(moved.position());
+    if (moves.changes.added(hash) != null) {
+      moves
+          .rows()
+          .keysFrom(KeyEntry.KEPT, Set.of(UniqueRecord.hashOfFirstPlace(key.position())))
+          .values()
+          .forEach(first -> moves.changes.addKey(UniqueRecord.decode(first).encode(hash)));
+    }
+  }
+
   /// @param ids of items that unique keys point to, and that may have ended
   /// @return the first ids of those that have moved
   Map<ItemId, ItemId> ofKeys(List<ItemId> ids) {
@@ -42,6 +55,9 @@ record FirstIds(ItemMoves moves) {
         first.put(id, ItemId.of(id.partition(), place.placedAt(), place.position()));
       }
     }
+    // An item that was rescheduled has moved more than once.
+    Map<ItemId, ItemId> earlier = ofKeys(List.copyOf(first.values()));
+    first.replaceAll((_, id) -> earlier.getOrDefault(id, id));
     return first;
   }
 

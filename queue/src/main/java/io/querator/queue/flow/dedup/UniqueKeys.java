@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The stored keys that point to the last unique item of a group, or of an [ItemFlow#uniqueKey].
@@ -86,6 +87,53 @@ public final class UniqueKeys {
         : moves.rows().keys(hashes, moves.now).stream()
             .filter(key -> !moves.changes.removes(key.hash()))
             .collect(Collectors.toMap(key -> UniqueRecord.decode(key).position(), key -> key));
+  }
+
+  /// Reads the stored keys for [#rescheduled]. Blocks if one of `flows` has a group.
+  public static Map<KeyHash, KeyEntry> read(List<ItemFlow> flows, ItemMoves moves) {
+    Set<KeyHash> hashes =
+        flows.stream()
+            .filter(flow -> !flow.group().isEmpty())
+            .flatMap(flow -> UniqueRecord.hashes(flow).stream())
+            .collect(Collectors.toSet());
+    return hashes.isEmpty() ? Map.of() : moves.rows().keysFrom(KeyEntry.KEPT, hashes);
+  }
+
+  /// Lets duplicates still find an item that has been moved to another time.
+  public static void rescheduled(
+      ItemFlow flow,
+      ItemHead before,
+      ItemHead after,
+      Map<KeyHash, KeyEntry> stored,
+      ItemMoves moves) {
+    if (flow.group().isEmpty()) {
+      return;
+    }
+    List<KeyHash> hashes = UniqueRecord.hashes(flow);
+    KeyEntry key =
+        hashes.stream()
+            .filter(hash -> !moves.changes.removes(hash))
+            .flatMap(
+                hash -> Stream.ofNullable(stored.getOrDefault(hash, moves.changes.added(hash))))
+            .findFirst()
+            .orElse(null);
+    if (key != null && UniqueRecord.decode(key).position() == before.position()) {
+      follow(key, after, moves);
+      new FirstIds(moves).shorten(UniqueRecord.decode(key), after);
+    } else if (before.isQueued() && (key == null || isObsolete(UniqueRecord.decode(key), moves))) {
+      if (key != null) {
+        moves.changes.removeKey(key.hash());
+      }
+      write(hashes.getFirst(), after, moves.now + moves.memory.clockOffset, moves);
+    }
+  }
+
+  /// Whether the next scan would delete the key. May block.
+  private static boolean isObsolete(UniqueRecord key, ItemMoves moves) {
+    return key.until() <= moves.now + moves.memory.clockOffset
+        && !moves.changes.writes(key.position())
+        && moves.rows().heads(List.of(key.position())).values().stream()
+            .noneMatch(moves.rows()::waits);
   }
 
   /// Points a stored key to the new position of its item.

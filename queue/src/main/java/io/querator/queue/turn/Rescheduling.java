@@ -1,0 +1,99 @@
+package io.querator.queue.turn;
+
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.flow.dedup.UniqueKeys;
+import io.querator.queue.suspend.Suspension;
+import io.querator.storage.PartitionStore;
+import io.querator.storage.item.Heads;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Executes [Command.Reschedule]. An item is treated as if it had been produced for the new time,
+/// except that an item of a group that has already started stays first in its group. Owned by the
+/// partition loop; lives for one command.
+record Rescheduling(PartitionStore store, ItemMoves moves, RemovalCommands rows) {
+  private static final long PAGE_BYTES = 1 << 20;
+
+  /// What a move needs to know from an item's `extra`.
+  private record Candidate(ItemHead head, ItemFlow flow, boolean hasStarted) {}
+
+  /// @return the ids of the items that cannot be moved
+  List<ItemId> run(Command.Reschedule command) {
+    Set<ItemId> skipped = new LinkedHashSet<>(command.ids());
+    List<Candidate> candidates =
+        read(skipped.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());
+    Map<KeyHash, KeyEntry> keys =
+        UniqueKeys.read(candidates.stream().map(Candidate::flow).toList(), moves);
+    long at = Math.max(command.at(), moves.now);
+    for (Candidate item : candidates) {
+      skipped.remove(ItemId.of(moves.memory.key(), item.head));
+      if ((at > moves.now || isDelayed(item.head)) && !moves.defers(item.head)) {
+        move(item, at, keys);
+      }
+    }
+    return List.copyOf(skipped);
+  }
+
+  private @Nullable ItemHead find(ItemId id) {
+    boolean mayWait =
+        id.partition().equals(moves.memory.key()) && !moves.memory.leases.holds(id.position());
+    ItemHead head = mayWait ? rows.unleased(id.position()) : null;
+    return head != null && head.isUnfinished() && id.names(head) ? head : null;
+  }
+
+  /// Leaves out the suspended items, because their joins and waits are tied to their positions.
+  private List<Candidate> read(List<ItemHead> heads) {
+    List<Candidate> candidates = new ArrayList<>();
+    for (List<ItemHead> page : Heads.pages(heads, PAGE_BYTES)) {
+      Map<Long, byte[]> extras = store.extras(moves.memory.opened(), Heads.positions(page));
+      for (ItemHead head : page) {
+        byte[] extra = extras.get(head.position());
+        ItemChain chain = ItemExtra.decode(extra).chain();
+        boolean wasSuspended = Suspension.of(chain, head.position()) != null;
+        if (!wasSuspended || !isDelayed(head)) {
+          boolean hasStarted =
+              head.attempts() > 0 || chain.step() > 0 || wasSuspended || blocksGroup(head);
+          candidates.add(new Candidate(head, ItemExtra.waitsWith(extra), hasStarted));
+        }
+      }
+    }
+    return candidates;
+  }
+
+  private boolean isDelayed(ItemHead head) {
+    return head.isScheduled() || blocksGroup(head);
+  }
+
+  private boolean blocksGroup(ItemHead head) {
+    return head.hasGroup() && moves.memory.flow().groups.delayOf(head.position()) != null;
+  }
+
+  private void move(Candidate item, long at, Map<KeyHash, KeyEntry> keys) {
+    ItemHead head = item.head;
+    boolean hasMarker =
+        head.hasGroup() && moves.memory.flow().groups.place(head.position()) != head.position();
+    if (head.isQueued()) {
+      rows.takeFromWindow(head);
+    } else if (moves.memory.delayed.remove(head.position()) == null) {
+      moves.memory.touchRange();
+    }
+    if (hasMarker && item.hasStarted) {
+      moves.delayGroup(head, at);
+    } else {
+      moves.pin(item.flow.subqueue(), at, 0);
+      UniqueKeys.rescheduled(item.flow, head, moves.reschedule(head, at), keys, moves);
+    }
+  }
+}
