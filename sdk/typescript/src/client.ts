@@ -1,13 +1,25 @@
+import { listCheckpoints, readCheckpoint, type Checkpoint } from "./checkpoints.js";
 import { Connection, type Call } from "./connection.js";
-import { declareQueue, type PutResult } from "./declaring.js";
+import { declareQueue, type MakeCall, type PutResult } from "./declaring.js";
 import { QueratorError } from "./errors.js";
 import { readFlow, type Flow } from "./flow.js";
 import { ITEMS_MAX } from "./gathering.js";
-import { checkItem, ITEM_OPTIONS, writeItem, writeNewItem } from "./items.js";
+import { checkItem, ITEM_OPTIONS, writeItem, writeNewItem, writeTime } from "./items.js";
 import type { ItemOptions, NewItem, Produced } from "./items.js";
+import { cancelJobs, listOpenParts, statusOf, writeRef } from "./jobs.js";
+import type {
+  CancelOptions,
+  CancelResult,
+  JobRef,
+  JobStatus,
+  OpenParts,
+  RescheduleResult,
+  SignalResult,
+} from "./jobs.js";
 import { writeJson } from "./json.js";
 import type * as messages from "./messages.js";
-import { warnOfUnknownOptions, type OptionNames } from "./options.js";
+import { checkOptions, warnOfUnknownOptions, type OptionNames } from "./options.js";
+import { writeValue } from "./outputs.js";
 import { Producer } from "./producing.js";
 import { writePush, type Push } from "./push.js";
 import { readStats, withDefaults, writeQueue, type QueueOptions, type QueueStats } from "./queues.js";
@@ -37,10 +49,11 @@ const NOT_UNDERSTOOD = 455;
  * Methods reject with a `QueratorError` when retrying no longer helps, and with a `TypeError` for an unknown option.
  */
 export class Client {
-  readonly #settings: Settings;
-  readonly #connection: Connection;
+  #settings: Settings;
+  #connection: Connection;
   readonly #producer: Producer;
   readonly #underWay = new Set<Promise<unknown>>();
+  readonly #call: MakeCall = (name, fields) => this.call(name, fields);
   #closed = false;
 
   /**
@@ -56,6 +69,14 @@ export class Client {
   /** @internal */
   get settings(): Settings {
     return this.#settings;
+  }
+
+  /** @internal A client for a worker's own calls, which end when `signal` is aborted. It is not for producing. */
+  static forWorker(settings: Settings, signal: AbortSignal): Client {
+    const client = new Client(settings.urls, { apiKey: settings.apiKey });
+    client.#settings = settings;
+    client.#connection = new Connection(settings, signal);
+    return client;
   }
 
   /**
@@ -86,7 +107,7 @@ export class Client {
    * start.
    */
   async putQueue(name: string, options: QueueOptions = {}): Promise<PutResult> {
-    return declareQueue(this.call.bind(this), writeQueue(name, options));
+    return declareQueue(this.#call, writeQueue(name, options));
   }
 
   /** Creates a queue. Resolves to false, and changes nothing, if it exists. Prefer `putQueue`. */
@@ -136,7 +157,8 @@ export class Client {
   /** Starts to move items out of a dead-letter queue, and resolves at once. `getRedrive` reports the progress. */
   async redrive(deadQueue: string, options: RedriveOptions = {}): Promise<Redrive> {
     const fields = { ...writeRedrive(deadQueue, options) };
-    return readRedrive((await this.call<messages.QueueRedriveResponse>("queue.redrive", fields)).redrive!);
+    const answer = await this.call<messages.QueueRedriveResponse>("queue.redrive", fields);
+    return readRedrive(answer.redrive!, answer.not_found);
   }
 
   /** Counts what `redrive` would move, by kind and error, and moves nothing. */
@@ -215,13 +237,63 @@ export class Client {
 
   /**
    * Waits until an item has ended, and resolves to its result. The queue needs `keepMs`. Rejects with `Dead` or `Gone` if
-   * there is no result, and with a `TimeoutError` after `timeoutMs`.
+   * there is no result, and with a `TimeoutError` after `timeoutMs`. For an unknown alias, it waits for the job to
+   * arrive, and rejects with `Gone` after `timeoutMs`.
    */
-  async result<R = unknown>(queue: string, id: string, options: ResultOptions = {}): Promise<R> {
+  async result<R = unknown>(queue: string, id: JobRef, options: ResultOptions = {}): Promise<R> {
+    const job = { queue_name: queue, ...writeRef(id) };
     return (await waitForResult(
-      (fields) => this.call("queue.wait", { queue_name: queue, id, ...fields }),
+      (fields) => this.call("queue.wait", { ...job, ...fields }),
       options,
+      "alias" in job,
     )) as R;
+  }
+
+  /** The current state of a job. In a queue without `keepMs`, a job that has ended is `gone`. */
+  async status(queue: string, job: JobRef): Promise<JobStatus> {
+    return statusOf(this.#call, queue, job);
+  }
+
+  /** Cancels a job and its parts. The job is never delivered again, and a running handler's `signal` is aborted. */
+  async cancel(queue: string, job: JobRef, options: CancelOptions = {}): Promise<CancelResult> {
+    const { id, alias } = writeRef(job);
+    return (await cancelJobs(this.#call, { queue_name: queue, ids: id === undefined ? id : [id], alias }, options))[0]!;
+  }
+
+  /** Cancels up to 1,000 jobs. The results are in the order of `ids`. */
+  async cancelAll(queue: string, ids: readonly string[], options: CancelOptions = {}): Promise<CancelResult[]> {
+    return ids.length === 0 ? [] : cancelJobs(this.#call, { queue_name: queue, ids: ids.slice() }, options);
+  }
+
+  /** Moves up to 1,000 waiting or delayed jobs to another time, by default to now. */
+  async reschedule(
+    queue: string,
+    ids: readonly string[],
+    time: { delayMs?: number; at?: Date } = {},
+  ): Promise<RescheduleResult> {
+    checkOptions("the options of reschedule", time, { delayMs: true, at: true });
+    if (time instanceof Date) throw new TypeError("pass the time as { at: date }");
+    const fields = { queue_name: queue, ids, ...writeTime(time) };
+    const answer = await this.call<messages.StorageItemsRunResponse>("storage/items.run", fields);
+    return { skipped: answer.skipped ?? [], notFound: answer.not_found ?? [] };
+  }
+
+  /** Sends a job a value, which its handler receives with `waitFor`. Rejects if the job has ended or is unknown. */
+  async signal(queue: string, job: JobRef, name: string, value: unknown = null): Promise<SignalResult> {
+    const fields = { queue_name: queue, ...writeRef(job), name, value: writeValue("signal", value) };
+    const answer = await this.call<messages.Checkpoint>("queue.signal", fields);
+    const stored = readCheckpoint(answer);
+    return { value: stored.value, created: answer.created ?? false, timedOut: stored.timedOut };
+  }
+
+  /** The steps and signals of a job, oldest first. */
+  async checkpoints(queue: string, id: string): Promise<Checkpoint[]> {
+    return (await listCheckpoints(this.#call, queue, id)).map(readCheckpoint);
+  }
+
+  /** The parts of a job that have not ended. With `requireSuccess`, that includes dead-lettered parts. */
+  async openParts(queue: string, id: string): Promise<OpenParts> {
+    return listOpenParts(this.#call, queue, id);
   }
 
   /** Creates a subscription, or replaces the one of that name. Call it at every start. */

@@ -5,7 +5,7 @@ import { withDefaults } from "./queues.js";
 /** What `putQueue` did. */
 export type PutResult = "created" | "updated" | "unchanged";
 
-type MakeCall = <A>(name: string, fields: Readonly<Record<string, unknown>>) => Promise<A>;
+export type MakeCall = <A>(name: string, fields: Readonly<Record<string, unknown>>) => Promise<A>;
 
 const NOT_IMPLEMENTED = 501;
 

@@ -1,4 +1,4 @@
-import type { Item } from "./items.js";
+import type { Item, JobItem } from "./items.js";
 import { Done, Split } from "./outputs.js";
 import { decode, readings } from "./payloads.js";
 import { describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
@@ -6,19 +6,29 @@ import { describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
 /** Does the work for an item. Returning completes the item, unless it returns a `Split`; throwing retries it. */
 export type Handler<T = unknown> = (item: Item<T>) => unknown;
 
+/** A `Handler` that can also use checkpoints. */
+export type JobHandler<T = unknown> = (item: JobItem<T>) => unknown;
+
 /** A function that returns the checked value or throws, or an object with such a `parse`, as Zod's schemas are. */
 export type Schema<T> = ((value: unknown) => T | Promise<T>) | { parse(value: unknown): T };
 
 /** A handler with its decoder, made by `withSchema` or `withBytes`. */
 export class Route {
+  /** @internal */
+  declare readonly maxAttempts?: number;
+
   constructor(
     readonly decode: (item: Item) => unknown,
     readonly handler: Handler<never>,
   ) {
-    if (typeof handler !== "function") throw new TypeError(`a handler must be a function, not ${typeof handler}`);
-    // Calling one runs nothing, so its item would be completed undone.
-    if (handler.constructor.name.endsWith("GeneratorFunction")) throw new TypeError("a handler must not yield");
+    checkHandler(handler);
   }
+}
+
+export function checkHandler(handler: unknown): void {
+  if (typeof handler !== "function") throw new TypeError(`a handler must be a function, not ${typeof handler}`);
+  // Calling one runs nothing, so its item would be completed undone.
+  if (handler.constructor.name.endsWith("GeneratorFunction")) throw new TypeError("a handler must not yield");
 }
 
 /**
@@ -28,11 +38,15 @@ export class Route {
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each kind has a payload type of its own
 export type Handlers<T = unknown> = Handler<T> | Route | Readonly<Record<string, Handler<any> | Route>>;
 
+/** `Handlers` that can also use checkpoints. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- each kind has a payload type of its own
+export type JobHandlers<T = unknown> = JobHandler<T> | Route | Readonly<Record<string, JobHandler<any> | Route>>;
+
 /** Runs around each handler. It must return or await `next()`. */
 export type Middleware = (item: Item, next: () => Promise<unknown>) => Promise<unknown>;
 
 /** Checks each payload before the handler gets it. An item that does not fit is rejected. */
-export function withSchema<T>(schema: Schema<T>, handler: Handler<T>): Route {
+export function withSchema<T>(schema: Schema<T>, handler: JobHandler<T>): Route {
   const check = typeof schema === "function" ? schema : schema?.parse?.bind(schema);
   if (!check) throw new TypeError("a schema must be a function, or an object with a method parse");
   return new Route(async (item) => {
@@ -43,12 +57,12 @@ export function withSchema<T>(schema: Schema<T>, handler: Handler<T>): Route {
       if (others.length === 0 || !blamesPayload(error)) throw error;
       return check(others[0]);
     }
-  }, handler);
+  }, handler as Handler<T>);
 }
 
 /** Gives the handler each payload as it was stored, JSON or not. */
-export function withBytes(handler: Handler<Uint8Array>): Route {
-  return new Route((item) => item.data, handler);
+export function withBytes(handler: JobHandler<Uint8Array>): Route {
+  return new Route((item) => item.data, handler as Handler<Uint8Array>);
 }
 
 export function isHandler(value: unknown): value is Handler | Route {
@@ -62,7 +76,7 @@ export class Router {
   readonly #middleware: readonly Middleware[];
 
   // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the router does not depend on the payload's type
-  constructor(handlers: Handlers<any> | undefined, middleware: readonly Middleware[] = []) {
+  constructor(handlers: JobHandlers<any> | undefined, middleware: readonly Middleware[] = []) {
     if (!Array.isArray(middleware) || !middleware.every((layer) => typeof layer === "function")) {
       throw new TypeError("middleware must be an array of functions");
     }
@@ -72,11 +86,14 @@ export class Router {
     for (const [kind, handler] of Object.entries(byKind)) this.add(kind, handler);
   }
 
-  add(kind: string, handler: Handler<never> | Route, queue?: string): void {
+  add(kind: string, handler: JobHandler<never> | Route, queue?: string): void {
     if (typeof kind !== "string") throw new TypeError(`a kind must be a string, or "*" for all other kinds`);
     const byKind = this.#routes.get(queue) ?? new Map<string, Route>();
     if (byKind.has(kind)) throw new TypeError(`the kind ${JSON.stringify(kind)} already has a handler`);
-    this.#routes.set(queue, byKind.set(kind, handler instanceof Route ? handler : new Route(decode, handler)));
+    this.#routes.set(
+      queue,
+      byKind.set(kind, handler instanceof Route ? handler : new Route(decode, handler as Handler<never>)),
+    );
   }
 
   checkNotEmpty(): void {
@@ -94,7 +111,8 @@ export class Router {
 
   /** Sets the payload of `raw`. A copy would read its `signal`, which is expensive. */
   async dispatch(raw: Item): Promise<unknown> {
-    const route = this.#find(raw);
+    const route = this.find(raw);
+    if (!route) throw this.#noHandler(raw);
     const item = Object.assign(raw, { payload: await payloadOf(raw, route) }) as Item<never>;
     let returned: unknown;
     const from = async (index: number): Promise<unknown> => {
@@ -106,12 +124,15 @@ export class Router {
     return outer instanceof Done || outer instanceof Split ? outer : (returned ?? outer);
   }
 
-  #find({ queue, kind }: Item): Route {
+  find({ queue, kind }: Pick<Item, "queue" | "kind">): Route | undefined {
     const [own, shared] = [this.#routes.get(queue), this.#routes.get(undefined)];
-    const route = own?.get(kind) ?? shared?.get(kind) ?? own?.get("*") ?? shared?.get("*");
-    if (route) return route;
+    return own?.get(kind) ?? shared?.get(kind) ?? own?.get("*") ?? shared?.get("*");
+  }
+
+  #noHandler({ queue, kind }: Item): Error {
+    const [own, shared] = [this.#routes.get(queue), this.#routes.get(undefined)];
     const kinds = [...(own?.keys() ?? []), ...(shared?.keys() ?? [])].join(", ") || "none for this queue";
-    throw new Error(`no handler for the kind ${JSON.stringify(kind)}; this worker has ${kinds}`);
+    return new Error(`no handler for the kind ${JSON.stringify(kind)}; this worker has ${kinds}`);
   }
 }
 

@@ -1,9 +1,33 @@
 // In the order of the reference.
+export { Tasks } from "./tasks/tasks.js";
+export type { Task, TaskOptions, TaskHandler, JobOptions } from "./tasks/task.js";
+export { TaskWorker } from "./tasks/task-worker.js";
+export type { Job } from "./tasks/job.js";
+export type { StandardSchema } from "./tasks/schemas.js";
 export { Client, type ProduceOptions } from "./client.js";
 export type { ClientOptions, TlsOptions } from "./settings.js";
 export { Worker, type WorkerOptions } from "./worker.js";
 export { type Attribute } from "./attributes.js";
-export { type Item, type ItemOptions, type NewItem, type Produced, Cancelled, type CancelReason } from "./items.js";
+export {
+  type Item,
+  type JobItem,
+  type ItemOptions,
+  type NewItem,
+  type Produced,
+  Cancelled,
+  type CancelReason,
+} from "./items.js";
+export {
+  type Steps,
+  type GatherOptions,
+  type Stored,
+  type TypedItem,
+  type Checkpoint,
+  TimedOut,
+  Waiting,
+} from "./checkpoints.js";
+export { newAlias, type JobRef, type JobStatus, type CancelOptions, type CancelResult } from "./jobs.js";
+export type { SignalResult, RescheduleResult, OpenParts, OpenPart } from "./jobs.js";
 export { outboxRow, type OutboxRow } from "./outbox.js";
 export { GiveBack, Reject, RetryLater, type Counts, type Verdict } from "./verdicts.js";
 export {
@@ -11,13 +35,15 @@ export {
   withSchema,
   type Handler,
   type Handlers,
+  type JobHandler,
+  type JobHandlers,
   type Middleware,
   type Route,
   type Schema,
 } from "./handlers.js";
 export { Done, Split, type NextItem } from "./outputs.js";
 export type { Part, Parts } from "./parts.js";
-export { Dead, Gone, type ResultOptions } from "./results.js";
+export { Dead, JobCancelled, Gone, type ResultOptions } from "./results.js";
 export type { Subscription, SubscriptionState } from "./subscriptions.js";
 export type { PutResult } from "./declaring.js";
 export type { QueueOptions, QueueStats } from "./queues.js";

@@ -1,11 +1,13 @@
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import { readAttributes, writeAttributes, type Attribute } from "./attributes.js";
+import type { Steps } from "./checkpoints.js";
 import type { QueueLeaseItem, QueueProduceItem } from "./messages.js";
 import { finite, warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { Parts, readValue, type FetchParts } from "./parts.js";
 import { encode } from "./payloads.js";
 import { durationText, optionalDuration } from "./time.js";
+import { warnOnce } from "./warnings.js";
 
 /** What an item can have besides its payload. */
 export interface ItemOptions {
@@ -13,6 +15,11 @@ export interface ItemOptions {
   kind?: string;
   /** Your own name for the item, such as an order number. */
   reference?: string;
+  /**
+   * A name of 1 to 128 visible ASCII characters, which you can use in place of the id. It does not deduplicate. The
+   * queue needs `keepMs`.
+   */
+  alias?: string;
   /** Carried with the item. Names consist of `a-z`, `0-9` and `-`; 4 KiB in all. */
   headers?: Readonly<Record<string, string>>;
   /** Up to 10 typed values of 1 MiB in all (SQS: message attributes). */
@@ -111,6 +118,14 @@ export interface Item<T = unknown> {
   readonly signal: AbortSignal;
 }
 
+/** What every handler gets: an `Item` with the methods for checkpoints. */
+export interface JobItem<T = unknown> extends Item<T>, Steps {
+  /** The name that the producer chose. Empty if there is none. */
+  readonly alias: string;
+  /** Once the job was cancelled, the reason that was given, or `""`. `signal` is then aborted, as for a lost lease. */
+  readonly cancelMessage: string | undefined;
+}
+
 type Cancellation = Pick<AbortController, "signal">;
 
 /** How an item reaches its node. */
@@ -134,6 +149,7 @@ export class Cancelled extends Error {
 export const ITEM_OPTIONS: OptionNames<ItemOptions> = {
   kind: true,
   reference: true,
+  alias: true,
   headers: true,
   attributes: true,
   delayMs: true,
@@ -155,21 +171,30 @@ export function checkItem(
   known: Readonly<Record<string, true>>,
   check = warnOfUnknownOptions,
 ): void {
+  if (!isLeased(item)) check(what, item, known);
+}
+
+function isLeased(item: object): boolean {
   const { origin, data } = (item ?? {}) as Partial<Item>;
-  if (origin === undefined || !ArrayBuffer.isView(data)) check(what, item, known);
+  return origin !== undefined && ArrayBuffer.isView(data);
 }
 
 export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem {
-  const { kind, reference, headers, at, priority, tenant, group, replace } = item;
+  const { kind, reference, headers, priority, tenant, group, replace } = item;
   if (headers && Symbol.iterator in Object(headers)) throw new TypeError("headers must be a plain object");
-  if (at && !isTime(at)) throw new TypeError("at must be a valid Date");
+  if (replace && kind && group && !item.uniqueKey) {
+    warnOnce(
+      "replace without uniqueKey replaces a waiting item of any kind in the group; set uniqueKey, or use a task",
+    );
+  }
   return {
     kind,
     reference,
+    // A forwarded item is a new job, and its queue may not support aliases.
+    alias: isLeased(item) ? undefined : item.alias,
     headers: headers && { ...headers },
     attributes: item.attributes && writeAttributes(item.attributes),
-    delay: optionalDuration("delayMs", item.delayMs),
-    enqueue_at: at?.toISOString(),
+    ...writeTime(item),
     priority: finite("priority", priority ?? undefined),
     tenant,
     group,
@@ -179,6 +204,11 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
     max_delay: optionalDuration("maxDelayMs", item.maxDelayMs),
     ...encode(payload),
   };
+}
+
+export function writeTime({ delayMs, at }: ItemOptions): Pick<QueueProduceItem, "delay" | "enqueue_at"> {
+  if (at && !isTime(at)) throw new TypeError("at must be a valid Date");
+  return { delay: optionalDuration("delayMs", delayMs), enqueue_at: at?.toISOString() };
 }
 
 /** Also true of the objects of libraries such as Day.js and Moment. */

@@ -1,7 +1,13 @@
+import { Buffer } from "node:buffer";
+import { BODY_BYTES_MAX, checkProduce, checkQueueName, demand, Refused } from "./checks.js";
 import { checkItem, ITEM_OPTIONS, writeItem, type ItemOptions } from "./items.js";
+import type { QueueProduceItem } from "./messages.js";
 import { checkOptions } from "./options.js";
 import { traced } from "./producing.js";
 import { currentTrace } from "./telemetry.js";
+import { warnOnce } from "./warnings.js";
+
+const TEXT_FIELDS = ["reference", "tenant", "group", "unique_key", "alias"] as const;
 
 /** The values of a row in the outbox table, by the names of their columns. */
 export interface OutboxRow {
@@ -17,12 +23,43 @@ export interface OutboxRow {
  * Returns a row to insert into the outbox table in your own transaction. The item is added to its queue if and only if
  * that transaction commits. The row carries the trace of the active span. This function contacts neither a database nor
  * a node.
+ *
+ * It throws a `TypeError` for a row that every node refuses. A row above a node's default size limit causes a warning, or
+ * with `strict` a `RangeError`.
  */
-export function outboxRow<T>(queue: string, payload: T, options: ItemOptions = {}): OutboxRow {
+export function outboxRow<T>(queue: string, payload: T, options: ItemOptions & { strict?: boolean } = {}): OutboxRow {
   if (typeof queue !== "string") throw new TypeError(`queue must be a name, not ${typeof queue}`);
-  checkItem("the options of outboxRow", options, ITEM_OPTIONS, checkOptions);
+  checkItem("the options of outboxRow", options, { ...ITEM_OPTIONS, strict: true }, checkOptions);
   const item = writeItem(payload, options);
   const trace = currentTrace();
   const { kind, utf8, ...others } = trace.traceparent ? traced(item, trace) : item;
-  return { queue, kind: kind || null, payload: utf8 ?? null, options: JSON.stringify(others) };
+  const row = { queue, kind: kind || null, payload: utf8 ?? null, options: JSON.stringify(others) };
+  readOutboxRow(row);
+  if (Buffer.byteLength(row.payload ?? "") + Buffer.byteLength(row.options) > BODY_BYTES_MAX) {
+    const message =
+      "a node refuses an outbox row above 5 MB, unless you raise its setting http.produce-body-max; " +
+      "store large files elsewhere and send their address";
+    if (options.strict) throw new RangeError(message);
+    warnOnce(message);
+  }
+  return row;
+}
+
+/** The item that a node makes of a row. Throws a `TypeError` if every node would refuse the row. */
+export function readOutboxRow({ queue, kind, payload, options }: OutboxRow): QueueProduceItem {
+  const fields = JSON.parse(options ?? "{}", (_, value: unknown) => value ?? undefined) as QueueProduceItem;
+  const item = { ...fields, ...(kind && { kind: String(kind) }), ...(payload !== null && { utf8: payload }) };
+  // A node converts the types that the JSON functions of databases produce.
+  for (const name of TEXT_FIELDS) if (item[name] !== undefined) item[name] = String(item[name]);
+  if (item.priority !== undefined) item.priority = Number(item.priority);
+  item.headers &&= Object.fromEntries(Object.entries(item.headers).map(([name, value]) => [name, String(value)]));
+  try {
+    checkQueueName(queue);
+    checkProduce({ queue_name: queue, items: [item] });
+    const isUnique = [item.unique, item.unique_key, item.replace].some(Boolean);
+    demand(!item.alias || !isUnique, "alias is invalid; an outbox row cannot have both an alias and 'unique'");
+  } catch (error) {
+    throw error instanceof Refused ? new TypeError(error.message) : error;
+  }
+  return item;
 }

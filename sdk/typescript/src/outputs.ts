@@ -1,14 +1,15 @@
 import { Buffer } from "node:buffer";
+import type { GatherOptions } from "./checkpoints.js";
 import { checkItem, NEW_ITEM, writeItem, type NewItem } from "./items.js";
 import { writeJson } from "./json.js";
 import type { QueueDone, QueueProduceItem, QueueSplitRequest } from "./messages.js";
 import { checkOptions } from "./options.js";
 import { traced } from "./producing.js";
-import { optionalDuration } from "./time.js";
+import { optionalDuration, YEAR_MS } from "./time.js";
 import type { Carrier } from "./trace-context.js";
 import type { Verdict } from "./verdicts.js";
 
-const KIB_MAX = { result: 64, memo: 4 };
+const KIB_MAX = { result: 64, memo: 4, checkpoint: 64, signal: 64 };
 const ITEMS_MAX = 10_000;
 
 /** A follow-up or a part. */
@@ -42,17 +43,44 @@ export class Split {
   readonly memo: unknown;
   /** How long to wait for the parts. Default: the queue's `expireTimeoutMs`. */
   readonly timeoutMs: number | undefined;
+  /** The item keeps waiting for a part that was dead-lettered, so that you can redrive that part. */
+  declare readonly requireSuccess?: boolean;
 
-  constructor(parts: Iterable<NextItem>, options: { memo?: unknown; timeoutMs?: number } = {}) {
-    checkOptions("the options of Split", options, { memo: true, timeoutMs: true });
+  constructor(
+    parts: Iterable<NextItem>,
+    options: { memo?: unknown; timeoutMs?: number; requireSuccess?: boolean } = {},
+  ) {
+    checkOptions("the options of Split", options, { memo: true, timeoutMs: true, requireSuccess: true });
     this.parts = [...parts];
     this.memo = options.memo;
     this.timeoutMs = options.timeoutMs;
+    if (options.requireSuccess) this.requireSuccess = true;
+  }
+}
+
+/** The split of `item.gather`. */
+export class Gather extends Split {
+  constructor(
+    readonly name: string,
+    parts: Iterable<NextItem>,
+    options: GatherOptions,
+  ) {
+    super(parts, options);
+  }
+}
+
+/** The split of a pause, or of a wait for signals. A wait that is too long for one split is repeated. */
+export class Wait extends Split {
+  constructor(
+    readonly until: string[],
+    readonly remainingMs: number,
+  ) {
+    super([], { timeoutMs: Math.min(Math.max(remainingMs, 1), YEAR_MS) });
   }
 }
 
 /** The request fields for a `Done` or `Split`. */
-export type Output = Omit<QueueDone, "id"> & Partial<Pick<QueueSplitRequest, "parts" | "memo" | "timeout">>;
+export type Output = Omit<QueueDone, "id"> & Omit<QueueSplitRequest, "queue_name" | "partition" | "id">;
 
 export function verdictOfReturn(returned: unknown): Verdict {
   if (returned instanceof Done) return { action: "complete", output: returned };
@@ -65,7 +93,15 @@ export function writeOutput(output: Done | Split, trace: Carrier): Output {
     return { result: writeValue("result", output.result), then: writeItems(output.followUps, trace) };
   }
   const timeout = optionalDuration("timeoutMs", output.timeoutMs);
-  return { parts: writeItems(output.parts, trace), memo: writeValue("memo", output.memo), timeout };
+  if (output instanceof Wait)
+    return output.until.length > 0 ? { until: output.until, timeout } : { sleep: true, timeout };
+  return {
+    parts: writeItems(output.parts, trace),
+    memo: writeValue("memo", output.memo),
+    timeout,
+    require_success: output.requireSuccess,
+    gather: output instanceof Gather ? output.name : undefined,
+  };
 }
 
 export function writeValue(name: keyof typeof KIB_MAX, value: unknown): string | undefined {

@@ -8,7 +8,7 @@ export interface Part {
   ok: boolean;
   /** What its handler passed to `Done`. */
   result: unknown;
-  /** Why it failed: `attempts`, `expired`, `rejected`, `no_queue` or `removed`. Empty if it completed. */
+  /** Why it failed: `attempts`, `expired`, `rejected`, `cancelled`, `no_queue` or `removed`. Empty if it completed. */
   reason: string;
   error: string;
   origin: string;

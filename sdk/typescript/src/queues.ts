@@ -64,7 +64,7 @@ export interface QueueStats {
   incomplete: number[];
 }
 
-const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
+export const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
   deadQueue: true,
   partitions: true,
   maxAttempts: true,

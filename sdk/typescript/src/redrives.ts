@@ -17,8 +17,15 @@ export interface RedriveOptions {
    * may differ, and `previewRedrive` counts by cause. Default: `exact`.
    */
   errorMatch?: "exact" | "contains" | "cause";
-  /** Only these items of the dead-letter queue, up to 1,000. */
+  /** Only these items of the dead-letter queue, up to 1,000. The ids from `produce` work too. */
   ids?: readonly string[];
+  /** Only the parts of the job with this id. */
+  parent?: string;
+  /**
+   * True continues each job at the step at which it died. False restarts it, and discards its checkpoints and signals.
+   * By default, only jobs with checkpoints are resumed.
+   */
+  resume?: boolean;
   /** Only items that have been in the dead-letter queue for this long. */
   olderThanMs?: number;
   /** The most items to move. Default: all. */
@@ -44,6 +51,10 @@ export interface Redrive {
   keptLeased: number;
   /** Items that were not moved because their queue is unknown or gone. Pass `to` to move them. */
   keptNoQueue: number;
+  /** Jobs that were not moved because they cannot be resumed. Absent if there are none. */
+  keptNotResumable?: number;
+  /** From `redrive`, the `ids` that the dead-letter queue does not have. Absent if there are none. */
+  notFound?: string[];
   /** What to do about the items that were not moved. */
   note: string;
 }
@@ -55,6 +66,8 @@ export interface RedrivePreview {
   counts: { kind: string; error: string; count: number }[];
   /** There were more items than the node could count in time. */
   incomplete: boolean;
+  /** The `ids` that the dead-letter queue does not have. Absent if there are none. */
+  notFound?: string[];
 }
 
 const REDRIVE_OPTIONS: OptionNames<RedriveOptions> = {
@@ -64,6 +77,8 @@ const REDRIVE_OPTIONS: OptionNames<RedriveOptions> = {
   error: true,
   errorMatch: true,
   ids: true,
+  parent: true,
+  resume: true,
   olderThanMs: true,
   limit: true,
   rate: true,
@@ -71,17 +86,31 @@ const REDRIVE_OPTIONS: OptionNames<RedriveOptions> = {
 
 export function writeRedrive(deadQueue: string, options: RedriveOptions): messages.QueueRedriveRequest {
   checkOptions("the options of a redrive", options, REDRIVE_OPTIONS);
-  const { to, kind, reference, error, limit, rate } = options;
+  const { to, kind, reference, error, limit, rate, parent, resume } = options;
+  if (parent === "") throw new RangeError("parent must be the id of a job");
   // The API reads 0 as "all".
   if (limit !== undefined && !(limit >= 1)) throw new RangeError(`limit must be 1 or more, not ${limit}`);
   if (options.ids && !(Array.isArray(options.ids) && options.ids.length > 0))
     throw new RangeError("ids must be an array of at least one id");
   const [ids, error_match] = [options.ids?.slice(), error === undefined ? undefined : options.errorMatch];
   const older_than = optionalDuration("olderThanMs", options.olderThanMs);
-  return { dead_queue: deadQueue, to, kind, reference, error, error_match, ids, older_than, max: limit, rate };
+  return {
+    dead_queue: deadQueue,
+    to,
+    kind,
+    reference,
+    error,
+    error_match,
+    ids,
+    older_than,
+    max: limit,
+    rate,
+    parent,
+    resume,
+  };
 }
 
-export function readRedrive(redrive: messages.Redrive): Redrive {
+export function readRedrive(redrive: messages.Redrive, notFound?: string[]): Redrive {
   const { id, to = "", moved = 0, stopped = false, ended_at, kept = {} } = redrive;
   return {
     deadQueue: redrive.dead_queue,
@@ -95,10 +124,17 @@ export function readRedrive(redrive: messages.Redrive): Redrive {
     keptLeased: kept.leased ?? 0,
     keptNoQueue: kept.no_queue ?? 0,
     note: kept.note ?? "",
+    ...(kept.not_resumable && { keptNotResumable: kept.not_resumable }),
+    ...(notFound && { notFound }),
   };
 }
 
 export function readPreview(answer: messages.QueueRedriveResponse): RedrivePreview {
-  const { total = 0, counts = [], incomplete = false } = answer;
-  return { total, counts: counts.map(({ kind = "", error = "", count = 0 }) => ({ kind, error, count })), incomplete };
+  const { total = 0, counts = [], incomplete = false, not_found: notFound } = answer;
+  return {
+    total,
+    counts: counts.map(({ kind = "", error = "", count = 0 }) => ({ kind, error, count })),
+    incomplete,
+    ...(notFound && { notFound }),
+  };
 }

@@ -18,7 +18,7 @@ export interface ResultOptions {
 export class Dead extends Error {
   override name = "Dead";
 
-  /** `reason` is `attempts`, `expired` or `rejected`, and `error` is the error of the last attempt. */
+  /** `reason` is `attempts`, `expired`, `rejected` or `cancelled`, and `error` is the error of the last attempt. */
   constructor(
     readonly reason: string,
     readonly error: string,
@@ -27,14 +27,26 @@ export class Dead extends Error {
   }
 }
 
+/** The job was cancelled. `error` is the reason that was given. */
+export class JobCancelled extends Dead {
+  override name = "JobCancelled";
+
+  constructor(error: string) {
+    super("cancelled", error);
+    this.message = `the job was cancelled${error && `: ${error}`}`;
+  }
+}
+
 /** The item never existed, was removed, or ended more than the queue's `keepMs` ago. */
 export class Gone extends Error {
   override name = "Gone";
 }
 
+/** `mayArrive` is for an alias, whose job may still be in the outbox. */
 export async function waitForResult(
   wait: (fields: Record<string, unknown>) => Promise<QueueItem>,
   options: ResultOptions,
+  mayArrive: boolean,
 ): Promise<unknown> {
   checkOptions("the options of result", options, { timeoutMs: true, onProgress: true });
   const { timeoutMs, onProgress } = options;
@@ -46,11 +58,14 @@ export async function waitForResult(
     // The first call for progress returns at once, with the token for the next.
     const waits = waitMs > WAIT_MS_MIN && (seen !== undefined || !onProgress);
     const answer = await wait({ request_timeout: waits ? durationText("timeoutMs", waitMs) : undefined, seen });
-    const { state, item } = answer;
+    const { state, item = {} } = answer;
     if (state === "completed") return readValue(item.result);
+    if (state === "dead" && item.dead_reason === "cancelled") throw new JobCancelled(item.error ?? "");
     if (state === "dead") throw new Dead(item.dead_reason ?? "", item.error ?? "");
-    if (state === "gone") throw new Gone("the queue has no such item, or no longer keeps it");
-    if (onProgress) seen = answer.seen ?? "";
+    if (state === "gone" && !(mayArrive && waitMs > WAIT_MS_MIN))
+      throw new Gone("the queue has no such item, or no longer keeps it");
+    // Without any token, the next call would not return for the progress of a job that has yet to arrive.
+    if (onProgress) seen = answer.seen ?? state;
     if (item.progress && item.progress !== progress) onProgress?.((progress = item.progress));
     if (waitMs <= WAIT_MS_MIN) throw new DOMException(`the item is still ${state}`, "TimeoutError");
   }

@@ -1,17 +1,18 @@
 // Tests for your handlers and producers.
-import { randomUUID } from "node:crypto";
-import { checkOutput } from "./fake-checks.js";
-import { dataOf } from "./fake-queue.js";
-import { Router, type Handlers, type Middleware } from "./handlers.js";
-import { checkItem, ITEM_OPTIONS, readItem, writeItem, type ItemOptions } from "./items.js";
+import { Attempt } from "./attempt.js";
+import { FakeJob } from "./fake/jobs.js";
+import { judge, leased } from "./fake/runner.js";
+import { Router, type JobHandlers, type Middleware } from "./handlers.js";
+import { checkItem, ITEM_OPTIONS, writeItem, type ItemOptions } from "./items.js";
 import { writeJson } from "./json.js";
-import type { QueuePart } from "./messages.js";
+import type { QueuePart, QueueProduceItem } from "./messages.js";
 import type { OptionNames } from "./options.js";
-import { verdictOfReturn, writeOutput } from "./outputs.js";
+import { readOutboxRow, type OutboxRow } from "./outbox.js";
 import type { Part } from "./parts.js";
-import { verdictOf, type Verdict } from "./verdicts.js";
+import type { Verdict } from "./verdicts.js";
 
-export { FakeQueue } from "./fake-queue.js";
+export { FakeQueue } from "./fake/queue.js";
+export type { FakeRunOptions } from "./fake/runner.js";
 export { localNode, type LocalNode } from "./local-node.js";
 
 /** The item that `runItem` makes, and what runs around its handler. */
@@ -36,38 +37,47 @@ const RUN_OPTIONS: OptionNames<RunOptions> = {
   middleware: true,
 };
 
-/** Runs a handler as a worker would, without a network. The payload is encoded and decoded on the way. */
-export async function runItem<T>(handler: Handlers<T>, payload: unknown, options: RunOptions = {}): Promise<Verdict> {
+/**
+ * Runs a handler as a worker would, without a network. The payload is encoded and decoded on the way. A wait ends the
+ * attempt with the action `split`. To run a whole workflow, use `FakeQueue.run`.
+ */
+export async function runItem<T>(
+  handler: JobHandlers<T>,
+  payload: unknown,
+  options: RunOptions = {},
+): Promise<Verdict> {
   checkItem("the options of runItem", options, RUN_OPTIONS);
-  const { attempts, step, middleware, signal = new AbortController().signal } = options;
-  const written = writeItem(payload, options);
-  const ended = (options.parts ?? []).map((each, part): QueuePart => {
+  return run(handler, "test", writeItem(payload, options), options);
+}
+
+/** Like `runItem`, but for the item that a node would make of an outbox row. */
+export async function runOutboxRow<T>(
+  handler: JobHandlers<T>,
+  row: OutboxRow,
+  options: Omit<RunOptions, keyof ItemOptions> = {},
+): Promise<Verdict> {
+  checkItem("the options of runOutboxRow", options, RUN_OPTIONS);
+  return run(handler, row.queue, readOutboxRow(row), options);
+}
+
+async function run<T>(handler: JobHandlers<T>, queue: string, item: QueueProduceItem, options: RunOptions) {
+  const { attempts = 1, step = 0, middleware, signal = new AbortController().signal } = options;
+  const reports = (options.parts ?? []).map((each, part): QueuePart => {
     return { ...each, part, state: each.reason ? "failed" : "completed", result: jsonOf(each.result) };
   });
-  const failed = ended.filter((each) => each.reason).length;
-  const split = {
-    step,
-    memo: jsonOf(options.memo),
-    parts: { total: ended.length, completed: ended.length - failed, failed },
-  };
-  const leased = { ...written, ...split, id: randomUUID(), lease_left: "1m", attempts };
-  const item = readItem(
-    "test",
-    0,
-    leased,
-    { signal },
-    { parts: (pivot) => Promise.resolve(ended.slice(pivot)), progress: String },
-  );
+  const job = Object.assign(new FakeJob(queue, item, 0, 0), { attempts, step });
+  job.join = { total: reports.length, reports, parts: new Set(), memo: jsonOf(options.memo) };
   const router = new Router(handler, middleware);
   router.checkNotEmpty();
-  try {
-    const verdict = verdictOfReturn(await router.dispatch({ ...item, data: dataOf(written) }));
-    // An output that a node would refuse fails the attempt, as in a worker.
-    if (verdict.output) checkOutput(writeOutput(verdict.output, {}));
-    return verdict;
-  } catch (thrown) {
-    return verdictOf(thrown);
-  }
+  const call = <A>(name: string, fields: Readonly<Record<string, unknown>>) =>
+    Promise.resolve(
+      (name === "queue.parts" ? { items: reports.slice(Number(fields.pivot)) } : job.write(fields, Date.now())) as A,
+    );
+  const delivered = { queue, partition: 0, item: { ...leased(job), has_checkpoints: false } };
+  const [verdict] = await judge(
+    new Attempt(router, delivered, { call, cancel: { signal }, now: Date.now, progress: String }),
+  );
+  return verdict;
 }
 
 function jsonOf(value: unknown): string | undefined {

@@ -2,7 +2,7 @@
 
 /** Node fires longer timers at once. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
-const YEAR_MS = 365 * 24 * 3_600_000;
+export const YEAR_MS = 365 * 24 * 3_600_000;
 const UNITS: Record<string, number> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 export function checkedMs(name: string, ms: number, min = 0, max = YEAR_MS): number {

@@ -1,20 +1,21 @@
+import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers";
+import { Attempt } from "./attempt.js";
 import { Client } from "./client.js";
 import { QueratorError } from "./errors.js";
 import { ITEMS_MAX } from "./gathering.js";
-import { isHandler, Router, type Handler, type Handlers, type Middleware, type Route } from "./handlers.js";
-import { Cancelled, readItem, type CancelReason, type Item } from "./items.js";
+import { isHandler, Router, type JobHandler, type JobHandlers, type Middleware, type Route } from "./handlers.js";
+import { Cancelled, type CancelReason, type Item } from "./items.js";
 import { CANCELLED, COMPLETED, setFlag, STARTED } from "./loop/flags.js";
 import { launch, type Send } from "./loop/launch.js";
 import type { Command, Failure, Plan, Report, Start } from "./loop/protocol.js";
-import type { QueuePartsResponse } from "./messages.js";
 import { checkOptions, warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { verdictOfReturn, writeOutput, type Output } from "./outputs.js";
 import { onStopSignals } from "./signals.js";
 import { observe, type Operation } from "./telemetry.js";
 import { checkedMs, deferred, TIMER_MS_MAX, type Deferred } from "./time.js";
 import type { Carrier } from "./trace-context.js";
-import { describe, verbOf, verdictOf, withStackTrace, type Counts, type Verdict } from "./verdicts.js";
+import { describe, verbOf, withStackTrace, type Counts, type Verdict } from "./verdicts.js";
 
 type Processed = [verdict: Verdict, trace: Carrier, output?: Output];
 
@@ -28,6 +29,11 @@ export interface WorkerOptions {
   graceMs?: number;
   /** A handler that runs longer is cancelled, and its item is retried. Default: no limit. */
   maxRuntimeMs?: number;
+  /**
+   * An item whose kind has no handler is released for so long, and uses no attempt, so it survives a rolling deploy. By
+   * default, such an item fails its attempt. The default of a `TaskWorker` is 30,000.
+   */
+  unknownKindDelayMs?: number;
   /** The outermost comes first. */
   middleware?: readonly Middleware[];
   /** `parent`, the default, continues the producer's trace. `link` starts a new trace that links to it. */
@@ -45,6 +51,7 @@ const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   concurrency: true,
   graceMs: true,
   maxRuntimeMs: true,
+  unknownKindDelayMs: true,
   middleware: true,
   trace: true,
   signals: true,
@@ -52,16 +59,35 @@ const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   logger: true,
 };
 const QUEUES_MAX = 100;
+const DECLARE_MS = 10_000;
+/** A step whose checkpoint is not stored runs again, so its call outlasts a failover even if the client's would not. */
+const CALL_MS_MIN = 60_000;
+
+/** A symbol cannot collide with the members of a user's subclass. */
+export const INTERNALS = Symbol("internals");
+
+/** What `TaskWorker` and `FakeQueue` need of a worker. */
+export interface Internals {
+  router: Router;
+  /** Whether the worker would run an attempt for such an item. */
+  accepts(item: Pick<Item, "queue" | "kind">): boolean;
+  warn(message: string, values: Record<string, unknown>): void;
+  /** Runs before the first lease. */
+  prepare?: (client: Client, stopping?: AbortSignal) => Promise<void>;
+}
 
 interface Held {
   controller: AbortController;
   /** The same as `controller.signal.aborted`, without the cost of creating the signal. */
   cancelled: boolean;
   settled: Deferred<void>;
+  item?: Item;
 }
 
 /** Runs a handler for each item of one or more queues, and extends the leases from a separate thread. */
 export class Worker<T = unknown> {
+  /** @internal */
+  readonly [INTERNALS]: Internals;
   readonly #plan: Plan;
   readonly #options: WorkerOptions;
   #client: Client | undefined;
@@ -70,19 +96,30 @@ export class Worker<T = unknown> {
   readonly #counts: Counts = { completed: 0, retried: 0, released: 0, rejected: 0, lost: 0 };
   readonly #ended = deferred<Failure | undefined>();
   readonly #stopping = new AbortController();
+  readonly #closed = new AbortController();
+  #began = false;
   #loop?: Promise<Send>;
   #unstarted = 0;
 
   /** `queues` is one name, or up to 100 names that share the concurrency. */
-  constructor(queues: string | readonly string[], handler: Handlers<T>, options?: WorkerOptions);
+  constructor(queues: string | readonly string[], handler: JobHandlers<T>, options?: WorkerOptions);
   /** Creates a worker whose handlers you register with `handle`. */
   constructor(queues: string | readonly string[], options?: WorkerOptions);
-  constructor(queues: string | readonly string[], second?: Handlers<T> | WorkerOptions, third?: WorkerOptions) {
+  constructor(queues: string | readonly string[], second?: JobHandlers<T> | WorkerOptions, third?: WorkerOptions) {
     // No option is a function, so an object without any holds options.
     const hasHandlers = third !== undefined || isHandler(second) || Object.values(second ?? {}).some(isHandler);
     this.#options = ((hasHandlers ? third : second) as WorkerOptions | undefined) ?? {};
     this.#plan = planOf(typeof queues === "string" ? [queues] : queues, this.#options);
-    this.#router = new Router(hasHandlers ? (second as Handlers<T> | undefined) : undefined, this.#options.middleware);
+    this.#router = new Router(
+      hasHandlers ? (second as JobHandlers<T> | undefined) : undefined,
+      this.#options.middleware,
+    );
+    setMaxListeners(Infinity, this.#closed.signal);
+    this[INTERNALS] = {
+      router: this.#router,
+      accepts: (item) => this.#plan.queues.includes(item.queue) && !this.#givesBack(item),
+      warn: (message, values) => this.#warn(message, values),
+    };
   }
 
   /** The outcomes of its items so far. */
@@ -94,10 +131,10 @@ export class Worker<T = unknown> {
    * Registers the handler for a kind, or for all other kinds if `kind` is `"*"`. With `queue`, it applies only to that
    * queue and comes before the handler for all queues. Call it before `run`.
    */
-  handle<P = T>(kind: string, handler: Handler<P> | Route, options: { queue?: string } = {}): this {
+  handle<P = T>(kind: string, handler: JobHandler<P> | Route, options: { queue?: string } = {}): this {
     checkOptions("the options of a handler", options, { queue: true });
     const { queue } = options;
-    if (this.#loop) throw new Error("register all handlers before you call run");
+    if (this.#began) throw new Error("register all handlers before you call run");
     if (queue !== undefined && !this.#plan.queues.includes(queue)) {
       throw new TypeError(`this worker has no queue '${queue}'; it has ${this.#plan.queues.join(", ")}`);
     }
@@ -111,14 +148,14 @@ export class Worker<T = unknown> {
    * refuses the API key.
    */
   async run(): Promise<void> {
-    if (this.#loop) throw new Error("a worker runs once; make a new one");
+    if (this.#began) throw new Error("a worker runs once; make a new one");
     this.#router.checkServes(this.#plan.queues);
     if (this.#stopping.signal.aborted) return;
+    this.#began = true;
     const onSignal = (isSecond: boolean) => void this.stop(isSecond ? 0 : undefined);
     const ignoreSignals = (this.#options.signals ?? true) ? onStopSignals(onSignal) : undefined;
-    this.#loop = launch(this.#plan, (report) => this.#receive(report), this.#stopping.signal);
-    const failure = await this.#ended.promise;
-    ignoreSignals?.();
+    const failure = await this.#serve().finally(ignoreSignals);
+    this.#closed.abort();
     for (const held of this.#held.values()) cancel(held, "lease-lost");
     if (failure) throw failure.code ? new QueratorError(failure.message, failure) : new Error(failure.message);
   }
@@ -132,6 +169,19 @@ export class Worker<T = unknown> {
     this.#send({ type: "stop", graceMs: checkedMs("graceMs", graceMs, 0, TIMER_MS_MAX) });
     this.#stopping.abort();
     if (this.#loop) await this.#ended.promise;
+  }
+
+  async #serve(): Promise<Failure | undefined> {
+    const { prepare } = this[INTERNALS];
+    const { signal } = this.#stopping;
+    try {
+      if (prepare) await prepare(Client.forWorker({ ...this.#plan.settings, timeoutMs: DECLARE_MS }, signal), signal);
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    if (signal.aborted) return undefined;
+    this.#loop = launch(this.#plan, (report) => this.#receive(report), signal);
+    return this.#ended.promise;
   }
 
   #send(command: Command): void {
@@ -155,7 +205,7 @@ export class Worker<T = unknown> {
         return void setImmediate(() => void this.#work(report, held));
       }
       case "cancel":
-        return cancel(this.#held.get(report.key), report.reason);
+        return cancel(this.#held.get(report.key), report.reason, report.message);
       case "settled":
         this.#counts[report.fate]++;
         this.#held.get(report.key)?.settled.resolve();
@@ -172,12 +222,17 @@ export class Worker<T = unknown> {
     this.#unstarted--;
     // The flag overtakes a `cancel` message that is still unread.
     if (setFlag(flags, STARTED) & CANCELLED) held.cancelled = true;
-    const item: Item = readItem(queue, start.partition, start.item, held.controller, {
-      parts: (pivot) => this.#parts(item, pivot),
+    const attempt = new Attempt(this.#router, start, {
+      cancel: held.controller,
+      now: Date.now,
+      call: (name, fields) => this.#call(key, name, fields),
       progress: (text) => this.#send({ type: "progress", key, text: String(text) }),
     });
+    const item = (held.item = attempt.item);
     const mayRun = !this.#stopping.signal.aborted && !held.cancelled;
-    const [verdict, parent, output]: Processed = mayRun ? await this.#process(key, item) : [{ action: "release" }, {}];
+    const [verdict, parent, output]: Processed = mayRun
+      ? await this.#process(key, attempt)
+      : [{ action: "release" }, {}];
     const { cause, ...sendable }: Verdict = { ...verdict, output: undefined };
     if ("cause" in verdict && this.#options.stackTraces !== false) {
       sendable.error = withStackTrace(verdict.error ?? "", cause);
@@ -195,13 +250,28 @@ export class Worker<T = unknown> {
     return this.#observe({ queue, type: "settle", name: verbOf(verdict), parent, item }, settle);
   }
 
-  async #parts({ queue, origin }: Item, pivot: number) {
-    this.#client ??= this.#options.client ?? new Client();
-    const fields = { queue_name: queue, id: origin, pivot };
-    return (await this.#client.call<QueuePartsResponse>("queue.parts", fields)).items ?? [];
+  async #call<A>(key: number, name: string, fields: Readonly<Record<string, unknown>>): Promise<A> {
+    // A released item keeps its id, so a node could take this write for one of the item's next worker.
+    if (name === "queue.checkpoint" && !this.#held.has(key)) throw new Cancelled("lease-lost");
+    const { settings } = this.#plan;
+    this.#client ??= Client.forWorker(
+      { ...settings, timeoutMs: Math.max(settings.timeoutMs, CALL_MS_MIN) },
+      this.#closed.signal,
+    );
+    return this.#client.call(name, fields);
   }
 
-  async #process(key: number, item: Item): Promise<Processed> {
+  #givesBack(item: Pick<Item, "queue" | "kind">): boolean {
+    return this.#options.unknownKindDelayMs !== undefined && !this.#router.find(item);
+  }
+
+  async #process(key: number, attempt: Attempt): Promise<Processed> {
+    const { item } = attempt;
+    if (this.#givesBack(item)) {
+      const { queue, origin: id, kind } = item;
+      this.#warn("no handler for this kind; the item is released for another worker", { queue, id, kind });
+      return [{ action: "release", delayMs: this.#options.unknownKindDelayMs }, {}];
+    }
     if (this.#plan.maxRuntimeMs) (await this.#loop)?.({ type: "handling", key });
     const parent = this.#options.trace === "link" ? {} : item.headers;
     let own: Carrier = {};
@@ -210,13 +280,13 @@ export class Worker<T = unknown> {
         { queue: item.queue, type: "process", parent, links: [item.headers], item },
         (trace) => {
           own = trace;
-          return this.#router.dispatch(item);
+          return attempt.run();
         },
       );
       const verdict = verdictOfReturn(returned);
       return [verdict, own, verdict.output && writeOutput(verdict.output, own)];
     } catch (thrown) {
-      return [verdictOf(thrown), own];
+      return [attempt.verdictOf(thrown), own];
     }
   }
 
@@ -236,8 +306,9 @@ export class Worker<T = unknown> {
   }
 }
 
-function cancel(held: Held | undefined, reason: CancelReason): void {
+function cancel(held: Held | undefined, reason: CancelReason, cancelMessage?: string): void {
   if (!held) return;
+  if (held.item && cancelMessage !== undefined) Reflect.set(held.item, "cancelMessage", cancelMessage);
   held.cancelled = true;
   held.controller.abort(new Cancelled(reason));
 }
@@ -259,5 +330,6 @@ function planOf(queues: readonly string[], options: WorkerOptions): Plan {
   if (!client?.settings) throw new TypeError("client must be a Client");
   checkedMs("graceMs", graceMs, 0, TIMER_MS_MAX);
   if (maxRuntimeMs !== undefined) checkedMs("maxRuntimeMs", maxRuntimeMs, 1, TIMER_MS_MAX);
+  checkedMs("unknownKindDelayMs", options.unknownKindDelayMs ?? 1, 1);
   return { settings: client.settings, queues: names, concurrency, graceMs, maxRuntimeMs };
 }

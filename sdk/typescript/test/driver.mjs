@@ -1,26 +1,100 @@
 // The program that the scenarios in tests/sdk control. It uses the public API only.
 //   driver.mjs work URLS QUEUE CONCURRENCY GRACE_MS
 //   driver.mjs produce URLS QUEUE CONCURRENCY
+//   driver.mjs tasks URLS QUEUE CONCURRENCY GRACE_MS
+//   driver.mjs enqueue URLS QUEUE CONCURRENCY
 import { writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, GiveBack, Reject, RetryLater, Worker } from "querator";
+import { Client, Done, GiveBack, JobCancelled, Reject, RetryLater, Tasks, TaskWorker, Worker } from "querator";
 
 const [mode, urls, queue, concurrency, graceMs] = process.argv.slice(2);
 const client = new Client(urls);
 const seen = new Map();
 const say = (line) => writeSync(1, `${line}\n`);
 
-async function handle({ payload: job, attempts, signal }) {
+const FOREVER_MS = 2 ** 31 - 1;
+
+async function sleepUnlessCancelled(item, ms) {
+  try {
+    await sleep(ms, undefined, { signal: item.signal });
+  } catch (error) {
+    say(`cancelled ${item.payload.name}`);
+    if (item.cancelMessage) say(`message ${item.payload.name} ${item.cancelMessage}`);
+    throw error;
+  }
+}
+
+async function perform(item, operation, step, argument) {
+  const { name } = item.payload;
+  const got = (value, of = step) => say(`got ${name} ${of} ${JSON.stringify(value)}`);
+  const once = async (of, error) => {
+    const work = () => {
+      say(`ran ${name} ${of}`);
+      if (error) throw error;
+      return { step: of };
+    };
+    got(await item.once(of, work), of);
+  };
+  switch (operation) {
+    case "once":
+      return once(step);
+    case "both":
+      return Promise.all([once(step), once(argument)]);
+    case "reject":
+      return once(step, new Reject(`rejected ${step}`)).catch((error) => {
+        if (!(error instanceof Reject)) throw error;
+        say(`caught ${name} ${step} ${error.message}`);
+      });
+    case "flaky":
+      return once(step, item.attempts === 1 && new Error(`failed ${name}`));
+    case "count": {
+      const count = (await item.saved(step, 0)) + 1;
+      await item.save(step, count);
+      return got(count);
+    }
+    case "wait":
+      return got(await item.waitFor(step, argument && { timeoutMs: Number(argument), default: "timeout" }));
+    case "any":
+      return item.waitForAny([step, argument]).then((first) => got(first.value, first.name));
+    case "swallow":
+      return item.waitFor(step).catch(() => {});
+    case "pause":
+      return item.pause(step, Number(argument));
+    case "gather": {
+      const part = (_, i) => ({ payload: { name: `${name}.${i + 1}`, do: "result", ms: i + 1, times: 1000 } });
+      const combine = (results) => results.reduce((sum, each) => sum + each, 0);
+      return got(await item.gather(step, Array.from({ length: Number(argument) }, part), { combine }));
+    }
+    case "fail":
+      if (item.attempts === 1) throw new Error(`failed ${name}`);
+      return;
+    case "hang":
+      if (item.attempts > 1) return;
+      say(`hanging ${name}`);
+      return sleepUnlessCancelled(item, FOREVER_MS);
+    case "die":
+      if (seen.get(name) === 1) throw new Reject(`rejected ${name}`);
+  }
+}
+
+async function handle(item) {
+  const { payload: job, attempts } = item;
   say(`start ${job.name} ${attempts}`);
   seen.set(job.name, (seen.get(job.name) ?? 0) + 1);
-  switch (seen.get(job.name) <= job.times ? job.do : "return") {
+  switch (seen.get(job.name) <= job.times || job.do === "script" ? job.do : "return") {
     case "sleep":
-      await sleep(job.ms, undefined, { signal }).catch((error) => {
-        say(`cancelled ${job.name}`);
-        throw error;
-      });
+      await sleepUnlessCancelled(item, job.ms);
       break;
+    case "linger":
+      await sleepUnlessCancelled(item, FOREVER_MS).catch(() => sleep(job.ms));
+      return say(`lingered ${job.name}`);
+    case "script":
+      for (const operation of job.script) await perform(item, ...operation.split(":"));
+      break;
+    case "result":
+      say(`done ${job.name}`);
+      return new Done(job.ms);
     case "block":
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, job.ms);
       break;
@@ -63,6 +137,33 @@ async function produce() {
   await Promise.all(underWay);
 }
 
+const addTask = () => new Tasks(queue, { client }).task("add");
+
+async function tasks() {
+  const handler = addTask().handler(({ a, b }) => {
+    say(`added ${a} ${b}`);
+    return { sum: a + b };
+  });
+  const running = new TaskWorker([handler], { concurrency: Number(concurrency), graceMs: Number(graceMs) }).run();
+  say("ready");
+  await running;
+}
+
+async function enqueue() {
+  const add = addTask();
+  for await (const line of createInterface({ input: process.stdin })) {
+    const [verb, a, b] = line.split(" ");
+    const job = await add.enqueue({ a: Number(a), b: Number(b) }, verb === "cancel" ? { delayMs: 3_600_000 } : {});
+    if (verb === "cancel") await job.cancel({ reason: "not needed" });
+    try {
+      say(`sum ${a} ${b} ${(await job.result({ timeoutMs: 60_000 })).sum}`);
+    } catch (error) {
+      if (!(error instanceof JobCancelled)) throw error;
+      say(`revoked ${a} ${b} ${error.error}`);
+    }
+  }
+}
+
 async function exportSpans() {
   const { OTLPTraceExporter } = await import("@opentelemetry/exporter-trace-otlp-proto");
   const { resourceFromAttributes } = await import("@opentelemetry/resources");
@@ -76,5 +177,5 @@ async function exportSpans() {
 }
 
 const provider = process.env.OTEL_EXPORTER_OTLP_ENDPOINT ? await exportSpans() : undefined;
-await { work, produce }[mode]();
+await { work, produce, tasks, enqueue }[mode]();
 await provider?.shutdown();

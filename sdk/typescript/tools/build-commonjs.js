@@ -11,9 +11,12 @@ function commonJs(text) {
   return ts.transpileModule(source, { compilerOptions }).outputText;
 }
 
-/** `#private` in a declaration is an error for projects that keep TypeScript's default target. */
+/**
+ * `#private` in a declaration is an error for projects that keep TypeScript's default target. A subclass must not declare
+ * the replacement again.
+ */
 function declarations(text) {
-  return text.replaceAll("#private;", "private _private;");
+  return text.replace(/(class \w+ extends .*\{)\s*#private;/g, "$1").replaceAll("#private;", "private _private;");
 }
 
 rmSync("dist/cjs", { recursive: true, force: true });

@@ -110,9 +110,16 @@ export class Deliveries {
     } else {
       timer = setTimeout(() => this.#warn(lease, "a handler has been running for an hour"), LONG_RUN_MS);
     }
+    // A cancelled job keeps its lease until its handler has ended, so that the next job of its group cannot overlap.
+    lease.onCancel = () => {
+      setFlag(lease.flags, CANCELLED);
+      this.report({ type: "cancel", key, reason: "lease-lost", message: lease.cancelMessage });
+    };
     const first = await Promise.race([handled, lease.interrupted.promise]);
     clearTimeout(timer);
     this.#onHandling.delete(key);
+    lease.onCancel = undefined;
+    if (lease.cancelMessage !== undefined) return RELEASE;
     if (typeof first !== "string") return first;
     if (setFlag(lease.flags, CANCELLED) & COMPLETED) return COMPLETE;
     this.report({ type: "cancel", key, reason: first });
@@ -127,13 +134,15 @@ export class Deliveries {
   async #settle(lease: Lease, result: Result | undefined): Promise<keyof Counts> {
     try {
       if (result && (await this.#settler.settle(lease, result))) return FATES[result.verdict.action];
+      if (lease.cancelMessage !== undefined) return "released";
       this.#warn(lease, "lease lost; the item may be delivered again");
     } catch (error) {
       if (result?.output && isRefusal(error)) {
         this.#warn(lease, "the node refused what the handler returned", { error: error.message });
         return this.#settle(lease, { verdict: { action: "retry", error: error.message } });
       }
-      this.#warn(lease, "cannot report the result; the item may be delivered again", { error: String(error) });
+      const outlook = lease.cancelMessage === undefined ? "the item may be delivered again" : "the job stays cancelled";
+      this.#warn(lease, `cannot report the result; ${outlook}`, { error: String(error) });
       if (endsWorker(error)) this.fail(error);
     }
     return "lost";

@@ -2,8 +2,9 @@ import { Buffer } from "node:buffer";
 import { ATTEMPT_MS, type Connection } from "../connection.js";
 import { ITEMS_MAX } from "../gathering.js";
 import type { CancelReason } from "../items.js";
-import type { QueueExtendResponse, QueueLeaseItem, QueueLeaseResponse } from "../messages.js";
+import type { QueueExtendedItem, QueueExtendResponse, QueueLeaseItem, QueueLeaseResponse } from "../messages.js";
 import { deferred, parseDuration, TIMER_MS_MAX } from "../time.js";
+import { CancelChecks } from "./cancel-checks.js";
 import { newFlagArray, type Flags } from "./flags.js";
 
 const INTERVAL_MS_MIN = 50;
@@ -15,10 +16,14 @@ export class Lease {
   /** How long to wait for one node, so that there is time to ask another. */
   readonly patienceMs: number;
   readonly interrupted = deferred<CancelReason>();
+  readonly receivedAt = performance.now();
   readonly queue: string;
   readonly partition: number;
   deadline: number;
   lost = false;
+  /** Set once a node has reported that the job was cancelled. The lease is still extended. */
+  cancelMessage?: string;
+  onCancel?: () => void;
   /** A node has confirmed the result. Otherwise another client may have released the item. */
   confirmed = false;
   extending = false;
@@ -37,6 +42,10 @@ export class Lease {
     this.partition = partition;
     this.deadline = performance.now() + left;
     this.patienceMs = Math.min(Math.max(left / 4, 500), ATTEMPT_MS);
+  }
+
+  get mayStart(): boolean {
+    return !this.lost && this.cancelMessage === undefined;
   }
 }
 
@@ -60,14 +69,22 @@ export function byGroup(leases: Lease[]): Lease[][] {
 /** Extends all leases of a partition in one call when a third of one is over, and notices when one is lost. */
 export class LeaseKeeper {
   readonly #timers = new Map<Lease, NodeJS.Timeout[]>();
+  readonly #checks: CancelChecks;
 
   constructor(
     private readonly connection: Connection,
     private readonly failed: (queue: string, error: unknown) => void,
-  ) {}
+  ) {
+    this.#checks = new CancelChecks(connection, (lease, answer) => this.#note(lease, answer));
+  }
 
   hold(lease: Lease): void {
-    this.drop(lease);
+    this.#checks.add(lease);
+    this.#schedule(lease);
+  }
+
+  #schedule(lease: Lease): void {
+    this.#timers.get(lease)?.forEach(clearTimeout);
     const left = Math.min(Math.max(lease.deadline - performance.now(), 0), TIMER_MS_MAX);
     lease.extending = false;
     this.#timers.set(lease, [
@@ -94,10 +111,21 @@ export class LeaseKeeper {
   drop(lease: Lease): void {
     this.#timers.get(lease)?.forEach(clearTimeout);
     this.#timers.delete(lease);
+    this.#checks.delete(lease);
   }
 
   interruptAll(): void {
     for (const lease of this.#timers.keys()) lease.interrupted.resolve("stopping");
+  }
+
+  #note(lease: Lease, { lost, cancelled, cancel_message = "" }: QueueExtendedItem): void {
+    if (cancelled) {
+      this.#checks.delete(lease);
+      lease.cancelMessage = cancel_message;
+      lease.onCancel?.();
+    } else if (lost) {
+      this.#lose(lease);
+    }
   }
 
   #lose(lease: Lease): void {
@@ -140,12 +168,10 @@ export class LeaseKeeper {
     const extensions = new Map(answer.items?.map((each) => [each.id, each]));
     for (const lease of leases.filter((each) => this.#timers.has(each))) {
       const extension = extensions.get(lease.item.id);
-      if (extension?.lost) {
-        this.#lose(lease);
-      } else {
-        if (extension?.lease_left) lease.deadline = performance.now() + parseDuration(extension.lease_left);
-        this.hold(lease);
-      }
+      if (extension) this.#note(lease, extension);
+      if (lease.lost) continue;
+      if (extension?.lease_left) lease.deadline = performance.now() + parseDuration(extension.lease_left);
+      this.#schedule(lease);
     }
   }
 }

@@ -50,7 +50,7 @@ export type Report =
   | { type: "began" }
   | { type: "received"; queue: string; headers: Carrier[]; waitedMs: number }
   | Start
-  | { type: "cancel"; key: number; reason: CancelReason }
+  | { type: "cancel"; key: number; reason: CancelReason; message?: string }
   | { type: "settled"; key: number; fate: keyof Counts }
   | { type: "warn"; message: string; values: Record<string, unknown> }
   | { type: "ended"; failure?: Failure };

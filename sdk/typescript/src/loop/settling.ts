@@ -93,12 +93,20 @@ export class Settler {
     const deadline = Math.max(performance.now() + TRY_MS_MIN, ...leases.map((lease) => lease.deadline));
     try {
       const answer = await this.connection.repeat(call, deadline, leases[0]!.patienceMs);
+      noteCancelled(leases, answer.details);
       return answer.details?.ids?.split(",") ?? [];
     } catch (error) {
       if (!(error instanceof QueratorError) || !error.message.startsWith("item(s) cannot be split")) throw error;
+      noteCancelled(leases, error.details);
       return [leases[0]!.item.id];
     }
   }
+}
+
+/** A job can be cancelled after the worker has last asked about it. */
+function noteCancelled(leases: Lease[], details: Readonly<Record<string, string>> = {}): void {
+  const ids = new Set(details.cancelled?.split(","));
+  for (const lease of leases) if (ids.has(lease.item.id)) lease.cancelMessage ??= "";
 }
 
 function retryItem(id: string, { action, error = "", delayMs }: Verdict): QueueRetryItem {

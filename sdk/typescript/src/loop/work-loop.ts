@@ -97,7 +97,7 @@ export class WorkLoop {
   #assign(): void {
     while (this.#waiting.length > 0 && (this.#intake.free > 0 || !this.#mayStart)) {
       const group = this.#waiting.shift()!;
-      this.#spawn(this.#mayStart && !group[0]!.lost ? this.#work(group) : this.#release(group));
+      this.#spawn(this.#mayStart && group[0]!.mayStart ? this.#work(group) : this.#release(group));
     }
   }
 
@@ -107,7 +107,7 @@ export class WorkLoop {
     let delivery: Delivery;
     do {
       delivery = this.#deliveries.deliver(group.shift()!);
-    } while ((await delivery.removed) && group[0] && !group[0].lost && this.#mayStart);
+    } while ((await delivery.removed) && group[0]?.mayStart && this.#mayStart);
     if (group.length > 0) await Promise.all(group.map((lease) => this.#deliveries.drop(lease)));
     // A handler that ignores its cancellation keeps its slot.
     void delivery.handled.then(() => {
@@ -126,7 +126,7 @@ export class WorkLoop {
     this.#assign();
     await this.#intake.hangUp();
     await this.#settledOrStopping();
-    this.#spawn(this.#stopping || lease.lost ? this.#release([lease]) : this.#work([lease]));
+    this.#spawn(this.#stopping || !lease.mayStart ? this.#release([lease]) : this.#work([lease]));
     await this.#settledOrStopping();
   }
 

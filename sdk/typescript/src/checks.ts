@@ -1,4 +1,4 @@
-// The checks that a node makes on items and schedules, with a node's messages, for the test helpers.
+// The checks that a node makes on items and schedules, with a node's messages, for outbox rows and the test helpers.
 import { Buffer } from "node:buffer";
 import type { QueueProduceItem, QueueProduceRequest, Schedule } from "./messages.js";
 import type { Output } from "./outputs.js";
@@ -7,7 +7,8 @@ import { parseDuration } from "./time.js";
 const NAME_CHARACTERS_MAX = 500;
 const HEADERS_BYTES_MAX = 4096;
 const KEY_BYTES_MAX = 256;
-const BODY_BYTES_MAX = 5_000_000;
+const CHECKPOINT_NAME_BYTES_MAX = 256;
+export const BODY_BYTES_MAX = 5_000_000;
 const UNIQUE_MS_MAX = 24 * 3_600_000;
 const CRON_FIELDS = 5;
 const TOO_LARGE =
@@ -16,10 +17,17 @@ const TOO_LARGE =
   "elsewhere and send their address, or raise the node's setting http.produce-body-max";
 
 /** A node would respond with 400 and this message. */
-export class Refused extends Error {}
+export class Refused extends Error {
+  constructor(
+    message: string,
+    readonly reason?: string,
+  ) {
+    super(message);
+  }
+}
 
-export function demand(condition: unknown, message: string): void {
-  if (!condition) throw new Refused(message);
+export function demand(condition: unknown, message: string, reason?: string): void {
+  if (!condition) throw new Refused(message, reason);
 }
 
 export function checkRequest(name: string, body: string): void {
@@ -30,6 +38,7 @@ export function checkRequest(name: string, body: string): void {
 /** Checks the follow-ups or parts of a handler, but not whether their queues exist. */
 export function checkOutput(output: Output): void {
   demand(Buffer.byteLength(JSON.stringify(output)) <= BODY_BYTES_MAX, TOO_LARGE);
+  if (output.sleep || output.until) return;
   const { parts = [], then: items = parts, timeout = "1s" } = output;
   for (const { queue_name } of items) if (queue_name) checkQueueName(queue_name);
   checkProduce({ queue_name: "", items });
@@ -38,7 +47,13 @@ export function checkOutput(output: Output): void {
   demand(parseDuration(timeout) >= 1000, "timeout is invalid; cannot be less than '1s'");
 }
 
-function checkQueueName(name: string): void {
+/** Checks the name of a step or signal. */
+export function checkName(name: string): void {
+  checkText("name", name);
+  demand(name && Buffer.byteLength(name) <= CHECKPOINT_NAME_BYTES_MAX, "name is invalid; must have 1 to 256 bytes");
+}
+
+export function checkQueueName(name: string): void {
   checkText("queue name", name);
   demand(name.trim(), "queue name is invalid; queue name cannot be empty");
   demand(!name.includes("~"), `queue name is invalid; '${name}' cannot contain '~' character`);
@@ -50,6 +65,7 @@ export function checkProduce({ items = [], idempotency_key: key = "key" }: Queue
     checkItem(item);
     demand(!item.delay || !item.enqueue_at, "delay is invalid; give either 'delay' or 'enqueue_at'");
     checkUnique(item);
+    demand(/^[!-~]{0,128}$/.test(item.alias ?? ""), "alias is invalid; must have 1 to 128 visible ASCII characters");
   }
   demand(key.trim(), "idempotency key is invalid; cannot be blank");
   demand(Buffer.byteLength(key) <= KEY_BYTES_MAX, "idempotency key is invalid; cannot be greater than '256' bytes");

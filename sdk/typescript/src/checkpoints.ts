@@ -1,0 +1,117 @@
+// The public types of checkpoints, and their wire format. `steps.ts` has the logic.
+import type { MakeCall } from "./declaring.js";
+import type * as messages from "./messages.js";
+import type { NextItem } from "./outputs.js";
+import { readValue } from "./parts.js";
+import { Reject } from "./verdicts.js";
+
+/** The type of a value after it was stored as JSON. A `Date` becomes a string, and `undefined` becomes null. */
+export type Stored<T> = unknown extends T ? T : T extends void ? null : Parsed<T>;
+
+type Parsed<T> = T extends string | number | boolean
+  ? T
+  : T extends { toJSON(): infer J }
+    ? J
+    : T extends (...args: never) => unknown
+      ? undefined
+      : T extends object
+        ? { [K in keyof T]: Parsed<T[K]> }
+        : T;
+
+declare const RESULT: unique symbol;
+
+/** A follow-up or a part whose handler returns an `R`. `Task.item` makes one. */
+export type TypedItem<R> = NextItem & { readonly [RESULT]?: R };
+
+/** How `gather` waits for its parts. */
+export interface GatherOptions {
+  /** Default: the queue's `expireTimeoutMs`. */
+  timeoutMs?: number;
+  /** The job keeps waiting for a part that was dead-lettered, so that you can redrive that part. */
+  requireSuccess?: boolean;
+}
+
+/**
+ * The checkpoints of a job. They need a queue with `keepMs`. After a failure or a wait, the handler starts again from its
+ * first line, and finished steps return their stored values. A name can be used once in each attempt, except with `save`
+ * and `saved`. A value is up to 64 KiB of JSON.
+ */
+export interface Steps {
+  /**
+   * Runs `work` unless its outcome is already stored. A `Reject` is stored too, and is thrown again in later attempts.
+   * Other errors store nothing. A value that cannot be stored rejects the job.
+   */
+  once<V>(this: void, name: string, work: () => V): Promise<Stored<Awaited<V>>>;
+  /** Stores a value, such as a cursor, and overwrites the previous one. */
+  save(this: void, name: string, value: unknown): Promise<void>;
+  /** The value that `save` stored last, or `fallback`. */
+  saved<V>(this: void, name: string, fallback: V): Promise<V | Stored<V>>;
+  /** Waits for so many milliseconds, or until a time, without occupying a worker. */
+  pause(this: void, name: string, until: number | Date): Promise<void>;
+  /**
+   * Waits for a signal without occupying a worker, and resolves to its value. After `timeoutMs`, it resolves to
+   * `default`, or throws `TimedOut` if there is no default.
+   */
+  waitFor<V = unknown>(this: void, name: string, options?: { timeoutMs?: number; default?: V }): Promise<V>;
+  /** Waits for the first of up to 32 signals. Throws `TimedOut` after `timeoutMs`. */
+  waitForAny<N extends string>(
+    this: void,
+    names: readonly N[],
+    options?: { timeoutMs?: number },
+  ): Promise<{ name: N; value: unknown }>;
+  /**
+   * Adds up to 10,000 parts, waits for them, and stores what `combine` makes of their results. Throws a `Reject` if a
+   * part fails or the time is over. A job can run one `gather` at a time.
+   */
+  gather<R, V>(
+    this: void,
+    name: string,
+    parts: Iterable<TypedItem<R>>,
+    options: GatherOptions & { combine: (results: R[]) => V },
+  ): Promise<Stored<Awaited<V>>>;
+  /** Without `combine`, it stores the results in the order of the parts. */
+  gather<R>(this: void, name: string, parts: Iterable<TypedItem<R>>, options?: GatherOptions): Promise<R[]>;
+}
+
+/** Unwinds a handler whose job has to wait. If the handler catches it, no further step runs, and the job still waits. */
+export class Waiting extends Error {
+  override name = "Waiting";
+}
+
+/** No signal arrived in time. Every later attempt would see the same outcome, so it rejects the job unless you catch it. */
+export class TimedOut extends Reject {
+  override name = "TimedOut";
+}
+
+/** The stored outcome of a step, or a signal. */
+export interface Checkpoint {
+  name: string;
+  value: unknown;
+  at: Date;
+  /** A signal and a step can have the same name. */
+  signal: boolean;
+  /** The step threw a `Reject`, and `value` is its message. */
+  rejected: boolean;
+  /** The wait for this signal timed out before the signal was sent. */
+  timedOut: boolean;
+}
+
+export function valueOf({ value, rejected, timed_out }: messages.Checkpoint): unknown {
+  if (timed_out) return undefined;
+  return value && !rejected ? readValue(value) : (value ?? "");
+}
+
+export function readCheckpoint(stored: messages.Checkpoint): Checkpoint {
+  const { name, at = 0, signal = false, rejected = false, timed_out: timedOut = false } = stored;
+  return { name, value: valueOf(stored), at: new Date(at), signal, rejected, timedOut };
+}
+
+export async function listCheckpoints(call: MakeCall, queue: string, id: string): Promise<messages.Checkpoint[]> {
+  const all: messages.Checkpoint[] = [];
+  let page: messages.QueueCheckpointsResponse = {};
+  do {
+    page = await call("queue.checkpoints", { queue_name: queue, id, pivot: page.next });
+    all.push(...(page.items ?? []));
+  } while (page.next);
+  return all;
+}

@@ -1,0 +1,108 @@
+import { randomUUID } from "node:crypto";
+import { demand } from "../checks.js";
+import type * as messages from "../messages.js";
+import type { FakeJob, FakeStore } from "./jobs.js";
+
+export type JobFields = { queue_name: string } & messages.QueueCancelRequest &
+  messages.QueueSignalRequest &
+  messages.StorageItemsRunRequest &
+  messages.QueueRedriveRequest & { open?: boolean };
+
+/** Answers the calls that name jobs, for `FakeQueue`. */
+export class JobCalls {
+  /** The results from `setResult`, by queue. */
+  readonly results = new Map<string, string | undefined>();
+  readonly #redrives = new Map<string, messages.Redrive>();
+  readonly byName: [string, (fields: JobFields) => object][] = [
+    ["queue.wait", (fields) => this.#wait(fields)],
+    ["items.find", (fields) => this.#describe(this.store.find(fields))],
+    ["items.run", (fields) => this.#reschedule(fields)],
+    ["queue.cancel", (fields) => this.#cancel(fields)],
+    ["queue.signal", (fields) => this.#signal(fields)],
+    ["queue.checkpoint", (fields) => this.#job(fields).write(fields, this.store.now)],
+    ["queue.checkpoints", (fields) => ({ items: [...this.#job(fields).checkpoints.values()] })],
+    ["queue.parts", (fields) => this.#parts(fields)],
+    ["queue.redrive", (fields) => this.#redrive(fields)],
+    ["redrives.list", () => ({ items: [...this.#redrives.values()] })],
+  ];
+
+  constructor(private readonly store: FakeStore) {}
+
+  #job(fields: JobFields): FakeJob {
+    this.store.checkKeeps(fields.queue_name);
+    const job = this.store.find(fields);
+    demand(job, `invalid storage id; '${fields.alias ?? fields.id}' does not exist`);
+    return job!;
+  }
+
+  #wait(fields: JobFields): messages.QueueItem {
+    const { store, results } = this;
+    if (store.strict) store.checkKeeps(fields.queue_name);
+    const job = store.find(fields);
+    if (job?.ending) return this.#describe(job);
+    if (results.has(fields.queue_name)) return { state: "completed", item: { result: results.get(fields.queue_name) } };
+    if (!fields.alias && !(job && store.strict)) return { ...this.#describe(job), state: "gone" };
+    demand(!fields.request_timeout, "the job has not ended, and FakeQueue does not wait; await its run method first");
+    return this.#describe(job);
+  }
+
+  #describe(job: FakeJob | undefined): messages.QueueItem {
+    if (!job) return { state: "gone", item: {} };
+    const { id: origin, attempts, progress, error, ending } = job;
+    const status = job.status(this.store.now);
+    const item = { origin, attempts, progress, error, result: ending?.result, dead_reason: ending?.reason };
+    return { state: ending?.reason ? "dead" : status, status, item };
+  }
+
+  #cancel({ queue_name, ids = [""], alias, reason = "" }: JobFields): messages.QueueCancelResponse {
+    const items = ids.map((id) => {
+      const job = this.store.find({ queue_name, id, alias });
+      if (job && !job.ending) job.cancel(reason);
+      return { id: job?.id ?? id, state: job?.status(this.store.now) ?? "gone" };
+    });
+    return { items };
+  }
+
+  #signal(fields: JobFields): messages.Checkpoint {
+    const job = this.#job(fields);
+    demand(!job.ending || job.hasSignal(fields.name ?? ""), "the job has ended, so it cannot receive a signal");
+    return job.write({ ...fields, signal: true }, this.store.now);
+  }
+
+  #reschedule({ queue_name, ids = [], delay, enqueue_at }: JobFields): messages.StorageItemsRunResponse {
+    const movable = (delay ?? enqueue_at) ? ["scheduled", "waiting"] : ["scheduled"];
+    const skipped: string[] = [];
+    for (const id of ids) {
+      const job = this.store.find({ queue_name, id });
+      if (job && movable.includes(job.status(this.store.now))) job.dueAt = this.store.dueAt({ delay, enqueue_at });
+      else skipped.push(id);
+    }
+    return { skipped, not_found: skipped.filter((id) => !this.store.find({ queue_name, id })) };
+  }
+
+  #parts(fields: messages.QueuePartsRequest): messages.QueuePartsResponse {
+    const { reports = [], parts = [] } = this.store.find(fields)?.join ?? {};
+    const open = [...parts].map((job): messages.QueuePart => {
+      const { state, item } = this.#describe(job);
+      return { ...item, state, part: job.parent?.part, queue_name: job.queue };
+    });
+    const items = (fields.open ? open : reports).filter(({ part = 0 }) => part >= (fields.pivot ?? 0));
+    return { items: items.sort((one, other) => one.part! - other.part!) };
+  }
+
+  #redrive(fields: messages.QueueRedriveRequest): messages.QueueRedriveResponse {
+    const { dead_queue, ids, parent, kind, resume, ...others } = fields;
+    demand(Object.keys(others).length === 0, "FakeQueue redrives only by ids, parent and kind; use localNode");
+    const dead = this.store.jobs.filter((job) => job.ending?.deadQueue === dead_queue);
+    const jobs = dead
+      .filter((job) => !ids || ids.includes(job.id))
+      .filter((job) => !parent || (job.parent?.job.id === parent && job.parent.part !== undefined))
+      .filter((job) => !kind || job.item.kind === kind);
+    for (const job of jobs) job.redrive(resume);
+    const now = new Date(this.store.now).toISOString();
+    const redrive = { dead_queue, id: randomUUID(), started_at: now, ended_at: now, moved: jobs.length };
+    this.#redrives.set(dead_queue, redrive);
+    const missing = ids?.filter((id) => !dead.some((job) => job.id === id));
+    return { redrive, not_found: missing?.length ? missing : undefined };
+  }
+}

@@ -1,0 +1,181 @@
+import { Buffer } from "node:buffer";
+import { randomUUID } from "node:crypto";
+import { checkName, demand } from "../checks.js";
+import type * as messages from "../messages.js";
+import type { Checkpoint, QueueProduceItem } from "../messages.js";
+import { parseDuration } from "../time.js";
+
+const CHECKPOINTS_MAX = 10_000;
+const CHECKPOINT_BYTES_MAX = 16 * 1024 * 1024;
+
+/** A job of a `FakeQueue`. Its id never changes. */
+export class FakeJob {
+  readonly id: string = randomUUID();
+  readonly checkpoints = new Map<string, Checkpoint>();
+  /** The parts of all its splits. */
+  readonly children: FakeJob[] = [];
+  failures: messages.QueueAttempt[] = [];
+  started = false;
+  attempts = 0;
+  releases = 0;
+  step = 0;
+  error?: string;
+  progress?: string;
+  parent?: { job: FakeJob; part?: number; required?: boolean };
+  join?: { total: number; reports: messages.QueuePart[]; parts: Set<FakeJob>; memo?: string; gather?: string };
+  waitsFor?: "parts" | string[];
+  /** Set while a handler runs. It cancels that handler. */
+  interrupt?: (message: string) => void;
+  cancelled = false;
+  ending?: { result?: string; reason?: string; deadQueue?: string };
+  #bytes = 0;
+
+  constructor(
+    readonly queue: string,
+    readonly item: QueueProduceItem,
+    public dueAt: number,
+    readonly addedAt: number,
+  ) {}
+
+  /** The tenant and group within which jobs run in order, if there is one. */
+  get group(): string | undefined {
+    return groupOf(this.queue, this.item);
+  }
+
+  status(now: number): string {
+    if (this.cancelled) return this.ending ? "cancelled" : "cancelling";
+    if (this.ending) return this.ending.reason ? "dead" : "completed";
+    if (this.interrupt) return "leased";
+    if (this.dueAt <= now) return "waiting";
+    if (!this.waitsFor) return "scheduled";
+    if (this.waitsFor === "parts") return "waiting_for_parts";
+    return this.waitsFor.length > 0 ? "waiting_for_signal" : "sleeping";
+  }
+
+  hasSignal(name: string): boolean {
+    return this.checkpoints.has(`true ${name}`);
+  }
+
+  write(fields: messages.QueueCheckpointRequest & { signal?: boolean }, now: number): Checkpoint {
+    const { name = "", value = "", rejected, timed_out, signal = Boolean(timed_out) } = fields;
+    checkName(name);
+    const before = this.checkpoints.get(`${signal} ${name}`);
+    if (before && !fields.replace) return before;
+    const bytes = this.#bytes + Buffer.byteLength(value) - Buffer.byteLength(before?.value ?? "");
+    const fits = bytes <= CHECKPOINT_BYTES_MAX && (before ?? this.checkpoints.size < CHECKPOINTS_MAX);
+    demand(fits, "value is invalid; an item can have up to 10000 checkpoints and signals, and 16 MiB");
+    const stored = { name, value, rejected, timed_out, signal, at: new Date(now).toISOString() };
+    this.#bytes = bytes;
+    this.checkpoints.set(`${signal} ${name}`, stored);
+    this.wakeIfReady();
+    return { ...stored, created: true };
+  }
+
+  wakeIfReady(): void {
+    const { waitsFor, join } = this;
+    if (waitsFor === "parts" ? join?.parts.size === 0 : waitsFor?.some((name) => this.hasSignal(name))) this.dueAt = 0;
+  }
+
+  end(ending: NonNullable<FakeJob["ending"]>): void {
+    this.ending = ending;
+    this.waitsFor = undefined;
+    const { job, part, required } = this.parent ?? {};
+    if ((required && ending.deadQueue) || job?.waitsFor !== "parts" || !job.join?.parts.delete(this)) return;
+    const { result, reason } = ending;
+    job.join.reports.push({
+      part,
+      state: reason ? "failed" : "completed",
+      result,
+      reason,
+      error: this.error,
+      origin: this.id,
+    });
+    job.wakeIfReady();
+  }
+
+  cancel(reason: string): void {
+    // A required part in the dead-letter queue must not run after a redrive.
+    if (!this.cancelled && (!this.ending || (this.parent?.required && this.ending.deadQueue))) {
+      this.cancelled = true;
+      this.error = reason || "cancelled";
+      if (this.interrupt) this.interrupt(reason);
+      else this.end({ reason: "cancelled" });
+    }
+    for (const child of this.children) child.cancel(reason);
+  }
+
+  redrive(resume = this.checkpoints.size > 0): void {
+    Object.assign(this, { ending: undefined, attempts: 0, dueAt: 0 });
+    if (resume) return;
+    Object.assign(this, { step: 0, join: undefined });
+    this.checkpoints.clear();
+    this.#bytes = 0;
+  }
+}
+
+/** The queues, the jobs and the clock of a `FakeQueue`. */
+export class FakeStore {
+  readonly queues = new Map<string, messages.QueueInfo>();
+  readonly jobs: FakeJob[] = [];
+  /** It stands still, unless a run advances it. */
+  now = Date.now();
+
+  constructor(readonly strict: boolean) {}
+
+  checkExists(queue: string): void {
+    demand(!this.strict || this.queues.has(queue), `queue does not exist; no such queue named '${queue}'`, "no-queue");
+  }
+
+  /** A queue that was never declared is assumed to have `keep`. */
+  keeps(queue: string): boolean {
+    const settings = this.queues.get(queue);
+    return !settings || Boolean(settings.topic) || parseDuration(settings.keep ?? "") > 0;
+  }
+
+  checkKeeps(queue: string): void {
+    demand(this.keeps(queue), `queue keeps nothing; set keep on '${queue}'`);
+  }
+
+  checkAccepts(queue: string, item: QueueProduceItem): void {
+    this.checkExists(queue);
+    if (item.alias) this.checkKeeps(queue);
+  }
+
+  /** The queue's settings, with the defaults of `queues.put`. */
+  settings(queue_name: string): messages.QueueInfo {
+    const { dead_queue = `${queue_name}-dead`, ...given } = this.queues.get(queue_name) ?? {};
+    return { queue_name, dead_queue, max_attempts: dead_queue ? 10 : 0, ...given };
+  }
+
+  find({ queue_name = "", id, alias }: messages.QueueWaitRequest): FakeJob | undefined {
+    const job = this.jobs.findLast(
+      (each) => each.queue === queue_name && (alias ? each.item.alias === alias : each.id === id),
+    );
+    return job?.ending && !this.keeps(queue_name) ? undefined : job;
+  }
+
+  dueAt({ delay = "", enqueue_at }: QueueProduceItem): number {
+    return enqueue_at ? Date.parse(enqueue_at) : this.now + parseDuration(delay);
+  }
+
+  add(queue: string, item: QueueProduceItem): { job: FakeJob; duplicate: boolean } {
+    const isUnique = [item.unique, item.unique_key, item.replace].some(Boolean);
+    const index = isUnique ? this.jobs.findIndex((each) => this.#isDuplicate(queue, item, each)) : -1;
+    if (index >= 0 && !item.replace) return { job: this.jobs[index]!, duplicate: true };
+    const job = new FakeJob(queue, item, this.dueAt(item), this.now);
+    this.jobs[index >= 0 ? index : this.jobs.length] = job;
+    return { job, duplicate: false };
+  }
+
+  #isDuplicate(queue: string, item: QueueProduceItem, other: FakeJob): boolean {
+    const { unique = "waiting", unique_key, replace } = item;
+    if (groupOf(queue, item) !== other.group || (unique_key && unique_key !== other.item.unique_key)) return false;
+    if (replace || unique === "waiting") return !other.ending && !other.interrupt && !other.waitsFor;
+    return unique === "done" ? !other.ending : this.now < other.addedAt + parseDuration(unique);
+  }
+}
+
+function groupOf(queue: string, { tenant, group, unique_key }: QueueProduceItem): string | undefined {
+  const name = [group, unique_key].find(Boolean);
+  return name && JSON.stringify([queue, tenant ?? "", name]);
+}

@@ -1,0 +1,70 @@
+import type { Connection } from "../connection.js";
+import { QueratorError } from "../errors.js";
+import { ITEMS_MAX } from "../gathering.js";
+import type { QueueExtendedItem, QueueExtendResponse } from "../messages.js";
+import type { Lease } from "./leases.js";
+
+const INTERVAL_MS = 2000;
+const TICK_MS = 250;
+/** How long not to ask after a node has refused the check, as nodes before 0.4.0 do. It may be upgraded meanwhile. */
+const REFUSED_MS = 300_000;
+
+/** Asks every two seconds whether the items that have been held for that long were cancelled. Short jobs cause no call. */
+export class CancelChecks {
+  /** When each lease is next due. It is `Infinity` while its call is in flight. */
+  readonly #due = new Map<Lease, number>();
+  #timer?: NodeJS.Timeout;
+  #pausedUntil = 0;
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly answered: (lease: Lease, answer: QueueExtendedItem) => void,
+  ) {}
+
+  add(lease: Lease): void {
+    this.#due.set(lease, lease.receivedAt + INTERVAL_MS);
+    this.#timer ??= setInterval(() => this.#tick(), TICK_MS).unref();
+  }
+
+  delete(lease: Lease): void {
+    this.#due.delete(lease);
+  }
+
+  #tick(): void {
+    if (this.#due.size === 0) this.#timer = void clearInterval(this.#timer);
+    const now = performance.now();
+    if (now < this.#pausedUntil) return;
+    const partitions = new Map<string, Lease[]>();
+    for (const [lease, due] of this.#due) {
+      if (due === Infinity || now < lease.receivedAt + INTERVAL_MS) continue;
+      const key = `${lease.partition} ${lease.queue}`;
+      if (!partitions.has(key)) partitions.set(key, []);
+      partitions.get(key)!.push(lease);
+    }
+    for (const leases of partitions.values()) {
+      if (leases.every((lease) => this.#due.get(lease)! > now)) continue;
+      while (leases.length > 0) void this.#ask(leases.splice(0, ITEMS_MAX), now + INTERVAL_MS);
+    }
+  }
+
+  async #ask(leases: Lease[], next: number): Promise<void> {
+    const { queue, partition, patienceMs } = leases[0]!;
+    const fields = { queue_name: queue, partition, ids: leases.map((lease) => lease.item.id), check_only: true };
+    for (const lease of leases) this.#due.set(lease, Infinity);
+    let response: QueueExtendResponse = {};
+    try {
+      response = await this.connection.send({ name: "queue.extend", fields }, patienceMs);
+    } catch (error) {
+      // The regular extensions report all other errors.
+      const isOldNode =
+        error instanceof QueratorError && (error.reason === "too-old" || /check_only/.test(error.message));
+      if (isOldNode) this.#pausedUntil = performance.now() + REFUSED_MS;
+    }
+    const answers = new Map(response.items?.map((each) => [each.id, each]));
+    for (const lease of leases.filter((each) => this.#due.has(each))) {
+      this.#due.set(lease, next);
+      const answer = answers.get(lease.item.id);
+      if (answer) this.answered(lease, answer);
+    }
+  }
+}

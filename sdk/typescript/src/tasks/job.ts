@@ -1,0 +1,58 @@
+import type { Client } from "../client.js";
+import { writeRef } from "../jobs.js";
+import type { CancelOptions, CancelResult, JobRef, JobStatus, SignalResult } from "../jobs.js";
+import type { ResultOptions } from "../results.js";
+import { validate, type StandardSchema } from "./schemas.js";
+
+/** The handle of a job. `Task.enqueue` and `Task.job` make one. */
+export class Job<R = unknown> {
+  readonly queue: string;
+  /** Store it to get the handle again with `Task.job`. Empty for a handle that was made from an alias. */
+  readonly id: string;
+  /** Nothing was added because of `unique`, and this is the handle of the existing job. */
+  readonly duplicate: boolean;
+  readonly #client: Client;
+  readonly #ref: JobRef;
+  readonly #schema: StandardSchema<unknown, R> | undefined;
+
+  /** @internal */
+  constructor(
+    client: Client,
+    job: { queue: string; ref: JobRef; duplicate?: boolean },
+    schema?: StandardSchema<unknown, R>,
+  ) {
+    this.queue = job.queue;
+    this.id = writeRef(job.ref).id ?? "";
+    this.duplicate = job.duplicate ?? false;
+    this.#client = client;
+    this.#ref = job.ref;
+    this.#schema = schema;
+  }
+
+  /** Waits for the result, as `Client.result` does, and checks it with the task's schema. */
+  async result(options?: ResultOptions): Promise<R> {
+    const result = await this.#client.result(this.queue, this.#ref, options);
+    return validate(this.#schema, this.#schema ? result : (result ?? null), "the job's result");
+  }
+
+  /** The job's current state. */
+  status(): Promise<JobStatus> {
+    return this.#client.status(this.queue, this.#ref);
+  }
+
+  /** Cancels the job and its parts. */
+  cancel(options?: CancelOptions): Promise<CancelResult> {
+    return this.#client.cancel(this.queue, this.#ref, options);
+  }
+
+  /** Sends a value that the handler receives with `waitFor`. */
+  signal(name: string, value?: unknown): Promise<SignalResult> {
+    return this.#client.signal(this.queue, this.#ref, name, value);
+  }
+
+  /** Moves a waiting or delayed job to another time, by default to now. Resolves to false if it moved nothing. */
+  async reschedule(time?: { delayMs?: number; at?: Date }): Promise<boolean> {
+    const id = this.id || (await this.status()).id;
+    return id !== "" && (await this.#client.reschedule(this.queue, [id], time)).skipped.length === 0;
+  }
+}

@@ -1,0 +1,38 @@
+const ISSUES_MAX = 10;
+
+/** A validator that implements Standard Schema, version 1, as those of Zod, Valibot and ArkType do. */
+export interface StandardSchema<Input = unknown, Output = Input> {
+  readonly "~standard": {
+    readonly version: 1;
+    readonly vendor: string;
+    readonly validate: (value: unknown) => Validated<Output> | Promise<Validated<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+type Validated<T> = { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
+
+interface Issue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** Returns the validator's output, or throws a `TypeError`. It is asynchronous only if the validator is. */
+export function validate<T>(
+  schema: StandardSchema<unknown, T> | undefined,
+  value: unknown,
+  what: string,
+): T | Promise<T> {
+  if (!schema) return value as T;
+  const read = (outcome: Validated<T>): T => {
+    if (!outcome.issues) return outcome.value;
+    throw new TypeError(`${what} is invalid; ${Array.from(outcome.issues, issueText).slice(0, ISSUES_MAX).join("; ")}`);
+  };
+  const outcome = schema["~standard"].validate(value);
+  return "then" in outcome ? outcome.then(read) : read(outcome);
+}
+
+function issueText({ message, path = [] }: Issue): string {
+  const place = Array.from(path, (segment) => String(typeof segment === "object" ? segment.key : segment)).join(".");
+  return place ? `${place}: ${message}` : message;
+}

@@ -1,0 +1,186 @@
+import type { Stored, TypedItem } from "../checkpoints.js";
+import { checkProduce } from "../checks.js";
+import type { ProduceOptions } from "../client.js";
+import { checkHandler, Route } from "../handlers.js";
+import { ITEM_OPTIONS, writeItem } from "../items.js";
+import type { Item, ItemOptions, JobItem, NewItem, Produced } from "../items.js";
+import type { JobRef } from "../jobs.js";
+import { readJson, writeJson } from "../json.js";
+import { checkOptions, type OptionNames } from "../options.js";
+import { outboxRow, type OutboxRow } from "../outbox.js";
+import { Done, Split, writeValue, type NextItem } from "../outputs.js";
+import { readValue } from "../parts.js";
+import { decode } from "../payloads.js";
+import type { Schedule } from "../schedules.js";
+import { Reject } from "../verdicts.js";
+import { Job } from "./job.js";
+import { validate, type StandardSchema } from "./schemas.js";
+import type { Tasks } from "./tasks.js";
+
+/** The settings of a task. Its schemas see values as JSON delivers them, so a `Date` is a string. */
+export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
+  /** Checks the payload in the producer and in the worker. The worker rejects a job that does not fit. */
+  payload?: StandardSchema<P, PO>;
+  /** Checks what the handler returns, and what `Job.result` receives. */
+  result?: StandardSchema<R, RO>;
+  /** The worker rejects the job after so many attempts. It cannot be above the queue's limit, which is the default. */
+  maxAttempts?: number;
+  /** The worker declares a schedule that is named after the task, and that enqueues the payload `{}`. */
+  cron?: string;
+  /** The time zone of `cron`. Default: UTC. */
+  timeZone?: string;
+}
+
+/** The options of one job. `unique` and `replace` consider only jobs of the same task. */
+export type JobOptions = Omit<ItemOptions, "kind">;
+
+type Returned<R> = R | (Done & { readonly result: R }) | Split;
+
+const TASK_OPTIONS: OptionNames<TaskOptions> = {
+  payload: true,
+  result: true,
+  maxAttempts: true,
+  cron: true,
+  timeZone: true,
+};
+const JOB_OPTIONS = Object.fromEntries(Object.entries(ITEM_OPTIONS).filter(([name]) => name !== "kind"));
+
+/** A task with its code, for a `TaskWorker`. `Task.handler` makes one. */
+export interface TaskHandler extends Route {
+  readonly kind: string;
+  readonly tasks: Tasks;
+  /** @internal */
+  readonly schedule?: Schedule;
+}
+
+/**
+ * A queue, a kind, and the types of the payload and the result. Producers pass a `P`, and the handler returns an `R`.
+ * `PO` and `RO` are the types in which these values arrive.
+ */
+export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
+  readonly queue: string;
+  readonly kind: string;
+  readonly #tasks: Tasks;
+  readonly #options: TaskOptions<P, R, PO, RO>;
+
+  /** @internal */
+  constructor(tasks: Tasks, kind: string, options: TaskOptions<P, R, PO, RO>) {
+    checkDefinition(kind, options);
+    this.queue = tasks.queue;
+    this.kind = kind;
+    this.#tasks = tasks;
+    this.#options = options;
+  }
+
+  /** Adds a job, and resolves when it is stored. It creates the queue if that is missing. */
+  async enqueue(payload: P, options: JobOptions & ProduceOptions = {}): Promise<Job<RO>> {
+    checkOptions("the options of enqueue", options, { ...JOB_OPTIONS, idempotencyKey: true });
+    const { idempotencyKey, ...others } = options;
+    return (await this.enqueueAll([{ ...others, payload }], { idempotencyKey }))[0]!;
+  }
+
+  /** Adds up to 1,000 jobs in one request, as `Client.produceAll` does. */
+  async enqueueAll(jobs: readonly ({ payload: P } & JobOptions)[], options: ProduceOptions = {}): Promise<Job<RO>[]> {
+    checkOptions("the options of enqueueAll", options, { idempotencyKey: true });
+    const items = jobs.map(({ payload, ...others }) => this.#newItem(payload, others));
+    await Promise.all(items.map(async ({ payload }) => this.#validate(payload)));
+    const produced = await this.#tasks.produce(items, options);
+    const handles: Job<RO>[] = [];
+    for (const each of produced) handles.push(await this.#handleOf(each));
+    return handles;
+  }
+
+  /** The handle of a job that was added earlier, or that is still in the outbox. */
+  job(ref: JobRef): Job<RO> {
+    return new Job(this.#tasks.client, { queue: this.queue, ref }, this.#options.result);
+  }
+
+  /** Returns a follow-up or a part. If the schema is asynchronous, only the worker checks the payload. */
+  item(payload: P, options: JobOptions = {}): TypedItem<Stored<R>> {
+    return { ...this.#checkedItem(payload, options), queue: this.queue };
+  }
+
+  /**
+   * Returns a row for the outbox, with the checks of `item`. `strict` is true by default. To get the result, pass an
+   * `alias` here and to `job`.
+   */
+  outboxRow(payload: P, options: JobOptions & { strict?: boolean } = {}): OutboxRow {
+    const { strict = true, ...others } = options;
+    const { payload: checked, ...item } = this.#checkedItem(payload, others);
+    return outboxRow(this.queue, checked, { ...item, strict });
+  }
+
+  /** Attaches the code. What `work` returns is the job's result. */
+  handler(work: (payload: PO, item: JobItem<PO>) => Returned<R> | Promise<Returned<R>>): TaskHandler {
+    checkHandler(work);
+    const { kind } = this;
+    const { maxAttempts = Infinity, cron, timeZone } = this.#options;
+    const run = async (item: Item) => {
+      // No worker could reject a last attempt that ended in a crash or a timeout.
+      if (item.attempts > maxAttempts) throw new Reject(item.error || `the task has used its ${maxAttempts} attempts`);
+      return this.#output(await work(item.payload as PO, item as JobItem<PO>));
+    };
+    const schedule = cron === undefined ? undefined : { name: kind, cron, timeZone, item: this.#checkedItem({}, {}) };
+    const route = new Route((item) => this.#validate(decode(item) ?? {}), run);
+    return Object.assign(route, { kind, tasks: this.#tasks, maxAttempts: this.#options.maxAttempts, schedule });
+  }
+
+  /** Return it from the handler to add follow-ups. Unlike `new Done`, it checks the type of the result. */
+  done(result: R, options: { then: Iterable<NextItem> }): Done & { readonly result: R } {
+    return new Done(result, options) as Done & { readonly result: R };
+  }
+
+  async #output(returned: unknown): Promise<Done | Split | undefined> {
+    if (returned instanceof Split) return returned;
+    const done = returned instanceof Done ? returned : new Done(returned);
+    const { result: schema } = this.#options;
+    if (schema) await validate(schema, readValue(writeValue("result", done.result)), `the result of '${this.kind}'`);
+    // A plain completion can share its call with the next lease.
+    return returned === undefined ? undefined : done;
+  }
+
+  #validate(payload: unknown): PO | Promise<PO> {
+    const what = `the payload of '${this.kind}'`;
+    if (Object.prototype.toString.call(payload) !== "[object Object]") {
+      throw new TypeError(`${what} must be an object of named arguments, such as { order: 17 }`);
+    }
+    return validate(this.#options.payload, payload, what);
+  }
+
+  #checkedItem(payload: unknown, options: JobOptions): NewItem {
+    const item = this.#newItem(payload, options);
+    // An asynchronous verdict comes too late for the caller. The worker validates the payload again.
+    Promise.resolve(this.#validate(item.payload)).catch(() => {});
+    checkProduce({ queue_name: this.queue, items: [writeItem(null, item)] });
+    return item;
+  }
+
+  #newItem(payload: unknown, options: JobOptions): NewItem {
+    checkOptions("the options of a job", options, JOB_OPTIONS);
+    const { kind } = this;
+    const item = { ...options, kind, payload: readJson(writeJson(payload, "the payload of a task is JSON")) };
+    if (options.uniqueKey) return { ...item, uniqueKey: `${kind}:${options.uniqueKey}` };
+    return options.unique !== undefined || options.replace ? { ...item, uniqueKey: kind } : item;
+  }
+
+  /** For a duplicate, a node returns the current id of the existing job, which changes with that job's next retry. */
+  async #handleOf({ id, duplicate }: Produced): Promise<Job<RO>> {
+    const { client, queue } = this.#tasks;
+    // The job is stored, so a lookup that fails must not fail the enqueue.
+    const status = duplicate ? await client.status(queue, id).catch(() => undefined) : undefined;
+    return new Job(client, { queue, ref: status?.id || id, duplicate }, this.#options.result);
+  }
+}
+
+function checkDefinition(kind: string, options: TaskOptions): void {
+  if (typeof kind !== "string" || ["", "*"].includes(kind))
+    throw new TypeError("a task needs a kind, such as 'invoice'");
+  checkOptions("the options of a task", options, TASK_OPTIONS);
+  const { payload, result, maxAttempts = 1 } = options;
+  if ([payload, result].some((schema) => schema && typeof schema["~standard"]?.validate !== "function")) {
+    throw new TypeError("payload and result must be Standard Schema validators, such as those of Zod or Valibot");
+  }
+  if (!Number.isInteger(maxAttempts) || maxAttempts < 1) {
+    throw new RangeError(`maxAttempts must be a whole number of 1 or more, not ${maxAttempts}`);
+  }
+}

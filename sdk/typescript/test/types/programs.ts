@@ -1,0 +1,83 @@
+// Right programs compile. A line after `@ts-expect-error` is a wrong program, and tsc fails if it accepts that line.
+import { Done, Reject, Tasks, TaskWorker, withSchema, Worker } from "querator";
+import type { Handler, Item, Job, JobItem } from "querator";
+import { FakeQueue } from "querator/testing";
+import * as v from "valibot";
+import { z } from "zod";
+
+type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
+/** Compiles only if the value has exactly the type `T`. */
+declare function has<T>(): <V>(value: V, ...mismatch: Same<T, V> extends true ? [] : [never]) => void;
+
+const shop = new Tasks("shop", { keepMs: 1000 });
+const mail = shop.task<{ to: string; at?: Date }, { sentAt: Date }>("mail");
+const invoice = shop.task("invoice", {
+  payload: z.object({ order: z.number(), currency: z.string().default("EUR") }),
+  result: v.pipe(v.string(), v.transform(Number)),
+});
+const tidy = shop.task("tidy", { cron: "@daily" });
+
+has<{ sentAt: string }>()(await (await mail.enqueue({ to: "ada" })).result());
+has<Job<number>>()(await invoice.enqueue({ order: 17 }, { delayMs: 1 }));
+await new FakeQueue().run(
+  new TaskWorker([
+    tidy.handler(() => {}),
+    mail.handler(({ at }) => {
+      has<string | undefined>()(at);
+      return Promise.resolve({ sentAt: new Date() });
+    }),
+    invoice.handler(({ currency }) => invoice.done(currency, { then: [mail.item({ to: "ada" })] })),
+  ]),
+);
+
+// @ts-expect-error -- a misspelt field
+await mail.enqueue({ too: 5 });
+// @ts-expect-error -- a kind of the producer's own
+await mail.enqueue({ to: "ada" }, { kind: "welcom" });
+// @ts-expect-error -- a wrong type in a batch
+await invoice.enqueueAll([{ payload: { order: "17" } }]);
+// @ts-expect-error -- a payload for a task that has none
+await tidy.enqueue({ all: true });
+// @ts-expect-error -- a wrong follow-up
+invoice.item({});
+// @ts-expect-error -- a wrong outbox row
+mail.outboxRow({ to: 5 });
+// @ts-expect-error -- a wrong result
+invoice.handler(() => Promise.resolve(5));
+// @ts-expect-error -- a missing result
+invoice.handler(() => {});
+// @ts-expect-error -- an unchecked result
+invoice.handler(() => new Done(5));
+// @ts-expect-error -- a wrong result with follow-ups
+invoice.done(5, { then: [] });
+// @ts-expect-error -- a handler for another payload
+invoice.handler((payload: { to: string }) => payload.to);
+// @ts-expect-error -- a payload that is no object
+shop.task("count", { payload: z.number() });
+// @ts-expect-error -- a task without its code
+new TaskWorker([mail]);
+
+async function steps(item: JobItem<{ order: number }>) {
+  has<{ id: number; at: string }>()(await item.once("hold", () => Promise.resolve({ id: 1, at: new Date() })));
+  has<null>()(await item.once("nothing", () => {}));
+  const approved = await item.waitFor("approval", { timeoutMs: 1, default: false });
+  has<boolean>()(approved);
+  if (!approved) throw new Reject("not approved");
+  for (let epoch = await item.saved("epoch", 0); epoch < 100; epoch++) await item.save("epoch", epoch + 1);
+  const epoch = await item.saved("epoch", 0);
+  has<number>()(epoch);
+  has<"yes" | "no">()((await item.waitForAny(["yes", "no"])).name);
+  has<string[]>()(await item.gather("all", [invoice.item({ order: 1 })]));
+  has<number>()(await item.gather("length", [invoice.item({ order: 1 })], { combine: (all) => all[0].length }));
+  has<string>()(await item.gather("plain", [{ payload: 1 }], { combine: (all: string[]) => all.join() }));
+  // @ts-expect-error -- these parts do not return numbers
+  await item.gather("sum", [invoice.item({ order: 1 })], { combine: (all: number[]) => all[0] });
+  // @ts-expect-error -- the work has already started
+  await item.once("early", Promise.resolve(1));
+}
+new Worker("orders", steps).handle("other", ({ once }) => once("step", () => 1));
+withSchema(Number, (item) => item.pause("rest", item.payload));
+
+// Handlers that know only `Item` still fit.
+const wrap = (handler: Handler<number>) => (item: Item<number>) => handler(item);
+new Worker("numbers", wrap(String));

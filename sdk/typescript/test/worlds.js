@@ -1,0 +1,56 @@
+// Runs a test with a real node and with FakeQueue, which shows that the two behave alike.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Tasks, TaskWorker } from "querator";
+import { FakeQueue } from "querator/testing";
+import { nodeTest, until } from "./support.js";
+
+const SETTINGS = { keepMs: 600_000, retryDelayMs: 1, maxAttempts: 3 };
+
+/** `serve` starts a worker, `reaches` waits for a state of a job, and `result` waits for its result. */
+export function taskTest(name, body) {
+  nodeTest(name, async ({ client, queue: deadQueue, newQueue }) => {
+    const tasks = new Tasks(await newQueue({ ...SETTINGS, deadQueue }), { client });
+    const [workers, warnings] = [[], []];
+    const logger = { warn: (message) => warnings.push(message) };
+    const serve = (...handlers) => {
+      workers.push(new TaskWorker(handlers, { signals: false, logger }));
+      workers.at(-1).run();
+    };
+    const reaches = (job, state) => until(async () => (await job.status()).state === state);
+    const result = (job) => job.result({ timeoutMs: 60_000 });
+    try {
+      await body({ client, tasks, deadQueue, serve, reaches, result, warnings });
+    } finally {
+      await Promise.all(workers.map((worker) => worker.stop(0)));
+    }
+  });
+}
+
+export function bothTest(name, body) {
+  taskTest(`${name} (node)`, body);
+  test(`${name} (fake)`, () => {
+    const fake = new FakeQueue({ strict: true });
+    const { client } = fake;
+    let worker;
+    const serve = (...handlers) => (worker = new TaskWorker(handlers));
+    const reaches = async (job, state) => {
+      await fake.run(worker, { forMs: 100 });
+      assert.equal((await job.status()).state, state);
+    };
+    const result = (job) => fake.run(worker).then(() => job.result());
+    return body({
+      client,
+      tasks: new Tasks("shop", { ...SETTINGS, client }),
+      deadQueue: "shop-dead",
+      serve,
+      reaches,
+      result,
+    });
+  });
+}
+
+export async function redrive(client, deadQueue, options) {
+  await client.redrive(deadQueue, options);
+  await until(async () => (await client.getRedrive(deadQueue)).done);
+}
