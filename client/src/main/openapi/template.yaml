@@ -397,9 +397,13 @@ calls:
       - $ref: '#/components/x-messages/partition'
   /v1/queue.parts:
     tag: queue
-    summary: Lists the parts of an item's last split that have ended.
+    summary: Lists the parts of an item's last split.
     description: |
-      The list lasts until the item ends or splits again. The permission `queue.stats` also allows this call.
+      By default, the call lists the parts that have ended. With `open`, `summary`, `state` or `cause`, it also searches the
+      queues of the parts, for up to five seconds. It leaves out the open parts in queues that the caller may not read.
+
+      The list lasts until the item splits again or ends, and in a queue with `keep` for as long as the item is kept. The
+      permission `queue.stats` also allows this call.
     requests:
       first-page: {"queue_name":"videos","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
     result: One page of parts.
@@ -413,6 +417,8 @@ calls:
       - 400 invalid storage id; '<id>' does not exist
       - 400 limit is invalid; must be 0 to 1000
       - 400 pivot is invalid; cannot be negative
+      - 400 pivot is invalid; cannot be given with 'summary'
+      - 400 state is invalid; must be one of <list>
       - $ref: '#/components/x-messages/partition'
   /v1/queue.wait:
     tag: queue
@@ -1304,7 +1310,8 @@ calls:
       - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
       - 400 sort is invalid; kept items are listed in the order in which they ended
       - $ref: '#/components/x-messages/queueName'
-      - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'
+      - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'
+      - 400 the states waiting_for_parts, waiting_for_signal and sleeping cannot be used; a node of the cluster is too old
       - 400 sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'
       - 400 cause, sort and the states retrying and delayed cannot be used; a node of the cluster is too old
       - 400 tenant is invalid; cannot contain a NUL character

@@ -364,6 +364,9 @@ export interface QueuePartitionStats {
   retrying?: number;
   outgoing?: number;
   kept?: number;
+  waiting_for_parts?: number;
+  waiting_for_signal?: number;
+  sleeping?: number;
 }
 
 export interface Push {
@@ -421,6 +424,7 @@ export interface QueueExplainResponse {
   lineup?: QueueLineup;
   schedules?: Schedule[];
   push?: PushStatus;
+  parts?: QueuePartsResponse;
 }
 
 export interface QueuePartition {
@@ -437,6 +441,10 @@ export interface QueuePartition {
   commit_seconds?: number;
   retrying?: number;
   delayed?: number;
+  waiting_for_parts?: number;
+  waiting_for_signal?: number;
+  sleeping?: number;
+  exclusive?: ExclusiveCounts;
 }
 
 export interface QueueHolder {
@@ -482,6 +490,7 @@ export interface LineupGroup {
   seconds?: number;
   behind?: number;
   at_least?: boolean;
+  status?: string;
 }
 
 export interface QueueHistory {
@@ -498,6 +507,7 @@ export interface QueueReason {
   count?: number;
   text: string;
   advice?: string;
+  id?: string;
 }
 
 export interface QueueFailuresRequest {
@@ -704,6 +714,19 @@ export interface QueueOverview {
   failures?: QueueFailures;
   outgoing?: number;
   kept?: number;
+  waiting_for_parts?: number;
+  waiting_for_signal?: number;
+  sleeping?: number;
+  blocked_joins?: number;
+  blocked_schedules?: number;
+  exclusive?: ExclusiveCounts;
+}
+
+export interface ExclusiveCounts {
+  waiting?: number;
+  leased?: number;
+  delayed?: number;
+  retrying?: number;
 }
 
 export interface QueueBacklog {
@@ -814,6 +837,7 @@ export interface StorageItemsSearchRequest {
   cause?: string;
   sort?: string;
   newer_than?: string;
+  exclusive?: boolean;
 }
 
 export interface StorageItemsSearchResponse {
@@ -832,6 +856,7 @@ export interface FoundItem {
   client_id?: string;
   push_url?: string;
   push_status?: number;
+  status?: string;
 }
 
 export interface StorageItem {
@@ -886,6 +911,7 @@ export interface StorageItem {
   until?: string[];
   has_checkpoints?: boolean;
   gather?: string;
+  continues_at?: string;
 }
 
 export interface Quota {
@@ -1178,11 +1204,16 @@ export interface QueuePartsRequest {
   pivot?: number;
   limit?: number;
   open?: boolean;
+  summary?: boolean;
+  state?: string;
+  cause?: string;
 }
 
 export interface QueuePartsResponse {
   items?: QueuePart[];
   skipped_queues?: string[];
+  groups?: QueuePartGroup[];
+  skipped?: number;
 }
 
 export interface QueuePart {
@@ -1195,6 +1226,25 @@ export interface QueuePart {
   queue_name?: string;
   attempts?: number;
   progress?: string;
+  parts?: number;
+  ended_at?: string;
+  since?: string;
+  until?: string;
+  client_id?: string;
+  dead_queue?: string;
+  obstacle?: string;
+}
+
+export interface QueuePartGroup {
+  state: string;
+  count?: number;
+  queue_name?: string;
+  cause?: string;
+  obstacle?: string;
+  mixed?: boolean;
+  examples?: QueuePart[];
+  first_ended_at?: string;
+  last_ended_at?: string;
 }
 
 export interface QueueWaitRequest {

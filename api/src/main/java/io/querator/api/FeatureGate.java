@@ -18,6 +18,7 @@ import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.cluster.Release;
+import io.querator.queue.suspend.Suspension;
 import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.storage.catalog.QueueDefinition;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Refuses requests that use a feature which some node of the cluster does not have yet, as happens
 /// during a rolling upgrade. An older node would ignore the fields that it does not know, and
@@ -63,6 +65,14 @@ public final class FeatureGate {
     gate.addVersion03();
     gate.addChains();
     gate.addSqsFields();
+    gate.add(
+        Release.V0_4,
+        "the states waiting_for_parts, waiting_for_signal and sleeping cannot be used",
+        Call.STORAGE_ITEMS_SEARCH,
+        search ->
+            Stream.of(Suspension.values())
+                .map(Suspension::text)
+                .anyMatch(search.getState()::equals));
     gate.addJobCalls();
     for (Call<QueueInfo, ?> call : List.of(Call.QUEUES_CREATE, Call.QUEUES_UPDATE)) {
       gate.addQueueSettings(call, service.queues());

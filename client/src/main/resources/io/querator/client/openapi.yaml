@@ -603,9 +603,13 @@ paths:
     post:
       tags: [queue]
       operationId: queueParts
-      summary: Lists the parts of an item's last split that have ended.
+      summary: Lists the parts of an item's last split.
       description: |
-        The list lasts until the item ends or splits again. The permission `queue.stats` also allows this call.
+        By default, the call lists the parts that have ended. With `open`, `summary`, `state` or `cause`, it also searches the
+        queues of the parts, for up to five seconds. It leaves out the open parts in queues that the caller may not read.
+
+        The list lasts until the item splits again or ends, and in a queue with `keep` for as long as the item is kept. The
+        permission `queue.stats` also allows this call.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -648,6 +652,8 @@ paths:
         - 400 invalid storage id; '<id>' does not exist
         - 400 limit is invalid; must be 0 to 1000
         - 400 pivot is invalid; cannot be negative
+        - 400 pivot is invalid; cannot be given with 'summary'
+        - 400 state is invalid; must be one of <list>
         - $ref: '#/components/x-messages/partition'
   /v1/queue.wait:
     post:
@@ -2662,7 +2668,8 @@ paths:
         - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
         - 400 sort is invalid; kept items are listed in the order in which they ended
         - $ref: '#/components/x-messages/queueName'
-        - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'
+        - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'
+        - 400 the states waiting_for_parts, waiting_for_signal and sleeping cannot be used; a node of the cluster is too old
         - 400 sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'
         - 400 cause, sort and the states retrying and delayed cannot be used; a node of the cluster is too old
         - 400 tenant is invalid; cannot contain a NUL character
@@ -6048,6 +6055,27 @@ components:
           x-protobuf-name: retrying
           x-protobuf-number: 190
           x-protobuf-type: int32
+        waiting_for_parts:
+          description: Items that wait for their parts. Like those in the next two fields, they are also counted in `scheduled` or, if they belong to a group, as waiting.
+          type: integer
+          format: int32
+          x-protobuf-name: waitingForParts
+          x-protobuf-number: 310
+          x-protobuf-type: int32
+        waiting_for_signal:
+          description: Items that wait for a signal.
+          type: integer
+          format: int32
+          x-protobuf-name: waitingForSignal
+          x-protobuf-number: 311
+          x-protobuf-type: int32
+        sleeping:
+          description: Items that sleep between two steps.
+          type: integer
+          format: int32
+          x-protobuf-name: sleeping
+          x-protobuf-number: 312
+          x-protobuf-type: int32
     Push:
       type: object
       x-protobuf-message: querator.Push
@@ -6334,6 +6362,12 @@ components:
           x-protobuf-name: push
           x-protobuf-number: 170
           x-protobuf-type: querator.PushStatus
+        parts:
+          description: For an item that has split, what `queue.parts` returns with `summary` and a limit of 100. Absent if the parts cannot be read.
+          $ref: '#/components/schemas/QueuePartsResponse'
+          x-protobuf-name: parts
+          x-protobuf-number: 310
+          x-protobuf-type: querator.QueuePartsResponse
     QueuePartition:
       type: object
       x-protobuf-message: querator.QueuePartition
@@ -6420,6 +6454,33 @@ components:
           x-protobuf-name: delayed
           x-protobuf-number: 191
           x-protobuf-type: int32
+        waiting_for_parts:
+          description: Items that wait for their parts. Like those in the next two fields, they are also counted in `scheduled` or, if they belong to a group, as waiting.
+          type: integer
+          format: int32
+          x-protobuf-name: waitingForParts
+          x-protobuf-number: 310
+          x-protobuf-type: int32
+        waiting_for_signal:
+          description: Items that wait for a signal.
+          type: integer
+          format: int32
+          x-protobuf-name: waitingForSignal
+          x-protobuf-number: 311
+          x-protobuf-type: int32
+        sleeping:
+          description: Items that sleep between two steps.
+          type: integer
+          format: int32
+          x-protobuf-name: sleeping
+          x-protobuf-number: 312
+          x-protobuf-type: int32
+        exclusive:
+          description: The counts without the items in the previous three fields. Absent if there are no such items.
+          $ref: '#/components/schemas/ExclusiveCounts'
+          x-protobuf-name: exclusive
+          x-protobuf-number: 313
+          x-protobuf-type: querator.ExclusiveCounts
     QueueHolder:
       type: object
       x-protobuf-message: querator.QueueHolder
@@ -6652,6 +6713,12 @@ components:
           x-protobuf-name: atLeast
           x-protobuf-number: 10
           x-protobuf-type: bool
+        status:
+          description: '`waiting_for_parts`, `waiting_for_signal` or `sleeping` if the blocking item is in such a state.'
+          type: string
+          x-protobuf-name: status
+          x-protobuf-number: 310
+          x-protobuf-type: string
     QueueHistory:
       type: object
       x-protobuf-message: querator.QueueHistory
@@ -6703,7 +6770,7 @@ components:
       additionalProperties: false
       properties:
         code:
-          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. While a node is short of memory, it can be `waiting_for_memory`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended`, `subscription_missed` or `subscription_suspect`. For an item, it can also be `waiting`, `redriven` or `gone`. Later versions may add codes.
+          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. While a node is short of memory, it can be `waiting_for_memory`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended`, `subscription_missed` or `subscription_suspect`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -6726,6 +6793,12 @@ components:
           type: string
           x-protobuf-name: advice
           x-protobuf-number: 4
+          x-protobuf-type: string
+        id:
+          description: For `join_blocked` and `schedule_blocked`, the origin of the item that waits for its parts.
+          type: string
+          x-protobuf-name: id
+          x-protobuf-number: 310
           x-protobuf-type: string
     QueueFailuresRequest:
       type: object
@@ -7725,7 +7798,7 @@ components:
           x-protobuf-number: 14
           x-protobuf-type: int32
         notices:
-          description: 'Sorted by severity: `not_served`, `stalled`, `paused`, `no_consumer`, `endpoint_resting`, `stuck`, `failing`, `growing`, `retrying`, `late`, `held_back`, `behind`.'
+          description: 'Sorted by severity: `not_served`, `stalled`, `paused`, `no_consumer`, `endpoint_resting`, `stuck`, `failing`, `growing`, `schedule_blocked`, `join_blocked`, `retrying`, `late`, `held_back`, `behind`.'
           type: array
           items: {type: string}
           x-protobuf-name: notices
@@ -7791,6 +7864,81 @@ components:
           x-protobuf-name: failures
           x-protobuf-number: 192
           x-protobuf-type: querator.QueueFailures
+        waiting_for_parts:
+          description: Items that wait for their parts. Like those in the next two fields, they are also counted in `scheduled` or, if they belong to a group, as waiting.
+          type: integer
+          format: int32
+          x-protobuf-name: waitingForParts
+          x-protobuf-number: 310
+          x-protobuf-type: int32
+        waiting_for_signal:
+          description: Items that wait for a signal.
+          type: integer
+          format: int32
+          x-protobuf-name: waitingForSignal
+          x-protobuf-number: 311
+          x-protobuf-type: int32
+        sleeping:
+          description: Items that sleep between two steps.
+          type: integer
+          format: int32
+          x-protobuf-name: sleeping
+          x-protobuf-number: 312
+          x-protobuf-type: int32
+        blocked_joins:
+          description: The items in `waiting_for_parts` whose parts make no progress. Each partition reports at most 1,000.
+          type: integer
+          format: int32
+          x-protobuf-name: blockedJoins
+          x-protobuf-number: 313
+          x-protobuf-type: int32
+        blocked_schedules:
+          description: The blocked joins that hold up the later runs of a schedule.
+          type: integer
+          format: int32
+          x-protobuf-name: blockedSchedules
+          x-protobuf-number: 314
+          x-protobuf-type: int32
+        exclusive:
+          description: The counts without the items that wait for parts, wait for a signal or sleep. In the totals of all queues, the items of dead-letter queues are left out too. Absent if nothing is left out.
+          $ref: '#/components/schemas/ExclusiveCounts'
+          x-protobuf-name: exclusive
+          x-protobuf-number: 315
+          x-protobuf-type: querator.ExclusiveCounts
+    ExclusiveCounts:
+      description: Counts for a display that shows dead items, and items that wait within a workflow, separately.
+      type: object
+      x-protobuf-message: querator.ExclusiveCounts
+      additionalProperties: false
+      properties:
+        waiting:
+          description: Items that wait to be leased.
+          type: integer
+          format: int32
+          x-protobuf-name: waiting
+          x-protobuf-number: 1
+          x-protobuf-type: int32
+        leased:
+          description: Items that a worker holds.
+          type: integer
+          format: int32
+          x-protobuf-name: leased
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        delayed:
+          description: Scheduled items that are not retrying.
+          type: integer
+          format: int32
+          x-protobuf-name: delayed
+          x-protobuf-number: 3
+          x-protobuf-type: int32
+        retrying:
+          description: Items that wait for their back-off to end.
+          type: integer
+          format: int32
+          x-protobuf-name: retrying
+          x-protobuf-number: 4
+          x-protobuf-type: int32
     QueueBacklog:
       type: object
       x-protobuf-message: querator.QueueBacklog
@@ -8203,7 +8351,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         state:
-          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end.'
+          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end. `waiting_for_parts`, `waiting_for_signal` and `sleeping` select the items that wait within a workflow.'
           type: string
           x-protobuf-name: state
           x-protobuf-number: 2
@@ -8281,6 +8429,12 @@ components:
           x-protobuf-name: sort
           x-protobuf-number: 191
           x-protobuf-type: string
+        exclusive:
+          description: With the states `waiting`, `scheduled` and `delayed`, leaves out the items that wait for parts, wait for a signal or sleep.
+          type: boolean
+          x-protobuf-name: exclusive
+          x-protobuf-number: 310
+          x-protobuf-type: bool
     StorageItemsSearchResponse:
       type: object
       x-protobuf-message: querator.StorageItemsSearchResponse
@@ -8364,6 +8518,12 @@ components:
           x-protobuf-name: pushStatus
           x-protobuf-number: 171
           x-protobuf-type: int32
+        status:
+          description: The `status` that `storage/items.find` returns for the item.
+          type: string
+          x-protobuf-name: status
+          x-protobuf-number: 310
+          x-protobuf-type: string
     StorageItem:
       description: An item as it is stored. Lists leave out `updated_at` and `dead_deadline`. Only scheduled.list returns `enqueue_at`.
       type: object
@@ -8696,6 +8856,13 @@ components:
           x-protobuf-name: gather
           x-protobuf-number: 306
           x-protobuf-type: string
+        continues_at:
+          description: When an item that waits for parts, waits for a signal or sleeps continues at the latest.
+          type: string
+          format: date-time
+          x-protobuf-name: continuesAt
+          x-protobuf-number: 320
+          x-protobuf-type: google.protobuf.Timestamp
     Quota:
       description: The limits of a namespace; 0 means no limit. Calls that exceed a limit are rejected. Nodes exchange their usage once a second, so a limit can be exceeded by one second's traffic.
       type: object
@@ -9882,13 +10049,31 @@ components:
           x-protobuf-name: open
           x-protobuf-number: 300
           x-protobuf-type: bool
+        summary:
+          description: Counts all parts, or the selected ones, in `groups`. `items` then starts with the parts that need the most attention, and has no results. Cannot be combined with `pivot`.
+          type: boolean
+          x-protobuf-name: summary
+          x-protobuf-number: 301
+          x-protobuf-type: bool
+        state:
+          description: Lists the parts in this state, whether or not they have ended, without their results.
+          type: string
+          x-protobuf-name: state
+          x-protobuf-number: 302
+          x-protobuf-type: string
+        cause:
+          description: Likewise, lists the parts whose last error has this cause. An empty text selects parts without an error.
+          type: string
+          x-protobuf-name: cause
+          x-protobuf-number: 303
+          x-protobuf-type: string
     QueuePartsResponse:
       type: object
       x-protobuf-message: querator.QueuePartsResponse
       additionalProperties: false
       properties:
         items:
-          description: The parts that have ended, by number. A page has at most 4 MiB, so only an empty page is the last.
+          description: The selected parts, by number. A page has at most 4 MiB, so only an empty page is the last.
           type: array
           items: {$ref: '#/components/schemas/QueuePart'}
           x-protobuf-name: items
@@ -9901,6 +10086,20 @@ components:
           x-protobuf-name: skippedQueues
           x-protobuf-number: 300
           x-protobuf-type: repeated string
+        groups:
+          description: With `summary`, the parts by state, queue and cause of error. Dead and failed parts come first, and completed parts last.
+          type: array
+          items: {$ref: '#/components/schemas/QueuePartGroup'}
+          x-protobuf-name: groups
+          x-protobuf-number: 301
+          x-protobuf-type: repeated querator.QueuePartGroup
+        skipped:
+          description: How many parts are left out because of `skipped_queues`.
+          type: integer
+          format: int32
+          x-protobuf-name: skipped
+          x-protobuf-number: 302
+          x-protobuf-type: int32
     QueuePart:
       type: object
       x-protobuf-message: querator.QueuePart
@@ -9913,7 +10112,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: int32
         state:
-          description: '`completed` or `failed`.'
+          description: '`completed` or `failed`. An open part is `outgoing`, `waiting`, `delayed`, `leased`, `retrying`, `cancelling`, `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `reporting`, `dead`, `missing` or `unknown`. With `summary`, `state` or `cause`, a part can also be `cancelled` or `gone`.'
           type: string
           x-protobuf-name: state
           x-protobuf-number: 2
@@ -9960,6 +10159,116 @@ components:
           x-protobuf-name: progress
           x-protobuf-number: 302
           x-protobuf-type: string
+        parts:
+          description: The number of parts of this part's own last split. Pass its `queue_name` and `origin` to list them.
+          type: integer
+          format: int32
+          x-protobuf-name: parts
+          x-protobuf-number: 303
+          x-protobuf-type: int32
+        ended_at:
+          description: When the report about its end reached the join.
+          type: string
+          format: date-time
+          x-protobuf-name: endedAt
+          x-protobuf-number: 304
+          x-protobuf-type: google.protobuf.Timestamp
+        since:
+          description: When an open part was last added to a queue, retried, delayed or dead-lettered.
+          type: string
+          format: date-time
+          x-protobuf-name: since
+          x-protobuf-number: 305
+          x-protobuf-type: google.protobuf.Timestamp
+        until:
+          description: When the lease, delay or wait of an open part ends.
+          type: string
+          format: date-time
+          x-protobuf-name: until
+          x-protobuf-number: 306
+          x-protobuf-type: google.protobuf.Timestamp
+        client_id:
+          description: The worker that holds the part.
+          type: string
+          x-protobuf-name: clientId
+          x-protobuf-number: 307
+          x-protobuf-type: string
+        dead_queue:
+          description: The dead-letter queue from which a `dead` part can be redriven.
+          type: string
+          x-protobuf-name: deadQueue
+          x-protobuf-number: 308
+          x-protobuf-type: string
+        obstacle:
+          description: 'What keeps an open part from running: `part_dead`, `part_missing`, `part_behind_ancestor`, `part_blocked` (its own parts make no progress), `part_paused` or `part_no_worker`.'
+          type: string
+          x-protobuf-name: obstacle
+          x-protobuf-number: 309
+          x-protobuf-type: string
+    QueuePartGroup:
+      description: Parts that have the same state, queue, obstacle and cause of error.
+      type: object
+      x-protobuf-message: querator.QueuePartGroup
+      additionalProperties: false
+      properties:
+        state:
+          description: The state of the parts.
+          type: string
+          x-protobuf-name: state
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        count:
+          description: The number of parts.
+          type: integer
+          format: int32
+          x-protobuf-name: count
+          x-protobuf-number: 2
+          x-protobuf-type: int32
+        queue_name:
+          description: The queue to which they were sent.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        cause:
+          description: The first line of their last errors, with numbers and ids masked.
+          type: string
+          x-protobuf-name: cause
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        obstacle:
+          description: What keeps them from running.
+          type: string
+          x-protobuf-name: obstacle
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        mixed:
+          description: Beyond the 50 largest groups, parts are grouped only by state and obstacle. Such a group has no `queue_name` and no `cause`.
+          type: boolean
+          x-protobuf-name: mixed
+          x-protobuf-number: 6
+          x-protobuf-type: bool
+        examples:
+          description: Up to three of the parts.
+          type: array
+          items: {$ref: '#/components/schemas/QueuePart'}
+          x-protobuf-name: examples
+          x-protobuf-number: 7
+          x-protobuf-type: repeated querator.QueuePart
+        first_ended_at:
+          description: When the first of the parts ended.
+          type: string
+          format: date-time
+          x-protobuf-name: firstEndedAt
+          x-protobuf-number: 8
+          x-protobuf-type: google.protobuf.Timestamp
+        last_ended_at:
+          description: When the last of the parts ended.
+          type: string
+          format: date-time
+          x-protobuf-name: lastEndedAt
+          x-protobuf-number: 9
+          x-protobuf-type: google.protobuf.Timestamp
     QueueWaitRequest:
       type: object
       x-protobuf-message: querator.QueueWaitRequest

@@ -31,6 +31,8 @@ export const NOTICES = {
   stuck: ['dead', 'nothing gets done'],
   failing: ['dead', 'most attempts fail'],
   growing: ['dead', 'falls behind'],
+  schedule_blocked: ['dead', 'schedule is blocked'],
+  join_blocked: ['warn', 'join is blocked'],
   retrying: ['warn', 'items are retrying'],
   late: ['warn', 'items wait long'],
   held_back: ['warn', 'held back'],

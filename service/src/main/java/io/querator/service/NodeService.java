@@ -25,6 +25,7 @@ import io.querator.service.catalog.QueueUpdater;
 import io.querator.service.catalog.RevertedDefinitions;
 import io.querator.service.catalog.StoredPartitions;
 import io.querator.service.job.JobLocator;
+import io.querator.service.join.JoinWatch;
 import io.querator.service.lease.ReadyHints;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.lease.WaitingClients;
@@ -109,6 +110,7 @@ public final class NodeService implements AutoCloseable {
   private final PartitionMoves moves;
   private final Relocations relocations;
   private final Redrives redrives;
+  private final JoinWatch joins = new JoinWatch(this);
   private final QueueRuns runs;
   private final TransferCalls transfers;
   private final PartitionOpener opener;
@@ -264,6 +266,7 @@ public final class NodeService implements AutoCloseable {
     thread.run(() -> droppedItems.begin(thread));
     schedule(relocations);
     schedule(redrives);
+    schedule(joins);
     missing.begin();
     heartbeats.begin(
         new DatabaseFailovers(thread, storages, queues, follower, clock)::serverChanged);
@@ -464,6 +467,10 @@ public final class NodeService implements AutoCloseable {
 
   public PartitionMoves moves() {
     return moves;
+  }
+
+  public JoinWatch joins() {
+    return joins;
   }
 
   public Redrives redrives() {

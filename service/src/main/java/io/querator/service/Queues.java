@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class Queues {
   private final ConcurrentMap<String, ServedQueue> byName = new ConcurrentHashMap<>();
   private final ConcurrentSkipListMap<String, ServedQueue> inOrder =
       new ConcurrentSkipListMap<>(BY_NAME);
+  private final AtomicLong removals = new AtomicLong();
   private volatile boolean loaded;
 
   public Queues() {}
@@ -74,6 +76,11 @@ public final class Queues {
     return queues.isEmpty() ? "" : queues.getFirst().name();
   }
 
+  /// Returns a number that increases whenever a queue is deleted.
+  public long removals() {
+    return removals.get();
+  }
+
   public int size() {
     return byName.size();
   }
@@ -107,5 +114,6 @@ public final class Queues {
     byName.remove(queue.name(), queue);
     inOrder.computeIfPresent(
         queue.name(), (_, there) -> Objects.equals(there, queue) ? null : there);
+    removals.incrementAndGet();
   }
 }

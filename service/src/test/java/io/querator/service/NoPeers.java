@@ -7,11 +7,13 @@ import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.budget.Reservation;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.job.Job;
 import io.querator.service.job.JobQuery;
+import io.querator.service.join.PartSearch;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
@@ -95,6 +97,12 @@ public final class NoPeers implements Peers {
   @Override
   public List<LeaseHolder> holders(NodeId other, String queue) {
     return List.of();
+  }
+
+  @Override
+  public PartSearch.Found findParts(
+      Target target, PartSearch search, Reservation memory, long deadline) {
+    return PartSearch.Found.UNAVAILABLE;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.querator.api.QueueLookup;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.FindItemHandler;
 import io.querator.api.outbox.OutboxReports;
+import io.querator.api.part.PartsHandler;
 import io.querator.api.push.LocalPush;
 import io.querator.api.route.Routes;
 import io.querator.api.schedule.ScheduleHandlers;
@@ -45,6 +46,7 @@ public final class DiagnoseCalls {
             new ShownSchedules(schedules),
             item.routed(routes),
             new FindItemHandler(queues, deadlines, routes),
+            new PartReasons(service, new PartsHandler(queues, deadlines, routes)),
             summaries,
             outboxes,
             pushes,

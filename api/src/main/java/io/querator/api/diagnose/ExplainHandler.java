@@ -44,6 +44,7 @@ public record ExplainHandler(
     ShownSchedules schedules,
     CallHandler<QueueExplainRequest, QueueExplainResponse> item,
     CallHandler<StorageItemsFindRequest, QueueItem> finder,
+    PartReasons parts,
     FailuresHandler failures,
     OutboxReports outboxes,
     PushReports pushes,
@@ -155,6 +156,9 @@ public record ExplainHandler(
       answer.addAllReasons(blocking(request, context, found.getReasonsCount() == 1));
     }
     read(request, context).ifPresent(answer::setItem);
+    parts.write(answer, context);
+    JobReasons.ofRedrive(answer.getItem().getItem(), Micros.of(service.clock().instant()))
+        .ifPresent(answer::addReasons);
     return answer.build();
   }
 

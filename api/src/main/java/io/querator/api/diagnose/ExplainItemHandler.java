@@ -57,7 +57,7 @@ public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadli
     long deadline = deadlines.of(context, TIMEOUT);
     long now = Micros.of(service.clock().instant());
     Optional<ListedItem> tracked = tracked(queue, slot, id, deadline);
-    Optional<QueueReason> chained = tracked.flatMap(item -> ChainReasons.ofItem(item, now));
+    Optional<QueueReason> chained = tracked.flatMap(item -> JobReasons.of(item, now));
     if (chained.isPresent()) {
       return answer(queue, chained.get()).build();
     }

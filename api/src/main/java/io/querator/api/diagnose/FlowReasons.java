@@ -156,6 +156,10 @@ record FlowReasons(QueueLineup lineup, QueueDefinition definition) {
             ? "Wait until it is completed."
             : "Look at its error, or delete it to let the group go on."
                 + (ends ? "" : " Without max_attempts and count_retries it may be tried for ever.");
+    if (!group.getStatus().isEmpty()) {
+      state = "that item is " + WorkflowReasons.activity(group.getStatus());
+      advice = "The group continues when that item has ended or is cancelled.";
+    }
     return Reasons.reason(
         "group",
         group.getBehind(),

@@ -72,6 +72,7 @@ final class LineupMessages {
         .setPartition(partition)
         .setId(group.item().toString())
         .setAttempt(group.attempt())
+        .setStatus(group.suspension() == null ? "" : group.suspension().text())
         .setIsLeased(group.client() != null)
         .setClientId(group.client() == null ? "" : group.client())
         .setSeconds(group.leftMicros() / 1e6)

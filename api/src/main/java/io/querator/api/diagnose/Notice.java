@@ -31,6 +31,10 @@ enum Notice {
   FAILING(queue -> fails(queue.stats().recent())),
   /// The number of waiting items has grown in each of the last five minutes.
   GROWING(queue -> grows(queue) && !queue.isThrottled()),
+  /// A blocked join holds up the later runs of a schedule.
+  SCHEDULE_BLOCKED(queue -> queue.stats().chains().suspended().blocked().schedules() > 0),
+  /// An item waits for parts that make no progress; see [io.querator.service.join.Obstacle].
+  JOIN_BLOCKED(queue -> queue.stats().chains().suspended().blocked().joins() > 0),
   /// More items wait for their backoff to end than were completed in the last minute.
   RETRYING(Notice::isRetrying),
   /// The oldest deliverable item has waited for ten lease timeouts, and for at least five minutes.
@@ -172,6 +176,10 @@ enum Notice {
   }
 
   private static boolean isHeldBack(Subject queue) {
+    long suspended = queue.stats().chains().suspended().inGroups();
+    if (suspended > 0 && suspended == queue.stats().waiting()) {
+      return false;
+    }
     double oldest = queue.stats().oldestSeconds(queue.now());
     // A new owner does not read the items of a paused tenant, so their age is unknown.
     boolean unread = queue.isLeasedFrom() && oldest == 0 && queue.stats().leased() == 0;

@@ -2,8 +2,11 @@ package io.querator.api.diagnose;
 
 import io.querator.api.diagnose.Notice.Subject;
 import io.querator.api.queue.QueueInfos;
+import io.querator.client.message.ExclusiveCounts;
 import io.querator.client.message.QueueOverview;
+import io.querator.queue.suspend.SuspendedStats;
 import io.querator.service.ServedQueue;
+import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.RecentWork.Kind;
@@ -68,6 +71,10 @@ public record OverviewLines(
     Subject subject =
         new Subject(known, definition, notServed, dead, now, resting.contains(queue.name()));
     Notice.of(subject).forEach(notice -> line.addNotices(notice.text()));
+    addSuspended(line, known.chains().suspended());
+    if (known.chains().suspended().counts().total() > 0) {
+      line.setExclusive(exclusive(known.partitions()));
+    }
     Pause pause = definition.pause();
     if (!pause.equals(Pause.NONE)) {
       line.setPaused(QueueInfos.paused(pause));
@@ -75,6 +82,35 @@ public record OverviewLines(
     return line.setNotServed(notServed)
         .setDeadQueue(definition.deadQueue())
         .setDead(definition.deadQueue().isEmpty() ? 0 : items(definition.deadQueue()));
+  }
+
+  private static void addSuspended(QueueOverview.Builder line, SuspendedStats suspended) {
+    line.setWaitingForParts(clamped(suspended.counts().parts()))
+        .setWaitingForSignal(clamped(suspended.counts().signal()))
+        .setSleeping(clamped(suspended.counts().sleep()))
+        .setBlockedJoins(clamped(suspended.blocked().joins()))
+        .setBlockedSchedules(clamped(suspended.blocked().schedules()));
+  }
+
+  /// Counts the items of some partitions that are not suspended.
+  static ExclusiveCounts exclusive(List<PartitionReport> partitions) {
+    long waiting = 0;
+    long leased = 0;
+    long delayed = 0;
+    long retrying = 0;
+    for (PartitionReport one : partitions) {
+      SuspendedStats suspended = one.chains().suspended();
+      waiting += one.waiting() - suspended.inGroups();
+      leased += one.leased();
+      delayed += one.scheduled() - one.retrying().scheduled() - suspended.scheduled();
+      retrying += one.retrying().total();
+    }
+    return ExclusiveCounts.newBuilder()
+        .setWaiting(clamped(waiting))
+        .setLeased(clamped(leased))
+        .setDelayed(clamped(delayed))
+        .setRetrying(clamped(retrying))
+        .build();
   }
 
   private int items(String queue) {
@@ -139,8 +175,22 @@ public record OverviewLines(
     stats.values().forEach(one -> consumers.addAll(one.consumers()));
     RecentWork recent = RecentWork.sum(stats.values().stream().map(QueueStats::recent).toList());
     QueueStats all = new QueueStats("", List.of(), 0, consumers, recent);
+    QueueOverview.Builder total = numbers(all);
+    SuspendedStats suspended =
+        stats.values().stream()
+            .map(one -> one.chains().suspended())
+            .reduce(SuspendedStats.NONE, SuspendedStats::plus);
+    addSuspended(total, suspended);
+    if (suspended.counts().total() > 0 || deadQueues.stream().anyMatch(name -> items(name) > 0)) {
+      total.setExclusive(
+          exclusive(
+              stats.values().stream()
+                  .filter(one -> !deadQueues.contains(one.queue()))
+                  .flatMap(one -> one.partitions().stream())
+                  .toList()));
+    }
     return withPoints(
-        numbers(all)
+        total
             .setWaiting(clamped(lines.stream().mapToLong(QueueOverview.Builder::getWaiting).sum()))
             .setLeased(clamped(lines.stream().mapToLong(QueueOverview.Builder::getLeased).sum()))
             .setScheduled(

@@ -6,6 +6,7 @@ import io.querator.client.message.QueueHolder;
 import io.querator.client.message.QueuePartition;
 import io.querator.cluster.NodeId;
 import io.querator.queue.inspect.LeaseHolder;
+import io.querator.queue.suspend.SuspendedCounts;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
@@ -54,6 +55,14 @@ record QueueDetails(
             .setNode(owner(slot))
             .setNotServed(unserved != null)
             .setNextNode(unserved == null || unserved.next() == null ? "" : unserved.next());
+    if (known != null && known.chains().suspended().counts().total() > 0) {
+      SuspendedCounts counts = known.chains().suspended().counts();
+      partition
+          .setWaitingForParts(OverviewLines.clamped(counts.parts()))
+          .setWaitingForSignal(OverviewLines.clamped(counts.signal()))
+          .setSleeping(OverviewLines.clamped(counts.sleep()))
+          .setExclusive(OverviewLines.exclusive(List.of(known)));
+    }
     return known == null
         ? partition.build()
         : partition

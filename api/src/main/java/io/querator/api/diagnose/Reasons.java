@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import io.querator.api.diagnose.QueueCondition.Unserved;
 import io.querator.client.message.QueueReason;
 import io.querator.queue.inspect.LeaseHolder;
+import io.querator.queue.suspend.SuspendedStats;
 import io.querator.service.stats.PartitionReport;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.RecentWork;
@@ -58,6 +59,9 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
     if (stats.waiting() == 0 && stats.retrying().total() > 0) {
       return "No item is ready: " + retryingItems() + ".";
     }
+    if (suspended().counts().total() > 0 && waiting() == 0) {
+      return WorkflowReasons.answer(suspended());
+    }
     if (stats.waiting() == 0) {
       return stats.leaseCalls() == 0
           ? "No item is ready, and nobody waits for one."
@@ -72,6 +76,15 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
     return queue.holders().isEmpty()
         ? "Items are ready, but no consumer asks for them."
         : "Items are ready, but the consumers are busy with what they have.";
+  }
+
+  private SuspendedStats suspended() {
+    return queue.stats().chains().suspended();
+  }
+
+  /// Counts the waiting items without those that are suspended in their groups.
+  private long waiting() {
+    return queue.stats().waiting() - suspended().inGroups();
   }
 
   private boolean isFailing() {
@@ -108,7 +121,8 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
   List<QueueReason> all() {
     List<QueueReason> reasons = new ArrayList<>(blocking());
     QueueStats stats = queue.stats();
-    if (stats.isHeldBack() && heldBack.isEmpty() && !queue.pause().lease()) {
+    reasons.addAll(WorkflowReasons.of(suspended()));
+    if (stats.isHeldBack() && heldBack.isEmpty() && waiting() > 0 && !queue.pause().lease()) {
       reasons.add(
           reason(
               FlowReasons.HELD_BACK,
@@ -127,7 +141,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
               retryingItems() + ".",
               "Once the cause is fixed, retry them now or let their back-off end."));
     }
-    if (stats.scheduled() > 0) {
+    if (stats.scheduled() > suspended().scheduled()) {
       reasons.add(scheduled());
     }
     long items = stats.waiting() + stats.leased() + stats.scheduled();
@@ -182,7 +196,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
               "Ask again in a few seconds."));
     }
     if (queue.stats().waiting() > 0 && !pause.lease()) {
-      if (free && !queue.stats().isHeldBack()) {
+      if (free && waiting() > 0 && !queue.stats().isHeldBack()) {
         reasons.add(ready());
       }
       reasons.addAll(limits);
@@ -239,7 +253,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
   /// Describes the ready items of a queue that has waiting items and is not paused.
   private QueueReason ready() {
     QueueStats stats = queue.stats();
-    long waiting = stats.waiting();
+    long waiting = waiting();
     String ready =
         heldBack.isEmpty()
             ? Words.count(waiting, "item") + (waiting == 1 ? " is" : " are") + " ready"
@@ -329,7 +343,10 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
 
   private QueueReason scheduled() {
     QueueStats stats = queue.stats();
-    long scheduled = stats.scheduled();
+    long scheduled = stats.scheduled() - suspended().scheduled();
+    // The next due time may be the timeout of a suspended item.
+    String due =
+        suspended().scheduled() == 0 ? "; the next is due in " : "; none is due for at least ";
     long retrying = stats.retrying().scheduled();
     String items = Words.count(scheduled, "item") + (scheduled == 1 ? " is" : " are");
     return stats.nextDue() == PartitionReport.NEVER
@@ -344,7 +361,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
             items
                 + " scheduled"
                 + (retrying == 0 ? "" : ", including " + Words.number(retrying) + " retrying")
-                + "; the next is due in "
+                + due
                 + Words.time(Micros.duration(Math.max(0, stats.nextDue() - queue.now())))
                 + ".",
             "Wait, or look at them with storage/scheduled.list.");

@@ -5,6 +5,7 @@ import io.querator.api.ListHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.NameFilters;
+import io.querator.api.part.PartsHandler;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;
 import io.querator.api.route.Routes;

@@ -13,6 +13,7 @@ import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.queue.ItemId;
+import io.querator.queue.suspend.Suspension;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.stats.PartitionReport;
@@ -54,8 +55,9 @@ record ItemQuery(
     RETRYING,
     /// Scheduled, but not retrying.
     DELAYED,
-
-    KEPT
+    KEPT,
+    /// One of the kinds of [Suspension], which the request names.
+    SUSPENDED
   }
 
   static ItemQuery of(StorageItemsSearchRequest request, Instant now) {
@@ -105,9 +107,10 @@ record ItemQuery(
       case "retrying" -> State.RETRYING;
       case "delayed" -> State.DELAYED;
       case "kept" -> State.KEPT;
+      case "waiting_for_parts", "waiting_for_signal", "sleeping" -> State.SUSPENDED;
       default ->
           throw Refusals.invalid(
-              "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'");
+              "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'");
     };
   }
 
@@ -133,6 +136,7 @@ record ItemQuery(
       case SCHEDULED, DELAYED -> ItemReader.Kind.SCHEDULED;
       case RETRYING -> ItemReader.Kind.RETRYING;
       case KEPT -> ItemReader.Kind.KEPT;
+      case SUSPENDED -> ItemReader.Kind.SUSPENDED;
     };
   }
 
@@ -177,6 +181,8 @@ record ItemQuery(
           case LEASED -> partition.leased();
           case SCHEDULED -> partition.scheduled();
           case KEPT -> partition.chains().kept();
+          // The count of suspended items may be too low while a new owner reads them.
+          case SUSPENDED -> partition.scheduled() + partition.waiting();
           case RETRYING -> partition.retrying().total();
           case DELAYED -> partition.scheduled() - partition.retrying().scheduled();
         };
@@ -185,7 +191,12 @@ record ItemQuery(
 
   /// @param listed an item from the listing that [#list] names
   boolean hasState(ListedItem listed) {
+    Suspension suspension = listed.suspension();
+    if (suspension != null && (state == State.SUSPENDED || request.getExclusive())) {
+      return suspension.text().equals(request.getState());
+    }
     return switch (state) {
+      case SUSPENDED -> false;
       case WAITING, SCHEDULED, KEPT -> listed.lease() == null;
       case LEASED -> listed.lease() != null;
       case RETRYING -> listed.retryAt() != null;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.UnsafeByteOperations;
 import io.querator.api.CallMemory;
 import io.querator.api.field.Timestamps;
+import io.querator.api.job.JobMessages;
 import io.querator.api.work.ItemFields;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;
@@ -12,6 +13,7 @@ import io.querator.client.push.Webhook;
 import io.querator.queue.Command.LeaseState;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
+import io.querator.queue.suspend.Suspension;
 import io.querator.service.browse.ListedItem;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
@@ -50,6 +52,7 @@ public final class StorageItems {
                     .setReference(texts.fit(whole.getReference()))
                     .setEncoding(texts.fit(whole.getEncoding()))
                     .setSourceId(texts.fit(whole.getSourceId())))
+            .setStatus(JobMessages.status(item))
             .setPushUrl(whole.getHeadersOrDefault(Webhook.URL_HEADER, ""))
             .setPushStatus(pushed.lookingAt() ? Integer.parseInt(pushed.group(1)) : 0)
             .setPayloadBytes(item.item().content().payload().length)
@@ -94,6 +97,12 @@ public final class StorageItems {
     }
     if (lease != null) {
       item.setProgress(lease.progress());
+    }
+    if (listed.suspension() == Suspension.SIGNAL) {
+      item.addAllUntil(requireNonNull(listed.item().extra().chain().lastWait()).signals());
+    }
+    if (listed.suspendedUntil() != null) {
+      item.setContinuesAt(Timestamps.of(listed.suspendedUntil()));
     }
     if (listed.retryAt() != null) {
       item.setRetryAt(Timestamps.of(listed.retryAt()));

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.api.item.StorageItems;
 import io.querator.client.message.QueueItem;
+import io.querator.queue.suspend.Suspension;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
@@ -31,7 +32,8 @@ public final class JobMessages {
     if (chain.ending() != null && chain.ending().reason().equals("cancelled")) {
       return "cancelled";
     }
-    return item.partsUntil() == null ? state(item) : "waiting_for_parts";
+    Suspension suspension = item.suspension();
+    return suspension == null ? state(item) : suspension.text();
   }
 
   /// A kept record has no payload if the item went to the dead-letter queue.

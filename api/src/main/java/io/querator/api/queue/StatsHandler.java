@@ -10,6 +10,7 @@ import io.querator.client.message.QueuePartitionStats;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueStatsResponse;
 import io.querator.queue.PartitionStats;
+import io.querator.queue.suspend.SuspendedCounts;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.catalog.QueueDefinition.Pause;
@@ -95,11 +96,15 @@ public record StatsHandler(
           .setAverageLeasedAge(GoDuration.format(Duration.ZERO))
           .build();
     }
+    SuspendedCounts suspended = stats.chains().suspended().counts();
     return answer
         .setTotal(clamped(stats.total()))
         .setTotalLeased(stats.leased())
         .setScheduled(clamped(stats.scheduled()))
         .setRetrying(clamped(stats.retrying().total()))
+        .setWaitingForParts(clamped(suspended.parts()))
+        .setWaitingForSignal(clamped(suspended.signal()))
+        .setSleeping(clamped(suspended.sleep()))
         .setOutgoing(clamped(stats.chains().outgoing()))
         .setKept(clamped(stats.chains().kept()))
         .setFailures(stats.exact() ? 0 : NOT_READY)

@@ -10,6 +10,7 @@ import io.querator.cli.shell.Words;
 import io.querator.client.Limits;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.AccessMeResponse;
+import io.querator.client.message.ExclusiveCounts;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueInfo;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /// Reads and formats the queue statistics of `queues.overview`.
@@ -29,11 +31,18 @@ public final class QueueList {
   private static final Column<QueueOverview> RETRYING =
       Column.number("RETRYING", QueueOverview::getRetrying);
 
-  private static final List<Column<QueueOverview>> FIRST_COLUMNS =
+  private static final Column<QueueOverview> LEASED =
+      Column.number("LEASED", QueueOverview::getLeased);
+
+  /// A state in which items wait within a workflow. It is shown only while some item is in it.
+  private record WorkflowState(String heading, String label, ToIntFunction<QueueOverview> count) {}
+
+  private static final List<WorkflowState> WORKFLOW_STATES =
       List.of(
-          Column.text("QUEUE", QueueOverview::getQueueName),
-          Column.number("WAITING", QueueOverview::getWaiting),
-          Column.number("LEASED", QueueOverview::getLeased));
+          new WorkflowState("FOR-PARTS", "waiting for parts", QueueOverview::getWaitingForParts),
+          new WorkflowState(
+              "FOR-SIGNAL", "waiting for a signal", QueueOverview::getWaitingForSignal),
+          new WorkflowState("SLEEPING", "sleeping", QueueOverview::getSleeping));
 
   private static final List<Column<QueueOverview>> LAST_COLUMNS =
       List.of(
@@ -47,44 +56,64 @@ public final class QueueList {
 
   /// The labels of notices, which match those of the dashboard.
   private static final Map<String, String> NOTICES =
-      Map.of(
-          "not_served",
-          "not all served",
-          "no_consumer",
-          "no consumer",
-          "endpoint_resting",
-          "receiver is down",
-          "stuck",
-          "nothing gets done",
-          "growing",
-          "falls behind",
-          "failing",
-          "most attempts fail",
-          "retrying",
-          "items are retrying",
-          "late",
-          "items wait long",
-          "held_back",
-          "held back",
-          "behind",
-          "subscription behind");
+      Map.ofEntries(
+          Map.entry("not_served", "not all served"),
+          Map.entry("no_consumer", "no consumer"),
+          Map.entry("endpoint_resting", "receiver is down"),
+          Map.entry("stuck", "nothing gets done"),
+          Map.entry("growing", "falls behind"),
+          Map.entry("failing", "most attempts fail"),
+          Map.entry("retrying", "items are retrying"),
+          Map.entry("late", "items wait long"),
+          Map.entry("held_back", "held back"),
+          Map.entry("behind", "subscription behind"),
+          Map.entry("schedule_blocked", "schedule is blocked"),
+          Map.entry("join_blocked", "join is blocked"));
 
   private QueueList() {}
 
   /// Scripts read TSV by position, so there the fourth column counts all scheduled items, and the
   /// retrying ones come last.
-  public static List<Column<QueueOverview>> columns(Format format) {
-    List<Column<QueueOverview>> columns = new ArrayList<>(FIRST_COLUMNS);
+  public static List<Column<QueueOverview>> columns(Format format, List<QueueOverview> queues) {
+    List<Column<QueueOverview>> columns = new ArrayList<>();
+    columns.add(Column.text("QUEUE", QueueOverview::getQueueName));
     if (format == Format.TSV) {
+      columns.add(Column.number("WAITING", QueueOverview::getWaiting));
+      columns.add(LEASED);
       columns.add(Column.number("SCHEDULED", QueueOverview::getScheduled));
       columns.addAll(LAST_COLUMNS);
       columns.add(RETRYING);
     } else {
-      columns.add(Column.number("DELAYED", QueueList::delayed));
+      columns.add(Column.number("WAITING", queue -> exclusive(queue).getWaiting()));
+      columns.add(LEASED);
+      columns.add(Column.number("DELAYED", queue -> exclusive(queue).getDelayed()));
       columns.add(RETRYING);
+      WORKFLOW_STATES.stream()
+          .filter(state -> queues.stream().anyMatch(queue -> state.count().applyAsInt(queue) > 0))
+          .forEach(state -> columns.add(Column.number(state.heading(), state.count()::applyAsInt)));
       columns.addAll(LAST_COLUMNS);
     }
     return columns;
+  }
+
+  /// Returns the counts without the items that are shown as dead or in a state of a workflow.
+  public static ExclusiveCounts exclusive(QueueOverview queue) {
+    return queue.hasExclusive()
+        ? queue.getExclusive()
+        : ExclusiveCounts.newBuilder()
+            .setWaiting(queue.getWaiting())
+            .setLeased(queue.getLeased())
+            .setDelayed(delayed(queue))
+            .setRetrying(queue.getRetrying())
+            .build();
+  }
+
+  /// Returns a text such as `3 waiting for parts` for each state of a workflow that has items.
+  public static List<String> workflowCounts(QueueOverview queue) {
+    return WORKFLOW_STATES.stream()
+        .filter(state -> state.count().applyAsInt(queue) > 0)
+        .map(state -> state.count().applyAsInt(queue) + " " + state.label())
+        .toList();
   }
 
   /// The scheduled items that are not retrying. Older nodes report only `scheduled`.

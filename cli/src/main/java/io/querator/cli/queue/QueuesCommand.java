@@ -68,8 +68,9 @@ public final class QueuesCommand extends NodeCommand {
               defaultValue = "",
               description = "part of a queue name, ~dead or ~notice")
           String filter) {
-    new Listing<>(output(), QueueList.columns(output().format()), QueueList::json)
-        .add(QueueList.read(client(), filter))
+    List<QueueOverview> queues = QueueList.read(client(), filter);
+    new Listing<>(output(), QueueList.columns(output().format(), queues), QueueList::json)
+        .add(queues)
         .end(
             filter.isEmpty()
                 ? "there are no queues; create one with querator queues put NAME"

@@ -128,6 +128,14 @@ public final class CheckCommand extends NodeCommand {
       description = "the minimum number of consumers")
   private List<Long> consumers = new ArrayList<>();
 
+  @Option(
+      names = "--blocked-joins",
+      paramLabel = "N",
+      split = ",",
+      hideParamSyntax = true,
+      description = "how many joins may be blocked")
+  private List<Long> blockedJoins = new ArrayList<>();
+
   @Option(names = "--ignore-retrying", description = "do not warn about items that are retrying")
   private boolean ignoreRetrying;
 
@@ -151,29 +159,37 @@ public final class CheckCommand extends NodeCommand {
     QueueOverview figures =
         withoutIgnoredNotices(QueueList.explained(client(), queue).getFigures());
     List<Measure> measures =
-        List.of(
-            new Measure(
-                "oldest_seconds",
-                (long) Math.ceil(figures.getOldestSeconds()),
-                age.stream().map(Duration::toSeconds).toList(),
-                false),
-            new Measure("waiting", figures.getWaiting(), waiting, false),
-            new Measure("dead", figures.getDead(), dead, false),
-            new Measure("consumers", figures.getConsumers(), consumers, true),
-            new Measure("not_served", figures.getNotServed(), List.of(0L), false));
+        new ArrayList<>(
+            List.of(
+                new Measure(
+                    "oldest_seconds",
+                    (long) Math.ceil(figures.getOldestSeconds()),
+                    age.stream().map(Duration::toSeconds).toList(),
+                    false),
+                new Measure("waiting", figures.getWaiting(), waiting, false),
+                new Measure("dead", figures.getDead(), dead, false),
+                new Measure("consumers", figures.getConsumers(), consumers, true),
+                new Measure("not_served", figures.getNotServed(), List.of(0L), false)));
+    Stream.of(
+            new Measure("waiting_for_parts", figures.getWaitingForParts(), List.of(), false),
+            new Measure("waiting_for_signal", figures.getWaitingForSignal(), List.of(), false),
+            new Measure("sleeping", figures.getSleeping(), List.of(), false),
+            new Measure("blocked_joins", figures.getBlockedJoins(), blockedJoins, false))
+        .filter(measure -> measure.value() > 0 || !measure.limits().isEmpty())
+        .forEach(measures::add);
     Severity severity = Collections.max(measures.stream().map(Measure::severity).toList());
     List<String> problems =
         measures.stream()
             .filter(measure -> measure.severity() != Severity.OK)
             .map(Measure::problem)
             .toList();
-    if (Stream.of(age, waiting, dead, consumers).allMatch(List::isEmpty)
+    if (Stream.of(age, waiting, dead, consumers, blockedJoins).allMatch(List::isEmpty)
         && problems.isEmpty()
         && figures.getNoticesCount() > 0) {
       severity = Notice.of(figures).severity();
       problems = List.of(QueueList.notices(figures));
     }
-    print(severity, problems, measures);
+    print(severity, problems, measures, QueueList.workflowCounts(figures));
     return style == Style.NAGIOS
         ? severity.ordinal()
         : Math.min(severity.ordinal(), ExitStatus.FAILED);
@@ -187,11 +203,15 @@ public final class CheckCommand extends NodeCommand {
     return figures.toBuilder().clearNotices().addAllNotices(notices).build();
   }
 
-  private void print(Severity severity, List<String> problems, List<Measure> measures) {
+  private void print(
+      Severity severity, List<String> problems, List<Measure> measures, List<String> workflows) {
     String verdict =
         severity + " " + queue + (problems.isEmpty() ? "" : ": " + String.join("; ", problems));
     switch (output().isJson() ? Style.JSON : style) {
-      case TEXT -> output().line(verdict);
+      case TEXT ->
+          output()
+              .line(
+                  verdict + (workflows.isEmpty() ? "" : " (" + String.join(", ", workflows) + ")"));
       case NAGIOS ->
           output()
               .line(

@@ -51,7 +51,8 @@ public final class ExplainCommand extends NodeCommand {
     }
     output().line(answer.getQueueName() + ": " + answer.getAnswer());
     // The reason "retrying" already covers scheduled items that have all failed.
-    boolean onlyRetrying = answer.hasFigures() && QueueList.delayed(answer.getFigures()) == 0;
+    boolean onlyRetrying =
+        answer.hasFigures() && QueueList.exclusive(answer.getFigures()).getDelayed() == 0;
     answer.getReasonsList().stream()
         .filter(reason -> !(onlyRetrying && reason.getCode().equals("scheduled")))
         .forEach(
@@ -60,13 +61,15 @@ public final class ExplainCommand extends NodeCommand {
       Failures.print(answer.getFigures().getFailures(), output());
       LineupTable.print(answer.getLineup(), output());
     }
+    PartTable.print(answer.getParts(), output());
     StorageItem item = answer.getItem().getItem();
     if (item.getAttributesCount() > 0) {
       output().line("Its SQS MessageId is " + item.getMessageId() + ", and its attributes are:");
       AttributeTexts.of(item).forEach(text -> output().line("  " + text));
     }
     String error = item.getError();
-    if (!error.isEmpty()) {
+    // The error of a cancelled item is the reason for cancelling, which the answer has.
+    if (!error.isEmpty() && !answer.getItem().getStatus().equals("cancelled")) {
       output().line("Its last error:");
       error.lines().forEach(line -> output().line("  " + line.replace("\t", "    ")));
     }

@@ -83,6 +83,16 @@ record Notice(Severity severity, String title, String advice, String cause) {
               "Most attempts fail in " + name,
               "Fix the cause of the errors. More workers would not help.",
               Failures.mostFrequent(queue.getFailures()));
+      case "schedule_blocked" ->
+          new Notice(
+              Severity.CRITICAL,
+              "A schedule of " + name + " is blocked",
+              "Repair or cancel its last run. The explanation of the queue names that item.");
+      case "join_blocked" ->
+          new Notice(
+              Severity.WARNING,
+              "A workflow makes no progress in " + name,
+              "The explanation of the queue names the items, and says what blocks their parts.");
       case "retrying" ->
           new Notice(
               Severity.WARNING,

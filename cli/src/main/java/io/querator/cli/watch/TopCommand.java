@@ -97,7 +97,10 @@ public final class TopCommand extends NodeCommand {
       case JSON -> output().json(first.json());
       case NDJSON -> stream(first);
       case TSV ->
-          new Listing<>(output(), QueueList.columns(output().format()), QueueList::json)
+          new Listing<>(
+                  output(),
+                  QueueList.columns(Format.TSV, first.overview().getItemsList()),
+                  QueueList::json)
               .add(first.overview().getItemsList())
               .end();
       case TABLE -> {

@@ -9,11 +9,13 @@ import io.querator.cli.shell.Layout;
 import io.querator.cli.shell.Terminal;
 import io.querator.cli.shell.TerminalText;
 import io.querator.cli.shell.Words;
+import io.querator.client.message.ExclusiveCounts;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuesOverviewResponse;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// One frame of `top`: totals, notices, and as many queues as fit.
 record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
@@ -26,20 +28,24 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
 
   List<String> lines(Terminal.Size size, boolean coloured) {
     QueueOverview all = overview.getAll();
+    ExclusiveCounts counts = QueueList.exclusive(all);
     List<Line> lines = new ArrayList<>();
     lines.add(new Line(Notice.summary(notices), BOLD));
     lines.add(
         new Line(
             Words.count(overview.getQueues(), "queue")
                 + ": "
-                + all.getWaiting()
+                + counts.getWaiting()
                 + " waiting, "
-                + all.getLeased()
+                + counts.getLeased()
                 + " leased, "
-                + QueueList.delayed(all)
+                + counts.getDelayed()
                 + " delayed, "
-                + all.getRetrying()
+                + counts.getRetrying()
                 + " retrying, "
+                + QueueList.workflowCounts(all).stream()
+                    .map(text -> text + ", ")
+                    .collect(Collectors.joining())
                 + all.getDead()
                 + " dead; "
                 + Words.rate(all.getInRate())
@@ -72,7 +78,7 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
   private List<Line> table(int rows, int columns) {
     List<QueueOverview> queues = overview.getItemsList().stream().limit(rows).toList();
     Iterator<String> texts =
-        new Layout<>(QueueList.columns(Format.TABLE), columns).lines(queues).iterator();
+        new Layout<>(QueueList.columns(Format.TABLE, queues), columns).lines(queues).iterator();
     List<Line> lines = new ArrayList<>(List.of(new Line(texts.next(), BOLD)));
     queues.forEach(queue ->
         lines.add(

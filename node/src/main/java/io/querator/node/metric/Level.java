@@ -3,6 +3,7 @@ package io.querator.node.metric;
 import io.querator.node.metric.QueueReading.PartitionReading;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.PendingWork;
+import io.querator.queue.suspend.SuspendedStats;
 
 /// The gauge values of one partition, or their sum over several. Not thread-safe.
 final class Level {
@@ -13,6 +14,7 @@ final class Level {
   private long mailbox;
   private long kept;
   private long outgoing;
+  private SuspendedStats suspended = SuspendedStats.NONE;
   private PendingWork pending = PendingWork.NONE;
   private long oldestAt = Long.MAX_VALUE;
 
@@ -28,6 +30,7 @@ final class Level {
     mailbox += partition.mailboxItems();
     kept += stats.chains().kept();
     outgoing += stats.chains().outgoing();
+    suspended = suspended.plus(stats.chains().suspended());
     pending = pending.orOlder(partition.pending());
     oldestAt = Math.min(oldestAt, stats.headPlacedAt());
   }
@@ -46,6 +49,10 @@ final class Level {
 
   long retrying() {
     return retrying;
+  }
+
+  SuspendedStats suspended() {
+    return suspended;
   }
 
   long kept() {

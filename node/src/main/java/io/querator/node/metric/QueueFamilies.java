@@ -8,6 +8,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.querator.queue.suspend.SuspendedStats;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -43,6 +44,7 @@ final class QueueFamilies {
         "Items that have failed and wait for their back-off to end.",
         labels,
         level.retrying());
+    suspended(level.suspended(), labels);
     gauge("queue_kept_items", "Items that have ended and are kept.", labels, level.kept());
     gauge(
         "queue_outgoing_items",
@@ -60,6 +62,34 @@ final class QueueFamilies {
         "How long the first item has waited to be leased.",
         labels,
         level.oldestSeconds(now));
+  }
+
+  private void suspended(SuspendedStats stats, Labels labels) {
+    gauge(
+        "queue_waiting_for_parts_items",
+        "Items that wait for their parts.",
+        labels,
+        stats.counts().parts());
+    gauge(
+        "queue_waiting_for_signal_items",
+        "Items that wait for a signal.",
+        labels,
+        stats.counts().signal());
+    gauge(
+        "queue_sleeping_items",
+        "Items that sleep between two steps.",
+        labels,
+        stats.counts().sleep());
+    gauge(
+        "queue_blocked_joins",
+        "Items whose parts make no progress.",
+        labels,
+        stats.blocked().joins());
+    gauge(
+        "queue_blocked_schedules",
+        "Blocked joins that hold up a schedule.",
+        labels,
+        stats.blocked().schedules());
   }
 
   void counts(Counts counts, Labels labels) {

@@ -30,6 +30,7 @@ import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.job.JobQuery;
+import io.querator.service.join.PartSearch;
 import io.querator.service.lease.InterestSchedule;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.routing.PartitionRouter;
@@ -446,6 +447,25 @@ public final class QueuePeers implements Peers, AutoCloseable {
     } catch (PeerException e) {
       log.atDebug().addKeyValue("node", other).setCause(e).log("failed to fetch lease holders");
       return List.of();
+    }
+  }
+
+  @Override
+  public PartSearch.Found findParts(
+      Target target, PartSearch search, Reservation memory, long deadline) {
+    Wire.FindParts message =
+        JoinCodec.message(search).setPartition(QueueCodec.message(target)).build();
+    // The other node holds memory of the same kind while it answers, so this node must not wait.
+    ResponseMemory reserve = new ResponseMemory(() -> memory, Duration.ZERO);
+    try {
+      return JoinCodec.found(
+          link.ask(target.owner(), QueueSubject.FIND_PARTS, message, patience(deadline), reserve));
+    } catch (PeerException e) {
+      log.atDebug()
+          .addKeyValue("node", target.owner())
+          .setCause(e)
+          .log("failed to search for parts");
+      return PartSearch.Found.UNAVAILABLE;
     }
   }
 

@@ -14,12 +14,14 @@ import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PartitionStats;
+import io.querator.queue.budget.Reservation;
 import io.querator.queue.flow.FlowStats;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.join.PartSearch;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers.Answer;
 import io.querator.service.routing.Peers.Hinted;
@@ -86,6 +88,7 @@ public final class QueueServer {
     on(QueueSubject.IS_EMPTY, (_, message) -> isEmpty(message));
     on(QueueSubject.STATS, (_, message) -> stats(message));
     on(QueueSubject.HOLDERS, this::holders);
+    on(QueueSubject.FIND_PARTS, this::findParts);
     on(QueueSubject.ACTIVITY, (_, message) -> activity(message));
     on(QueueSubject.QUOTAS, (_, _) -> QuotaCodec.message(quotas.uses()));
     on(
@@ -310,6 +313,17 @@ public final class QueueServer {
       holders.forEach(holder -> answer.addHolders(StatsCodec.message(holder, now)));
     }
     return answer.build();
+  }
+
+  private Wire.FoundParts findParts(Asker asker, Wire.FindParts message) {
+    ServedQueue queue = queue(message.getPartition());
+    PartitionSlot slot = here(message.getPartition());
+    if (queue == null || slot == null) {
+      return JoinCodec.message(PartSearch.Found.UNAVAILABLE);
+    }
+    Reservation memory = asker.memory().in(service.pools().deliveries(), queue.account());
+    return JoinCodec.message(
+        service.joins().searchHere(slot, JoinCodec.search(message), memory, asker.deadline()));
   }
 
   private Wire.ActivityAnswer activity(Wire.ActivityRequest message) {

@@ -91,6 +91,11 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           Wire.HoldersRequest.getDefaultInstance(),
           Wire.HoldersAnswer.getDefaultInstance());
 
+  static final QueueSubject<Wire.FindParts, Wire.FoundParts> FIND_PARTS =
+      new QueueSubject<>(
+          "queue/find-parts",
+          Wire.FindParts.getDefaultInstance(),
+          Wire.FoundParts.getDefaultInstance());
   static final QueueSubject<Wire.ActivityRequest, Wire.ActivityAnswer> ACTIVITY =
       new QueueSubject<>(
           "queue/activity",
@@ -148,6 +153,7 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
                   IS_EMPTY,
                   STATS,
                   HOLDERS,
+                  FIND_PARTS,
                   ACTIVITY,
                   ACCESS,
                   QUOTAS))

@@ -103,13 +103,17 @@ public record ChainReader(PartitionStore store, Opened opened) {
   /// @return empty if the item has ended or split again in the meantime, because the results may
   ///   then have been deleted
   public Optional<List<PartReport>> parts(ItemExtra item, int from, int limit) {
-    return parts(item, from, limit, _ -> {});
+    return endedParts(item, from, limit, _ -> {})
+        .map(page -> page.stream().map(EndedPart::report).toList());
   }
 
-  /// Like [#parts(ItemExtra, int, int)].
+  /// @param at when the report has arrived, in microseconds since 1970
+  public record EndedPart(PartReport report, long at) {}
+
+  /// Like [#parts], with the times of the reports.
   ///
   /// @param reserve gets the memory that the page needs before it is read, and may throw
-  public Optional<List<PartReport>> parts(
+  public Optional<List<EndedPart>> endedParts(
       ItemExtra item, int from, int limit, LongConsumer reserve) {
     ItemChain.Split split = item.chain().split();
     if (split == null || from >= split.total()) {
@@ -124,14 +128,42 @@ public record ChainReader(PartitionStore store, Opened opened) {
     List<ItemHead> heads =
         Heads.first(store.due(opened, range.after(), range.until(), limit), RESULTS_BYTES_MAX);
     reserve.accept(MemoryPool.costOf(heads));
-    List<PartReport> page = heads.isEmpty() ? List.of() : results(heads);
+    List<EndedPart> page = heads.isEmpty() ? List.of() : results(heads);
     return joins(Set.of(hash)).isEmpty() ? Optional.empty() : Optional.of(page);
   }
 
-  private List<PartReport> results(List<ItemHead> heads) {
+  /// The counts of a join, and the rows with the results of its ended parts, in their order.
+  public record Progress(JoinRecord counts, List<ItemHead> results) {}
+
+  /// Returns the progress of an item's last split, or empty if the join no longer exists.
+  public Optional<Progress> progress(String origin, ItemChain.Split split) {
+    KeyHash hash = JoinRecord.hash(origin, split.join());
+    KeyEntry row = joins(Set.of(hash)).get(hash);
+    if (row == null) {
+      return Optional.empty();
+    }
+    JoinRecord join = JoinRecord.decode(row);
+    DueRange range = ChainRows.partResults(join.number(), 0);
+    List<ItemHead> results =
+        join.ended() == 0
+            ? List.of()
+            : store.due(opened, range.after(), range.until(), join.total());
+    // Results are written in the order of their positions. Those after the count are left out.
+    return Optional.of(
+        new Progress(
+            join,
+            results.stream()
+                .sorted(Comparator.comparingLong(ItemHead::position))
+                .limit(join.ended())
+                .sorted(Comparator.comparing(ItemHead::due))
+                .toList()));
+  }
+
+  /// Reads the reports in the rows of a [Progress]. The caller must have reserved their memory.
+  public List<EndedPart> results(List<ItemHead> heads) {
     return store.items(opened, Heads.positions(heads)).stream()
         .sorted(Comparator.comparing(row -> row.head().due()))
-        .map(row -> PartReport.decode(row.content()))
+        .map(row -> new EndedPart(PartReport.decode(row.content()), row.head().placedAt()))
         .toList();
   }
 

@@ -25,7 +25,7 @@ import java.util.Optional;
 /// Adds the item of a cron run to this partition, or starts its transfer to the partition of its
 /// tenant or group. Owned by the partition loop; lives for one turn.
 public record RunItems(ItemMoves moves, IncomingItems incoming) {
-  static final String NAME_HEADER = "schedule";
+  public static final String NAME_HEADER = "schedule";
   static final String TIME_HEADER = "schedule-time";
 
   /// @param time the run's due time

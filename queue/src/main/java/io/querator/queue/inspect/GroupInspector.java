@@ -86,7 +86,8 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
         blocker.attempt,
         blocker.client,
         Math.max(0, blocker.until - moves.now),
-        new Tally(behind, waiting.more()));
+        new Tally(behind, waiting.more()),
+        flow.groups.suspended.at(blocker.head.position()));
   }
 
   /// Counts the waiting rows of a subqueue.

@@ -2,6 +2,7 @@ package io.querator.queue.inspect;
 
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.limit.Throttle;
+import io.querator.queue.suspend.Suspension;
 import io.querator.storage.catalog.FlowLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,7 @@ public record Lineup(
   /// @param client the client that has leased the item, or null if the item is delayed
   /// @param leftMicros the time until the lease or the delay ends
   /// @param behind the group's other waiting items
+  /// @param suspension null unless the blocking item is suspended
   public record GroupWait(
       String tenant,
       String group,
@@ -106,5 +108,6 @@ public record Lineup(
       int attempt,
       @Nullable String client,
       long leftMicros,
-      Tally behind) {}
+      Tally behind,
+      @Nullable Suspension suspension) {}
 }

@@ -90,7 +90,7 @@ class LineupTest {
     ItemId again = queue.loop.lease(1).getFirst().id();
     assertThat(waits)
         .containsExactly(
-            new GroupWait("a", "g", again, 2, null, Micros.of(DELAY), new Tally(2, false)));
+            new GroupWait("a", "g", again, 2, null, Micros.of(DELAY), new Tally(2, false), null));
     assertThat(where.before()).isEqualTo(new Tally(2, false));
     assertThat(where.own().groups()).isEqualTo(waits);
   }

@@ -1,6 +1,8 @@
 package io.querator.service.browse;
 
+import io.querator.queue.ItemId;
 import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
@@ -16,7 +18,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Reads item rows without their content, page by page. Each [Source] is used by one thread.
-record HeadPages(PartitionStore store, Opened opened) {
+public record HeadPages(PartitionStore store, Opened opened) {
   static final int ROWS = 1_000;
 
   /// The range of all rows that wait in subqueues.
@@ -30,7 +32,7 @@ record HeadPages(PartitionStore store, Opened opened) {
 
   /// A sequence of pages. `next` returns an empty list only when there are no more rows.
   @FunctionalInterface
-  interface Source {
+  public interface Source {
     List<ItemHead> next();
 
     /// Returns a source that applies `filter` to each page, and skips pages that become empty.
@@ -52,22 +54,31 @@ record HeadPages(PartitionStore store, Opened opened) {
   }
 
   /// Returns the range of the rows whose due times are between `first` and `last`, inclusive.
-  static DueRange range(long first, long last) {
+  public static DueRange range(long first, long last) {
     return new DueRange(new Due(first, Long.MIN_VALUE), last);
   }
 
   /// Returns the rows of `range` in the order of the due-time index.
-  Source byDue(DueRange range) {
+  public Source byDue(DueRange range) {
     return paged(
         last -> store.due(opened, last == null ? range.after() : last.due(), range.until(), ROWS));
   }
 
-  Source byPosition(PositionRange range) {
+  public Source byPosition(PositionRange range) {
     return paged(last ->
         store.heads(
             opened,
             last == null ? range : new PositionRange(last.position() + 1, range.to()),
             ROWS));
+  }
+
+  /// Returns the rows of `range` that got their positions in the second of `time` or later.
+  ///
+  /// @param range either all ready positions or all not-ready positions
+  public Source placedSince(PartitionKey partition, PositionRange range, long time) {
+    ItemId first = ItemId.of(new PartitionKey(0), time, 0);
+    long from = new PivotSearch(partition, store, opened, range).firstNotBefore(first);
+    return byPosition(new PositionRange(from, range.to()));
   }
 
   /// Returns the rows of `range` in the order of their positions, starting at `from`.

@@ -15,6 +15,7 @@ import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.inspect.ItemLocation;
+import io.querator.queue.suspend.Suspension;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -25,7 +26,6 @@ import io.querator.storage.StorageException;
 import io.querator.storage.alarm.LimitedWait;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.Heads;
-import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
@@ -93,6 +93,9 @@ public final class ItemReader {
     /// [ListedItem#retryAt] shows which are retrying.
     RETRYING,
 
+    /// Items that wait for parts, wait for signals or sleep, and possibly other items. Only
+    /// [ListedItem#suspension] shows which do.
+    SUSPENDED,
     /// Items that have ended, in the order in which they did.
     KEPT;
 
@@ -101,6 +104,7 @@ public final class ItemReader {
       return switch (this) {
         case READY -> head.isQueued();
         case KEPT -> head.isKept();
+        case SUSPENDED -> head.isScheduled() || head.hasGroup();
         case SCHEDULED -> head.countsAsScheduled();
         case RETRYING -> head.isRetrying() || (head.attempts() > 0 && head.isQueued());
       };
@@ -277,7 +281,7 @@ public final class ItemReader {
     long expiry = pauses.expiry(item.head(), tenant, Micros.of(clock.instant()));
     StoredItem shown = new StoredItem(item.head().withExpireAt(expiry), item.content());
     return new ListedItem(
-        listed.id(), shown, listed.lease(), listed.retryAt(), listed.partsUntil());
+        listed.id(), shown, listed.lease(), listed.retryAt(), listed.suspendedUntil());
   }
 
   static <T> Outcome<T> failed(Outcome<?> outcome) {
@@ -307,22 +311,20 @@ public final class ItemReader {
                 item,
                 lease,
                 retryAt(row.head(), now),
-                partsUntil(row, now)));
+                suspendedUntil(row, now)));
       }
     }
     return items;
   }
 
-  private static @Nullable Long partsUntil(StoredItem row, Description now) {
-    ItemChain.Split split =
-        ItemChain.mayHaveSplit(row.content().extra()) ? row.extra().chain().split() : null;
-    if (split == null || split.join() != row.position()) {
-      return null;
-    }
-    if (row.head().isScheduled()) {
-      return row.head().delayedUntil();
-    }
-    return now.groupDelays().get(row.position());
+  private static @Nullable Long suspendedUntil(StoredItem row, Description now) {
+    Long until =
+        row.head().isScheduled()
+            ? Long.valueOf(row.head().delayedUntil())
+            : now.groupDelays().get(row.position());
+    return until != null && Suspension.of(row.extra().chain(), row.position()) != null
+        ? until
+        : null;
   }
 
   private static @Nullable Long retryAt(ItemHead head, Description now) {

@@ -46,6 +46,13 @@ public record Selection(
       PositionRange range = new PositionRange(from.applyAsLong(PositionRange.NOT_READY), -1);
       return List.of(heads.byPosition(range).where(ItemHead::isKept));
     }
+    if (kind == Kind.SUSPENDED) {
+      List<HeadPages.Source> sources =
+          new ArrayList<>(
+              new Selection(Kind.SCHEDULED, filter, false).sources(partition, marks, from));
+      sources.add(pages.leasedInSubqueues(from.applyAsLong(PositionRange.NOT_READY)));
+      return sources;
+    }
     if (kind == Kind.RETRYING) {
       // An item of a group waits for its back-off among the queued items.
       return Stream.of(Kind.SCHEDULED, Kind.READY)

@@ -5,11 +5,13 @@ import io.querator.queue.Command;
 import io.querator.queue.Command.GiveBack;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
+import io.querator.queue.budget.Reservation;
 import io.querator.queue.inspect.LeaseHolder;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.job.Job;
 import io.querator.service.job.JobQuery;
+import io.querator.service.join.PartSearch;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
@@ -119,6 +121,11 @@ public interface Peers {
   /// Returns the clients that hold leases in a queue's partitions on another node. The list is
   /// empty if that node does not answer.
   List<LeaseHolder> holders(NodeId other, String queue);
+
+  /// Searches a remote partition for parts. The result is incomplete if its owner does not answer.
+  ///
+  /// @param memory holds the result
+  PartSearch.Found findParts(Target target, PartSearch search, Reservation memory, long deadline);
 
   /// Returns a queue's activity on another node, which is empty if that node does not answer.
   QueueActivity activity(NodeId other, String queue, WorkHistory.Reach reach);

@@ -55,6 +55,11 @@ public final class ChainRows {
     return PART_RESULTS | join << PART_BITS | part;
   }
 
+  /// Returns the number of the part whose result is `row`.
+  public static int partOf(ItemHead row) {
+    return (int) (row.dueAt() & (1 << PART_BITS) - 1);
+  }
+
   /// Returns the range of a join's results, starting at the part `from`.
   public static DueRange partResults(long join, int from) {
     return new DueRange(

@@ -506,7 +506,7 @@ record Contract(
             "{'sort':'size'}")
         .refuses(
             "filter is invalid; after '~' must come one of 'notice', 'dead', 'not_served',"
-                + " 'stalled', 'paused', 'no_consumer', 'endpoint_resting', 'stuck', 'failing', 'growing', 'retrying', 'late', 'held_back', 'behind'",
+                + " 'stalled', 'paused', 'no_consumer', 'endpoint_resting', 'stuck', 'failing', 'growing', 'schedule_blocked', 'join_blocked', 'retrying', 'late', 'held_back', 'behind'",
             "{'filter':'mail ~slow'}")
         .build();
   }
@@ -515,7 +515,7 @@ record Contract(
     Rules.Builder rules =
         onQueue(Call.STORAGE_ITEMS_SEARCH, "")
             .refuses(
-                "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept'",
+                "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'",
                 "{'state':'dead'}")
             .refuses(
                 "texts is invalid; at most 10 texts of 256 bytes each",

@@ -1,0 +1,41 @@
+package io.querator.cli.watch;
+
+import io.querator.cli.shell.Column;
+import io.querator.cli.shell.Format;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Listing;
+import io.querator.cli.shell.Output;
+import io.querator.cli.shell.Words;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueuePartGroup;
+import io.querator.client.message.QueuePartsResponse;
+import java.util.List;
+
+/// Prints those parts of an item that need the most attention.
+final class PartTable {
+  private static final int ROWS_MAX = 10;
+  private static final List<Column<QueuePart>> COLUMNS =
+      List.of(
+          Column.number("PART", QueuePart::getPart),
+          Column.text("QUEUE", QueuePart::getQueueName),
+          Column.fixed("ID", QueuePart::getOrigin),
+          Column.fixed("STATE", QueuePart::getState),
+          Column.text("PROGRESS", QueuePart::getProgress),
+          Column.text("ERROR", part -> Words.firstLine(part.getError())));
+
+  private PartTable() {}
+
+  static void print(QueuePartsResponse summary, Output output) {
+    List<QueuePart> shown = summary.getItemsList().stream().limit(ROWS_MAX).toList();
+    if (!shown.isEmpty()) {
+      output.line("");
+      // The table is part of a text report, so it keeps its headings even in a pipe.
+      new Listing<>(new Output(output.shell(), Format.TABLE), COLUMNS, Json::of).add(shown).end();
+    }
+    int more =
+        summary.getGroupsList().stream().mapToInt(QueuePartGroup::getCount).sum() - shown.size();
+    if (more > 0) {
+      output.line("and " + Words.count(more, "more part"));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.querator.service.join;
+
+import io.querator.queue.DropReason;
+import io.querator.queue.chain.ChainReader;
+import io.querator.queue.turn.ItemMoves;
+import io.querator.service.NodeService;
+import io.querator.storage.item.ChainRows;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.state.PartReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// Fails the parts whose queue has been deleted, because they will never report. A later queue with
+/// the same name has another anchor, and does not count. Used by one thread, for one [JoinRound].
+final class DeletedQueues {
+  private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(5);
+  private static final int REPORTS_MAX = 500;
+  private static final long PARENT_BYTES_MAX = 256 << 10;
+  private static final ItemChain.Ending NO_QUEUE =
+      ItemChain.Ending.failed(ItemMoves.text(DropReason.NO_QUEUE));
+
+  private final NodeService service;
+  private final Consumer<List<PartReport>> fail;
+  private final Map<Long, Boolean> deleted = new HashMap<>();
+  private final List<PartReport> reports = new ArrayList<>();
+
+  /// The size of the parents that `reports` may wake, all of which must move in one turn.
+  private long parentBytes;
+
+  DeletedQueues(NodeService service, Consumer<List<PartReport>> fail) {
+    this.service = service;
+    this.fail = fail;
+  }
+
+  /// May block. The last reports are held back until [#flush].
+  ///
+  /// @param sizeBytes the size of the item that waits
+  void failParts(OpenJoin join, long sizeBytes, ChainReader reader) {
+    ItemChain.Split split = join.split();
+    Map<Long, String> gone =
+        split.targets().anchors().stream()
+            .filter(anchor -> deleted.computeIfAbsent(anchor, this::isDeleted))
+            .collect(
+                Collectors.toMap(
+                    anchor -> anchor, anchor -> join.queueName(anchor, service.queues())));
+    if (gone.isEmpty()) {
+      return;
+    }
+    if (parentBytes + sizeBytes > PARENT_BYTES_MAX) {
+      flush();
+    }
+    BitSet ended = new BitSet();
+    // With several queues, the join may stay, and each round would report the same parts again.
+    if (gone.size() < split.targets().anchors().size()) {
+      reader
+          .progress(join.item().origin(), split)
+          .ifPresent(
+              progress -> progress.results().forEach(row -> ended.set(ChainRows.partOf(row))));
+    }
+    List<Long> anchors = split.targets().ofParts(split.total());
+    for (int part = 0; part < split.total(); part++) {
+      String queue = gone.get(anchors.get(part));
+      if (queue != null && !ended.get(part)) {
+        reports.add(
+            new PartReport(join.item().origin(), split.join(), part, "", NO_QUEUE, "", queue, 0));
+      }
+      if (reports.size() == REPORTS_MAX) {
+        flush();
+      }
+    }
+    parentBytes += sizeBytes;
+  }
+
+  void flush() {
+    if (!reports.isEmpty()) {
+      fail.accept(reports);
+    }
+    reports.clear();
+    parentBytes = 0;
+  }
+
+  /// This node may not have heard of a new queue yet, so the catalogue must confirm the absence.
+  private boolean isDeleted(long anchor) {
+    return !isKnown(anchor) && service.catchUp(CATALOGUE_TIMEOUT) && !isKnown(anchor);
+  }
+
+  private boolean isKnown(long anchor) {
+    return service.queues().all().stream().anyMatch(queue -> queue.anchor().bits() == anchor);
+  }
+}

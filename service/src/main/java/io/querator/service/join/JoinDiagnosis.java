@@ -1,0 +1,156 @@
+package io.querator.service.join;
+
+import io.querator.queue.budget.Reservation;
+import io.querator.queue.suspend.BlockedJoins;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.service.stats.QueueStats;
+import io.querator.service.stats.RecentWork;
+import io.querator.storage.catalog.QueueDefinition;
+import io.querator.storage.item.ItemHead;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what keeps parts from running. It caches what it learns about queues and ancestors, so
+/// an instance is used by one thread, for one survey. Its methods may block.
+public final class JoinDiagnosis {
+  /// How long a part may lack a worker, or be paused, before its join counts as blocked.
+  private static final long PATIENCE_MICROS = 30_000_000;
+
+  /// See [Obstacle#NO_PROGRESS].
+  private static final long IDLE_MICROS = 60_000_000;
+
+  private static final int ANCESTORS_MAX = 100;
+
+  private final NodeService service;
+  private final Reservation memory;
+  private final long deadline;
+  private final Map<String, Boolean> lacksWorkers = new HashMap<>();
+  private final Map<JoinAddress, Optional<SeenPart>> ancestors = new HashMap<>();
+
+  public JoinDiagnosis(NodeService service, Reservation memory, long deadline) {
+    this.service = service;
+    this.memory = memory;
+    this.deadline = deadline;
+  }
+
+  /// Returns what keeps a part from running at the moment, or null if nothing does.
+  public @Nullable Obstacle of(SeenPart part) {
+    ServedQueue queue = service.queues().find(part.place().queue());
+    return switch (part.state()) {
+      case DEAD -> Obstacle.PART_DEAD;
+      case MISSING -> Obstacle.PART_MISSING;
+      case WAITING_FOR_PARTS -> part.blocked() ? Obstacle.PART_BLOCKED : null;
+      case OUTGOING ->
+          queue != null && queue.record().definition().pause().produce()
+              ? Obstacle.PART_PAUSED
+              : null;
+      case WAITING -> queue == null ? null : ofWaiting(part, queue);
+      case FAILED,
+          RETRYING,
+          CANCELLING,
+          LEASED,
+          WAITING_FOR_SIGNAL,
+          SLEEPING,
+          DELAYED,
+          REPORTING,
+          UNKNOWN,
+          GONE,
+          CANCELLED,
+          COMPLETED ->
+          null;
+    };
+  }
+
+  private @Nullable Obstacle ofWaiting(SeenPart part, ServedQueue queue) {
+    if (!part.place().group().isEmpty() && isBehindAncestor(part)) {
+      return Obstacle.PART_BEHIND_ANCESTOR;
+    }
+    QueueDefinition definition = queue.record().definition();
+    if (definition.pause().lease()
+        || definition.flow().tenants().stream()
+            .anyMatch(rule -> rule.name().equals(part.place().tenant()) && rule.limit().paused())) {
+      return Obstacle.PART_PAUSED;
+    }
+    boolean needsWorkers = definition.push() == null && !definition.keeping().topic();
+    return needsWorkers && lacksWorkers.computeIfAbsent(queue.name(), _ -> lacksWorkers(queue))
+        ? Obstacle.PART_NO_WORKER
+        : null;
+  }
+
+  /// A worker that neither waits nor holds a lease may be between two calls.
+  private boolean lacksWorkers(ServedQueue queue) {
+    QueueStats stats = service.stats().of(queue);
+    return stats.consumers().isEmpty()
+        && stats.leased() == 0
+        && stats.recent().sum(RecentWork.Kind.LEASED, RecentWork.MINUTE_POINTS / 2) == 0;
+  }
+
+  private boolean isBehindAncestor(SeenPart part) {
+    JoinAddress next = part.parent();
+    for (int depth = 0; next != null && depth < ANCESTORS_MAX; depth++) {
+      SeenPart ancestor = ancestors.computeIfAbsent(next, this::waitingAt).orElse(null);
+      if (ancestor != null && ancestor.place().equals(part.place())) {
+        return true;
+      }
+      next = ancestor == null ? null : ancestor.parent();
+    }
+    return false;
+  }
+
+  private Optional<SeenPart> waitingAt(JoinAddress join) {
+    ServedQueue queue = service.queues().find(join.queue());
+    PartitionSlot slot = queue == null ? null : queue.partition(join.partition());
+    if (slot == null) {
+      return Optional.empty();
+    }
+    PartSearch search = new PartSearch(PartSearch.Scope.PARENTS, List.of(join), 0, 1);
+    return service.joins().search(slot, search, memory, deadline).parts().stream()
+        .filter(row -> row.state() == PartState.WAITING_FOR_PARTS)
+        .findFirst();
+  }
+
+  /// Returns the most certain reason for a notice about a join, if there is one.
+  ///
+  /// @param now microseconds since 1970, by the clock of the join's database
+  public Optional<BlockedJoins.Example> ofJoin(JoinSurvey.Result result, long now) {
+    Map<Obstacle, Integer> parts = new EnumMap<>(Obstacle.class);
+    for (SeenPart part : result.open()) {
+      Obstacle obstacle = of(part);
+      boolean mayPass = obstacle == Obstacle.PART_NO_WORKER || obstacle == Obstacle.PART_PAUSED;
+      if (obstacle != null && (!mayPass || now - part.since() >= PATIENCE_MICROS)) {
+        parts.merge(obstacle, 1, Integer::sum);
+      }
+    }
+    if (isIdle(result, now)) {
+      parts.put(Obstacle.NO_PROGRESS, result.open().size());
+    }
+    OpenJoin join = result.join();
+    return parts.entrySet().stream()
+        .findFirst()
+        .map(first ->
+            new BlockedJoins.Example(
+                join.item().origin(), first.getKey().text(), first.getValue(), join.schedule()));
+  }
+
+  /// Parts that merely take long, sleep or wait for a signal are no reason for a notice.
+  private static boolean isIdle(JoinSurvey.Result result, long now) {
+    long lastEnd =
+        result.progress().results().stream()
+            .mapToLong(ItemHead::placedAt)
+            .max()
+            .orElse(result.join().since());
+    boolean holdsSchedule = !result.join().schedule().isEmpty();
+    return now - lastEnd >= IDLE_MICROS
+        && (result.progress().counts().failed() > 0
+            || result.open().stream()
+                .anyMatch(part ->
+                    part.state() == PartState.RETRYING
+                        || (holdsSchedule && part.state() == PartState.DELAYED)));
+  }
+}

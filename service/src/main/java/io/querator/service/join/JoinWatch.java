@@ -1,0 +1,172 @@
+package io.querator.service.join;
+
+import io.querator.cluster.Release;
+import io.querator.queue.Partition;
+import io.querator.queue.PartitionStats;
+import io.querator.queue.budget.Reservation;
+import io.querator.service.NodeService;
+import io.querator.service.QueuePartition;
+import io.querator.service.ServedQueue;
+import io.querator.service.ownership.OwnerTask;
+import io.querator.service.routing.PartitionSlot;
+import io.querator.service.routing.Peers;
+import io.querator.storage.Micros;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.StorageException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a [JoinRound] regularly in each of this node's partitions that has waiting joins, and
+/// executes the searches for parts. Thread-safe.
+public final class JoinWatch implements OwnerTask {
+  private static final long PAUSE_MICROS_MIN = 5_000_000;
+
+  /// The pause after a round is at least so many times as long as the round was.
+  private static final int PAUSE_FACTOR = 10;
+
+  private static final int ROUNDS_MAX = 4;
+  private static final Logger log = LoggerFactory.getLogger(JoinWatch.class);
+
+  private final NodeService service;
+  private final Semaphore rounds = new Semaphore(ROUNDS_MAX, true);
+  private final Map<PartitionKey, JoinRound.Findings> findings = new ConcurrentHashMap<>();
+
+  public JoinWatch(NodeService service) {
+    this.service = service;
+  }
+
+  @Override
+  public String name() {
+    return "join watch";
+  }
+
+  @Override
+  public Duration interval() {
+    return Duration.ofSeconds(1);
+  }
+
+  @Override
+  public List<PartitionSlot> partitionsWithWork(ServedQueue queue) {
+    return queue.partitions().stream().filter(JoinWatch::hasJoins).toList();
+  }
+
+  private static boolean hasJoins(PartitionSlot slot) {
+    PartitionStats stats = slot.stats();
+    return stats != null && stats.chains().suspended().counts().parts() > 0;
+  }
+
+  @Override
+  public Job start(ServedQueue queue, PartitionSlot slot) {
+    return new Job() {
+      /// Most joins end before the first round, and then cost no read.
+      private long nextRound = now() + Micros.of(interval());
+
+      private long removals = service.queues().removals();
+
+      @Override
+      public Optional<Duration> step() {
+        if (!hasJoins(slot)) {
+          return Optional.empty();
+        }
+        if (now() >= nextRound || removals != service.queues().removals()) {
+          removals = service.queues().removals();
+          long pause = Math.max(PAUSE_MICROS_MIN, PAUSE_FACTOR * examine(queue, slot));
+          nextRound = now() + pause;
+        }
+        return Optional.of(interval());
+      }
+
+      @Override
+      public void stop() {
+        findings.remove(slot.key());
+      }
+    };
+  }
+
+  /// Runs one round, and returns how many microseconds it took.
+  private long examine(ServedQueue queue, PartitionSlot slot) {
+    rounds.acquireUninterruptibly();
+    long began = now();
+    try (Reservation memory = service.pools().deliveries().open(queue.account())) {
+      Partition partition = slot.partitionNow();
+      // An older node cannot search for parts, and would count a part twice that is failed here.
+      if (partition != null && service.clusterSupports(Release.V0_4)) {
+        JoinRound.Findings before = findings.getOrDefault(slot.key(), JoinRound.Findings.NONE);
+        findings.put(
+            slot.key(),
+            new JoinRound(service, slot, new ExtraPages(partition, memory), before).run());
+      }
+      return now() - began;
+    } catch (StorageException.Unavailable | StorageException.Fenced e) {
+      log.atDebug()
+          .addKeyValue("partition", slot.key())
+          .setCause(e)
+          .log("cannot examine joins now");
+      return 0;
+    } finally {
+      rounds.release();
+    }
+  }
+
+  boolean isBlocked(PartitionKey partition, long position) {
+    return findings
+        .getOrDefault(partition, JoinRound.Findings.NONE)
+        .blocked()
+        .containsKey(position);
+  }
+
+  long now() {
+    return Micros.of(service.clock().instant());
+  }
+
+  /// Executes a search on the owner of a partition. Blocks.
+  PartSearch.Found search(
+      PartitionSlot slot, PartSearch search, Reservation memory, long deadline) {
+    if (now() >= deadline) {
+      return PartSearch.Found.UNAVAILABLE;
+    }
+    return service
+        .router()
+        .tryOnOwner(
+            slot,
+            deadline,
+            () -> searchHere(slot, search, memory, deadline),
+            owner ->
+                service.peers().findParts(Peers.Target.of(owner, slot), search, memory, deadline));
+  }
+
+  /// Executes a search in a partition that is open on this node. Blocks.
+  ///
+  /// @param memory holds the result
+  public PartSearch.Found searchHere(
+      PartitionSlot slot, PartSearch search, Reservation memory, long deadline) {
+    ServedQueue queue = service.queues().find(slot.queue());
+    Partition partition = slot.partitionNow();
+    if (queue == null
+        || partition == null
+        || service.definitions().isUnavailable(slot.record().storage())) {
+      return PartSearch.Found.UNAVAILABLE;
+    }
+    try {
+      return new PartScan(
+              this,
+              new QueuePartition(queue, slot),
+              new ExtraPages(partition, memory),
+              search,
+              deadline)
+          .run();
+    } catch (StorageException.Unavailable | StorageException.Fenced e) {
+      log.atDebug()
+          .addKeyValue("partition", slot.key())
+          .setCause(e)
+          .log("cannot search for parts now");
+      return PartSearch.Found.UNAVAILABLE;
+    }
+  }
+}
