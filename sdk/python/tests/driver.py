@@ -2,6 +2,8 @@
 
 driver.py work URLS QUEUE CONCURRENCY GRACE_MS
 driver.py produce URLS QUEUE CONCURRENCY
+driver.py tasks URLS QUEUE CONCURRENCY GRACE_MS
+driver.py enqueue URLS QUEUE CONCURRENCY
 """
 
 import asyncio
@@ -11,10 +13,23 @@ import sys
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
-from dataclasses import dataclass
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
 
-from querator import AsyncClient, Cancelled, Client, GiveBack, Item, Reject, RetryLater, Worker
+from querator import (
+    AsyncClient,
+    Cancelled,
+    Client,
+    Done,
+    GiveBack,
+    Item,
+    JobCancelled,
+    NewItem,
+    Reject,
+    RetryLater,
+    Tasks,
+    Worker,
+)
 
 
 @dataclass
@@ -23,7 +38,15 @@ class Job:
     do: str
     ms: int
     times: int
+    script: list[str] = field(default_factory=list)
 
+
+@dataclass
+class Sum:
+    sum: int
+
+
+FOR_EVER = 86400
 
 seen = Counter()
 
@@ -51,23 +74,159 @@ def working(item):
         case "reject":
             raise Reject(f"rejected {job.name}")
     try:
-        yield seconds if action == "sleep" else 0
+        yield {"sleep": seconds, "linger": FOR_EVER}.get(action, 0)
     except (Cancelled, asyncio.CancelledError):
         say(f"cancelled {job.name}")
+        if item.cancel_message:
+            say(f"message {job.name} {item.cancel_message}")
         raise
     say(f"done {job.name}")
 
 
 def handle(item: Item[Job]):
-    with working(item) as seconds:
-        if seconds:
-            item.sleep(seconds)
+    job = item.payload
+    try:
+        with working(item) as seconds:
+            if seconds:
+                item.sleep(seconds)
+            for operation in job.script:
+                run_operation(item, *operation.split(":"))
+    except Cancelled:
+        if job.do == "linger":
+            time.sleep(job.ms / 1000)
+            say(f"lingered {job.name}")
+        raise
+    return Done(job.ms) if job.do == "result" else None
 
 
 async def handle_async(item: Item[Job]):
-    with working(item) as seconds:
-        if seconds:
-            await asyncio.sleep(seconds)
+    job = item.payload
+    try:
+        with working(item) as seconds:
+            if seconds:
+                await asyncio.sleep(seconds)
+            for operation in job.script:
+                await run_operation_async(item, *operation.split(":"))
+    except asyncio.CancelledError:
+        if job.do == "linger":
+            await asyncio.sleep(job.ms / 1000)
+            say(f"lingered {job.name}")
+        raise
+    return Done(job.ms) if job.do == "result" else None
+
+
+def got(item, step, value):
+    say(f"got {item.payload.name} {step} {json.dumps(value, separators=(',', ':'), ensure_ascii=False)}")
+
+
+def step_body(item, verb, step):
+    say(f"ran {item.payload.name} {step}")
+    if verb == "reject":
+        raise Reject(f"rejected {step}")
+    if verb == "flaky" and item.attempts == 1:
+        raise RuntimeError(f"failed {step}")
+    return {"step": step}
+
+
+def parts_of(item, count):
+    return (NewItem(Job(f"{item.payload.name}.{n}", "result", n, 1000)) for n in range(1, int(count) + 1))
+
+
+def run_operation(item, verb, step="", argument=""):
+    name = item.payload.name
+    match verb:
+        case "once" | "flaky" | "reject":
+            try:
+                got(item, step, item.once(step, lambda: step_body(item, verb, step)))
+            except Reject as rejection:
+                say(f"caught {name} {step} {rejection}")
+        case "both":
+            with ThreadPoolExecutor() as pool:
+                list(pool.map(lambda each: run_operation(item, "once", each), (step, argument)))
+        case "count":
+            item.save(step, item.saved(step, 0) + 1)
+            got(item, step, item.saved(step))
+        case "wait":
+            got(item, step, item.wait_for(step, int(argument) / 1000 if argument else None, "timeout"))
+        case "any":
+            got(item, *item.wait_for_any([step, argument]))
+        case "swallow":
+            with suppress(BaseException):
+                item.wait_for(step)
+        case "pause":
+            item.pause(step, int(argument) / 1000)
+        case "gather":
+            got(item, step, item.gather(step, parts_of(item, argument), combine=sum))
+        case "hang" if item.attempts == 1:
+            say(f"hanging {name}")
+            item.sleep(FOR_EVER)
+        case "fail" if item.attempts == 1:
+            raise RuntimeError(f"failed {name}")
+        case "die" if seen[name] == 1:
+            raise Reject(f"rejected {name}")
+
+
+async def run_operation_async(item, verb, step="", argument=""):
+    name = item.payload.name
+    match verb:
+        case "once" | "flaky" | "reject":
+            try:
+                got(item, step, await item.once_async(step, lambda: step_body(item, verb, step)))
+            except Reject as rejection:
+                say(f"caught {name} {step} {rejection}")
+        case "both":
+            await asyncio.gather(*(run_operation_async(item, "once", each) for each in (step, argument)))
+        case "count":
+            await item.save_async(step, await item.saved_async(step, 0) + 1)
+            got(item, step, await item.saved_async(step))
+        case "wait":
+            timeout = int(argument) / 1000 if argument else None
+            got(item, step, await item.wait_for_async(step, timeout, "timeout"))
+        case "any":
+            got(item, *await item.wait_for_any_async([step, argument]))
+        case "swallow":
+            with suppress(BaseException):
+                await item.wait_for_async(step)
+        case "pause":
+            await item.pause_async(step, int(argument) / 1000)
+        case "gather":
+            got(item, step, await item.gather_async(step, parts_of(item, argument), combine=sum))
+        case "hang" if item.attempts == 1:
+            say(f"hanging {name}")
+            await asyncio.sleep(FOR_EVER)
+        case _:
+            run_operation(item, verb)
+
+
+def add(a: int, b: int) -> Sum:
+    say(f"added {a} {b}")
+    return Sum(a + b)
+
+
+async def add_async(a: int, b: int) -> Sum:
+    return add(a, b)
+
+
+def enqueue(task):
+    for verb, a, b in map(str.split, sys.stdin):
+        job = task.using(delay=3600 if verb == "cancel" else None).enqueue(int(a), int(b))
+        if verb == "cancel":
+            job.cancel("not needed")
+        try:
+            say(f"sum {a} {b} {job.result(60).sum}")
+        except JobCancelled as cancelled:
+            say(f"revoked {a} {b} {cancelled.error}")
+
+
+async def enqueue_async(task):
+    for verb, a, b in map(str.split, sys.stdin):
+        job = await task.using(delay=3600 if verb == "cancel" else None).enqueue_async(int(a), int(b))
+        if verb == "cancel":
+            await job.cancel_async("not needed")
+        try:
+            say(f"sum {a} {b} {(await job.result_async(60)).sum}")
+        except JobCancelled as cancelled:
+            say(f"revoked {a} {b} {cancelled.error}")
 
 
 @contextmanager
@@ -118,7 +277,16 @@ def main(mode, urls, queue, concurrency, grace_ms=0):
     if os.environ.get("OTEL_EXPORTER_OTLP_ENDPOINT"):
         export_spans()
     is_async = os.environ.get("DRIVER_ASYNC") == "1"
-    if mode == "work":
+    tasks = Tasks(queue, client=Client(urls))
+    task = tasks.task(name="add")(add_async if is_async else add)
+    if mode == "tasks":
+        say("ready")
+        tasks.worker(concurrency=int(concurrency), grace=int(grace_ms) / 1000).run()
+    elif mode == "enqueue" and is_async:
+        asyncio.run(enqueue_async(task))
+    elif mode == "enqueue":
+        enqueue(task)
+    elif mode == "work":
         handler, client = (handle_async, AsyncClient(urls)) if is_async else (handle, Client(urls))
         worker = Worker(
             queue, handler, client=client, concurrency=int(concurrency), grace=int(grace_ms) / 1000

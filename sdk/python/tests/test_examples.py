@@ -11,7 +11,7 @@ from subprocess import PIPE, STDOUT
 import httpx
 import pytest
 from aiosmtpd.smtp import SMTP
-from support import output_of, running, stored, until
+from support import output_of, running
 
 PACKAGE = Path(__file__).parents[1]
 EXAMPLES = PACKAGE.parents[1] / "examples"
@@ -47,22 +47,17 @@ def test_readme(url, queue):
 
 def test_guide(url, client, queue, tmp_path):
     guide = (PACKAGE.parents[1] / "docs/guides/python.md").read_text("utf-8")
-    tasks, producer = re.findall(r"```python\n(.*?)```", guide, re.DOTALL)[:2]
+    shop, producer, test = re.findall(r"```python\n(.*?)```", guide, re.DOTALL)
     printed = re.search(r"```text\n(.*?)```", guide, re.DOTALL)[1]
-    names = {"mail": queue, "invoices": f"{queue}-invoices", "jobs-dead": f"{queue}-dead"}
-    for path, source in (("tasks.py", tasks), ("produce.py", producer)):
-        (tmp_path / path).write_text(
-            re.sub('"(mail|invoices|jobs-dead)"', lambda m: repr(names[m[1]]), source)
-        )
-    with running(sys.executable, "produce.py", cwd=tmp_path, QUERATOR_URL=url) as process:
-        output_of(process)
-    with running(sys.executable, "-m", "querator", "tasks:worker", cwd=tmp_path, QUERATOR_URL=url) as process:
-        until(lambda: not stored(client, queue) and not stored(client, names["invoices"]))
-        process.terminate()
-        output = output_of(process)
-    assert all(line in output for line in printed.splitlines())
-    client.delete_queue(names["invoices"])
-    client.delete_queue(names["jobs-dead"], force=True)
+    client.put_queue(queue, keep=600)
+    (tmp_path / "shop.py").write_text(shop.replace('"shop"', repr(queue)))
+    command = ("-m", "querator", "shop:tasks", "--concurrency", "20")
+    with running(sys.executable, *command, cwd=tmp_path, QUERATOR_URL=url) as worker:
+        with running(sys.executable, "-c", f"{producer}\n{test}", cwd=tmp_path, QUERATOR_URL=url) as process:
+            assert output_of(process) == printed
+        worker.terminate()
+        assert "concurrency=20" in output_of(worker)
+    assert [each.name for each in client.list_schedules(queue)] == ["revenue"]
 
 
 @pytest.mark.parametrize(

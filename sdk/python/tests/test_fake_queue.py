@@ -2,8 +2,8 @@
 
 import pytest
 
-from querator import Client, NewItem, QueratorError, Schedule
-from querator.testing import FakeQueue
+from querator import Client, Done, NewItem, Push, QueratorError, Schedule
+from querator.testing import FakeQueue, run_item
 
 
 def refusals(client, call):
@@ -86,3 +86,17 @@ def test_it_records_schedules_and_accepts_declarations():
         client.delete_schedule("q", "paused")
         client.put_schedule("q", nightly)
     assert (fake.schedules("q"), fake.items("q")) == ([nightly], [])
+
+
+def test_a_strict_fake_runs_the_start_up_code_and_refuses_a_misspelt_queue():
+    fake, push = FakeQueue(strict=True), Push(url="https://shop.example/hook", timeout=5)
+    with Client(transport=fake) as client:
+        client.put_queue("hooks")
+        assert client.put_push("hooks", push).startswith("whsec_")
+        assert (client.put_push("hooks", push), fake.push("hooks")) == (None, push)
+        with pytest.raises(QueratorError, match="no such queue named 'hoks'"):
+            client.produce("hoks", 1)
+
+
+def test_run_item_refuses_a_result_that_a_node_refuses():
+    assert run_item(lambda _: Done("x" * 100_000), 0).error.startswith("ValueError: result is invalid")

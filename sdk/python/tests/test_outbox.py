@@ -31,3 +31,30 @@ def test_it_takes_the_options_of_produce():
 def test_the_queue_must_be_a_name():
     with pytest.raises(TypeError, match="queue must be a name"):
         outbox_row({"order": 17}, "mail")
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"priority": 9}, "priority is invalid"),
+        ({"headers": {"X_Request_Id": "1"}}, "headers is invalid"),
+        ({"alias": "two words"}, "alias is invalid"),
+        ({"alias": "a", "unique_key": "k"}, "alias is invalid"),
+    ],
+)
+def test_it_raises_for_what_every_node_refuses(options, message):
+    with pytest.raises(ValueError, match=message):
+        outbox_row("mail", 1, **options)
+
+
+def test_it_accepts_numbers_where_a_node_does():
+    assert (
+        json.loads(outbox_row("mail", 1, tenant=7, headers={"n": 1, "none": None})["options"])["tenant"] == 7
+    )
+
+
+def test_a_large_row_is_an_error_only_with_strict(caplog):
+    outbox_row("mail", bytes(4_000_000))
+    assert "http.produce-body-max" in caplog.text
+    with pytest.raises(ValueError, match="above 5 MB"):
+        outbox_row("mail", bytes(4_000_000), strict=True)

@@ -12,8 +12,22 @@ from typing import Any, get_origin
 import querator
 from querator import testing
 from querator._methods import ClientMethods
+from querator._step_methods import StepMethods
 
-FIRST = ["Client", "AsyncClient", "Worker", "Item", "RetryLater", "GiveBack", "Reject"]
+INHERITED = {querator.Client: ClientMethods, querator.Item: StepMethods}
+NOT_CONSTRUCTED = (querator.Task, querator.Job)
+FIRST = [
+    "Tasks",
+    "Task",
+    "Job",
+    "Client",
+    "AsyncClient",
+    "Worker",
+    "Item",
+    "RetryLater",
+    "GiveBack",
+    "Reject",
+]
 
 
 def definition(thing: Any) -> Any:
@@ -22,6 +36,7 @@ def definition(thing: Any) -> Any:
 
 def function(name: str, thing: Any) -> Iterator[str]:
     node = definition(thing)
+    node.args.posonlyargs = []
     node.args.args = [each for each in node.args.args if each.arg != "self"]
     returns = "" if node.name == "__init__" else f" -> {ast.unparse(node.returns)}"
     prefix = "await " if isinstance(node, ast.AsyncFunctionDef) else ""
@@ -34,7 +49,7 @@ def function(name: str, thing: Any) -> Iterator[str]:
 
 def members(kind: Any) -> Iterator[str]:
     yield inspect.getdoc(kind) or ""
-    if inspect.isfunction(kind.__init__) and not is_dataclass(kind):
+    if inspect.isfunction(kind.__init__) and not is_dataclass(kind) and kind not in NOT_CONSTRUCTED:
         yield from function(kind.__name__, kind.__init__)
     body = definition(kind).body
     for node, following in zip_longest(body, body[1:]):
@@ -44,7 +59,7 @@ def members(kind: Any) -> Iterator[str]:
             )
             field = f"{ast.unparse(node.target)}: {ast.unparse(node.annotation)}"
             yield f"- `{field}`\n{textwrap.indent(text, '  ')}".strip()
-    inherited = dict(vars(ClientMethods)) if kind is querator.Client else {}
+    inherited = dict(vars(INHERITED[kind])) if kind in INHERITED else {}
     for name, member in (inherited | vars(kind)).items():
         if isinstance(member, property):
             yield f"### {kind.__name__}.{name}\n\n{member.__doc__}"

@@ -5,24 +5,29 @@ from ._attributes import Attribute
 from ._client import Client
 from ._errors import QueratorError
 from ._flow import Flow, Tenant
-from ._handlers import Handler, Middleware
+from ._handlers import Handler, Middleware, current_item
 from ._items import Cancelled, CancelReason, Failure, Item, NewItem, Produced
+from ._job import Job
+from ._jobs import CancelState, JobInfo, JobStatus, OpenPart, Signal, new_alias
 from ._outbox import OutboxRow, outbox_row
 from ._outputs import Done, Split
 from ._parts import Part, Parts
 from ._push import Push, tenant_secret
 from ._queues import QueueStats
 from ._redrives import Redrive, RedriveCount, RedrivePreview
-from ._results import Dead, Gone
+from ._results import Dead, Gone, JobCancelled
 from ._schedules import Schedule, ScheduleRun, ScheduleState
 from ._subscriptions import Subscription
-from ._verdicts import Counts, GiveBack, Reject, RetryLater, Verdict
+from ._task import Task, TaskItem
+from ._tasks import Tasks
+from ._verdicts import Counts, GiveBack, Reject, RetryLater, SignalTimeout, Verdict
 from ._worker import Worker
 
 __all__ = [
     "AsyncClient",
     "Attribute",
     "CancelReason",
+    "CancelState",
     "Cancelled",
     "Client",
     "Counts",
@@ -34,8 +39,13 @@ __all__ = [
     "Gone",
     "Handler",
     "Item",
+    "Job",
+    "JobCancelled",
+    "JobInfo",
+    "JobStatus",
     "Middleware",
     "NewItem",
+    "OpenPart",
     "OutboxRow",
     "Part",
     "Parts",
@@ -51,11 +61,18 @@ __all__ = [
     "Schedule",
     "ScheduleRun",
     "ScheduleState",
+    "Signal",
+    "SignalTimeout",
     "Split",
     "Subscription",
+    "Task",
+    "TaskItem",
+    "Tasks",
     "Tenant",
     "Verdict",
     "Worker",
+    "current_item",
+    "new_alias",
     "outbox_row",
     "tenant_secret",
 ]

@@ -1,4 +1,4 @@
-"""Runs a worker until SIGTERM or Ctrl-C: `python -m querator module:worker`."""
+"""Runs a worker until SIGTERM or Ctrl-C: `python -m querator module:tasks`."""
 
 import argparse
 import importlib
@@ -8,6 +8,7 @@ import re
 import sys
 
 from ._errors import QueratorError
+from ._tasks import Tasks
 from ._worker import Worker
 
 
@@ -16,12 +17,16 @@ def main() -> None:
         prog="python -m querator", description="Runs a Querator worker until SIGTERM or Ctrl-C."
     )
     parser.add_argument(
-        "target",
-        metavar="module:worker",
-        help="a Worker, or a function without arguments that returns one, such as shop.tasks:worker",
+        "targets",
+        metavar="module:name",
+        nargs="+",
+        help="one or more Tasks such as shop:tasks, a Worker, or a function that returns either",
     )
-    worker = _load(parser.parse_args().target, parser)
+    parser.add_argument("--concurrency", type=int, help="how many tasks run at a time (default: 10)")
+    arguments = parser.parse_args()
+    loaded = [_load(each, parser) for each in arguments.targets]
     try:
+        worker = _worker_of(loaded, arguments.concurrency)
         worker._require_startable()
     except (ValueError, RuntimeError) as error:
         parser.error(str(error))
@@ -31,12 +36,21 @@ def main() -> None:
     log.info("worker started: queues=%r concurrency=%d", worker._handlers.queues, worker._plan.concurrency)
     try:
         worker.run()
-    except QueratorError as error:
+    except (QueratorError, ValueError) as error:
         sys.exit(f"{parser.prog}: error: {error}")
     log.info("worker stopped: %s", worker.counts)
 
 
-def _load(target: str, parser: argparse.ArgumentParser) -> Worker:
+def _worker_of(loaded: list[Worker | Tasks], concurrency: int | None) -> Worker:
+    tasks = [each for each in loaded if isinstance(each, Tasks)]
+    if tasks == loaded:
+        return Tasks.worker(*tasks) if concurrency is None else Tasks.worker(*tasks, concurrency=concurrency)
+    if len(loaded) > 1 or concurrency is not None or not isinstance(loaded[0], Worker):
+        raise ValueError("a Worker has its own queues and concurrency, so it must be the only argument")
+    return loaded[0]
+
+
+def _load(target: str, parser: argparse.ArgumentParser) -> Worker | Tasks:
     match = re.fullmatch(r"(\w+(?:\.\w+)*):(\w+)", target)
     if not match or match[1].endswith(".py"):
         parser.error(f"expected a module and a name in it, such as shop.tasks:worker, not {target!r}")
@@ -48,13 +62,13 @@ def _load(target: str, parser: argparse.ArgumentParser) -> Worker:
             raise  # One of the module's own imports failed, and the traceback shows which.
         parser.error(f"there is no module {module_name!r} in the current directory or on PYTHONPATH")
     if not hasattr(module, name):
-        workers = [each for each, value in vars(module).items() if isinstance(value, Worker)]
+        workers = [each for each, value in vars(module).items() if isinstance(value, Worker | Tasks)]
         parser.error(f"the module {module_name!r} has no {name!r}; its workers are {workers}")
     found = getattr(module, name)
     if inspect.isfunction(found) and not inspect.signature(found).parameters:
         found = found()
-    if not isinstance(found, Worker):
-        parser.error(f"{target} must be a Worker, or a function without arguments that returns one")
+    if not isinstance(found, Worker | Tasks):
+        parser.error(f"{target} must be a Worker or Tasks, or a function without arguments that returns one")
     return found
 
 

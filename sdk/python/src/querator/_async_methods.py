@@ -10,6 +10,19 @@ from ._durations import Duration
 from ._errors import QueratorError
 from ._flow import Flow, read_flow, require_flow
 from ._items import NewItem, Produced
+from ._jobs import (
+    CancelState,
+    JobInfo,
+    OpenPart,
+    Signal,
+    cancel_job,
+    cancel_jobs,
+    find_job,
+    job_fields,
+    list_open_parts,
+    reschedule_job,
+    signal_job,
+)
 from ._producing import Share, prepare
 from ._push import Push, write_push
 from ._queues import (
@@ -65,6 +78,7 @@ class AsyncClientMethods:
         unique: Literal["waiting", "done"] | Duration | None = None,
         replace: bool = False,
         max_delay: Duration | None = None,
+        alias: str = "",
         idempotency_key: str | None = None,
     ) -> Produced:
         """Adds an item, and returns when it is stored. `NewItem` explains the arguments.
@@ -87,6 +101,7 @@ class AsyncClientMethods:
             unique=unique,
             replace=replace,
             max_delay=max_delay,
+            alias=alias,
         )
         return (await self.produce_all(queue, [item], idempotency_key=idempotency_key))[0]
 
@@ -241,9 +256,11 @@ class AsyncClientMethods:
         error: str | None = None,
         error_match: ErrorMatch | None = None,
         ids: Sequence[str] | None = None,
+        parent: str | None = None,
         older_than: Duration | None = None,
         limit: int | None = None,
         rate: int | None = None,
+        resume: bool | None = None,
     ) -> Redrive:
         """Starts to move items out of a dead-letter queue, and returns. `get_redrive` reports the progress.
 
@@ -251,9 +268,12 @@ class AsyncClientMethods:
         - `kind`, `reference`, `error`: only items with exactly this value.
         - `error_match`: with `contains`, `error` is a part of the error. With `cause`, it is the error's
           first line, in which numbers and ids may differ.
-        - `ids`: only these items of the dead-letter queue, up to 1,000.
+        - `ids`: only these items, up to 1,000. The ids from `produce` work here.
+        - `parent`: only the parts of the job with this id.
         - `older_than`: only items that have been dead for at least this long.
         - `limit`: the most items to move. `rate`: items per second. By default neither is limited.
+        - `resume`: true continues each job at the step at which it died. False restarts it, and discards its
+          checkpoints and signals. By default, only jobs that have checkpoints are resumed.
         """
         fields = write_redrive(
             dead_queue,
@@ -266,9 +286,11 @@ class AsyncClientMethods:
             reference=reference,
             error=error,
             error_match=error_match,
+            parent=parent,
+            resume=resume,
         )
         answer = await self.call("queue.redrive", fields)
-        return read_redrive(answer["redrive"])
+        return read_redrive(answer["redrive"], answer.get("not_found", ()))
 
     async def preview_redrive(
         self,
@@ -280,6 +302,7 @@ class AsyncClientMethods:
         error: str | None = None,
         error_match: ErrorMatch | None = None,
         ids: Sequence[str] | None = None,
+        parent: str | None = None,
         older_than: Duration | None = None,
         limit: int | None = None,
         by_cause: bool = False,
@@ -296,6 +319,7 @@ class AsyncClientMethods:
             reference=reference,
             error=error,
             error_match=error_match,
+            parent=parent,
         )
         if by_cause:
             fields["by_cause"] = True
@@ -361,17 +385,65 @@ class AsyncClientMethods:
     async def result(
         self,
         queue: str,
-        item_id: str,
+        item_id: str = "",
         *,
+        alias: str = "",
         timeout: Duration | None = None,
         on_progress: Callable[[str], object] | None = None,
     ) -> Any:
         """Waits until an item has ended, and returns its result. The queue needs `keep`.
 
         Raises `Dead` or `Gone` if there is no result, and `TimeoutError` after `timeout`. `on_progress` gets
-        each new text that the handler reports.
+        each new text that the handler reports. The `Dead` of a cancelled job is a `JobCancelled`. With an
+        `alias` in place of the id, it waits for the job to arrive, and raises `Gone` only at the timeout.
         """
-        return await self._run_calls(wait_for_result, queue, item_id, timeout, on_progress)
+        job = job_fields(queue, item_id, alias) if alias else {"queue_name": queue, "id": item_id}
+        return await self._run_calls(wait_for_result, job, timeout, on_progress)
+
+    async def find(self, queue: str, item_id: str = "", *, alias: str = "") -> JobInfo:
+        """The current state of a job, by its id or alias. Without `keep`, a job that has ended is `gone`."""
+        return await self._run_calls(find_job, job_fields(queue, item_id, alias))
+
+    async def cancel(
+        self, queue: str, item_id: str = "", *, alias: str = "", reason: str = ""
+    ) -> CancelState:
+        """Cancels a job and its parts, by the job's id or alias, and returns its state:
+
+        - `cancelled`: the job has ended as cancelled, now or earlier.
+        - `cancelling`: a worker holds the job. Its handler is told within 3 seconds, and there is no retry.
+        - `completed`, `dead`: the job had already ended.
+        - `gone`: the job is unknown. Without `keep`, that includes a job that has ended.
+
+        Parts in queues in which your API key may not cancel keep running, and a warning names those queues.
+        """
+        return await self._run_calls(cancel_job, job_fields(queue, item_id, alias), reason)
+
+    async def cancel_all(self, queue: str, ids: Iterable[str], *, reason: str = "") -> list[CancelState]:
+        """Cancels many jobs, with one request for each 1,000, and returns their states in order."""
+        return await self._run_calls(cancel_jobs, queue, ids, reason)
+
+    async def signal(
+        self, queue: str, item_id: str = "", name: str = "", value: object = None, *, alias: str = ""
+    ) -> Signal:
+        """Sends up to 64 KiB of JSON to a job's `item.wait_for(name)`, even before the job waits.
+
+        The first value under a name wins. Raises `QueratorError` if the job is unknown or has ended, unless
+        it has stored that name.
+        """
+        return await self._run_calls(signal_job, job_fields(queue, item_id, alias), name, value)
+
+    async def reschedule(
+        self, queue: str, item_id: str = "", delay: Duration | datetime = 0, *, alias: str = ""
+    ) -> bool:
+        """Moves a waiting or delayed job to so long from now, or to a time.
+
+        Returns false if the job is in another state, and raises `Gone` if it is unknown.
+        """
+        return await self._run_calls(reschedule_job, job_fields(queue, item_id, alias), delay)
+
+    async def open_parts(self, queue: str, item_id: str) -> list[OpenPart]:
+        """The parts that a job is waiting for, in order. A warning names queues that you may not read."""
+        return await self._run_calls(list_open_parts, job_fields(queue, item_id, ""))
 
     async def subscribe(
         self,

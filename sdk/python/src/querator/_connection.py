@@ -18,7 +18,7 @@ from ._durations import as_text, parse
 from ._errors import Outcome, QueratorError
 from ._httpx import AsyncHttpxTransport
 from ._log import warn
-from ._owners import Owners, Route, partition_of
+from ._owners import Owners, Partition, Route, partition_of
 from ._settings import Settings
 from ._transport import Transport
 from ._wire import Request, Response
@@ -38,6 +38,10 @@ _HARMLESS_VERBS = (
     "split",
     "parts",
     "wait",
+    "cancel",
+    "checkpoint",
+    "checkpoints",
+    "signal",
     "pause",
     "resume",
     "stats",
@@ -56,7 +60,14 @@ _HARMLESS_CALLS = (
     "subscriptions.delete",
     "push.delete",
 )
-_TIMED_CALLS = ("queue.produce", "queue.complete", "queue.extend", "queue.release", "queue.split")
+_TIMED_CALLS = (
+    "queue.produce",
+    "queue.complete",
+    "queue.extend",
+    "queue.release",
+    "queue.split",
+    "queue.checkpoint",
+)
 _CERTIFICATE_ERROR = re.compile(r"CERTIFICATE_VERIFY_FAILED|ALERT_\w*(CERTIFICATE|UNKNOWN_CA)")
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode
 
@@ -75,6 +86,10 @@ class Call:
     method: str = "POST"
     persistent: bool = False
     """Finished work is at stake, so it is also repeated after a proxy's refusal or a certificate error."""
+    partition: Partition | None = None
+    """The partition whose owner executes the call, if the fields do not name it."""
+    is_wanted: Callable[[], bool] | None = None
+    """The call is no longer sent once this returns false."""
 
     @property
     def repeatable(self) -> bool:
@@ -82,6 +97,7 @@ class Call:
             self.method == "GET"
             or self.name.rpartition(".")[2] in _HARMLESS_VERBS
             or self.name in _HARMLESS_CALLS
+            or (self.name == "storage/items.run" and not {"delay", "enqueue_at"}.isdisjoint(self.fields))
             or bool(self.fields.get("idempotency_key"))
         )
 
@@ -142,6 +158,8 @@ class Connection(ABC):
         unreachable: set[str] = set()
         pause_max = min(patience / 2, _BACKOFF_SECONDS_MAX)
         while True:
+            if call.is_wanted and not call.is_wanted():
+                raise QueratorError("the lease has ended", 0, "unknown" if call.uncertain else "not-executed")
             began = time.monotonic()
             left = max(deadline - began, _BACKOFF_SECONDS_MIN)
             try:
@@ -181,7 +199,7 @@ class Connection(ABC):
     async def send(self, call: Call, timeout: float) -> Json:
         """Makes one attempt. The call's own `request_timeout` is added to `timeout`."""
         node = self._node
-        partition = partition_of(call.name, call.fields)
+        partition = call.partition or partition_of(call.name, call.fields)
         route = self._owners.route(partition, self._urls[node])
         try:
             response = await self._post(route, call, timeout)

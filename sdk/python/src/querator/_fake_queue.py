@@ -2,6 +2,7 @@
 
 import base64
 import json
+import os
 import uuid
 from collections.abc import Callable, Mapping
 from datetime import datetime
@@ -13,38 +14,79 @@ from ._attributes import read_attributes
 from ._blocking import finish
 from ._connection import Json
 from ._durations import parse
-from ._fake_checks import RefusedError, check_produce, check_request, check_schedule, require
+from ._fake_job_calls import FakeJobCalls
+from ._fake_jobs import FakeJobs
 from ._items import NewItem
-from ._output_fields import write_value
+from ._node_checks import (
+    RefusedError,
+    check_outbox_item,
+    check_produce,
+    check_push,
+    check_request,
+    check_schedule,
+    require,
+)
+from ._outbox import OutboxRow, read_row
+from ._parts import read_value
 from ._payloads import decode
+from ._push import Push
 from ._schedules import Schedule
+from ._values import write_value
 
 
 class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
     """Records what `Client(transport=fake)` or `AsyncClient(transport=fake)` produces, without a network.
 
-    It refuses the items that a node refuses, honours idempotency keys, records schedules and
-    subscriptions, and accepts `put_queue` and `create_queue`. For all other calls, use `local_node`. No time
-    passes: its items wait for ever, its schedules never run, and its subscriptions copy nothing.
+    It refuses the items that a node refuses, honours idempotency keys, and records queues, schedules,
+    subscriptions, push settings, signals and cancels. For other calls, use `local_node`. No time passes: its
+    items wait for ever, and its subscriptions copy nothing. A `Simulation` runs the items.
     """
 
     _querator_in_memory = True  # It has no connections, so a forked child may use it.
 
-    def __init__(self) -> None:
-        self._items: dict[str, list[tuple[str, NewItem]]] = {}
+    def __init__(self, *, strict: bool = False) -> None:
+        """`strict` also refuses undeclared queues, and calls that need `keep` in a queue without it."""
+        self._jobs = FakeJobs(strict)
+        self._job_calls = FakeJobCalls(self._jobs)
         self._answers: dict[tuple[str, str], tuple[list[Json], Json]] = {}
-        self._queues: dict[str, Json] = {}
         self._schedules: dict[str, dict[str, Json]] = {}
         self._subscriptions: dict[str, dict[str, Json]] = {}
-        self._results: dict[str, str] = {}
+        self._pushes: dict[str, Json] = {}
 
     def set_result(self, queue: str, result: object) -> None:
         """Makes `Client.result` return this for every item of the queue. Without it, the items are `Gone`."""
-        self._results[queue] = write_value("result", result)
+        self._job_calls.results[queue] = write_value("result", result)
 
     def items(self, queue: str) -> list[NewItem]:
-        """What was produced, in order, with payloads as parsed JSON or bytes. `run_item` takes these."""
-        return [item for _, item in self._items.get(queue, ())]
+        """What was produced and not cancelled, in order, with parsed payloads. `run_item` takes these."""
+        jobs = (each for each in self._jobs.all if each.queue == queue and each.state != "cancelled")
+        return [_recorded(each.fields) for each in jobs]
+
+    def signals(self, queue: str, item_id: str) -> dict[str, Any]:
+        """The values that were sent to a job, by name."""
+        job = self._jobs.find(queue, {"id": item_id})
+        stored = job.checkpoints.stored.values() if job else ()
+        sent = (each for each in stored if each["signal"] and not each["timed_out"])
+        return {each["name"]: read_value(each["value"]) for each in sent}
+
+    def push(self, queue: str) -> Push | None:
+        """The settings of the last `put_push`, unless they were deleted."""
+        if not (fields := self._pushes.get(queue)):
+            return None
+        given = {
+            name: each for name, each in fields.items() if each and name not in ("queue_name", "timeout")
+        }
+        return Push(**given, timeout=_seconds(fields, "timeout"))
+
+    def add_outbox_row(self, row: OutboxRow) -> None:
+        """Adds the row's item, as a node does after the commit. Raises `ValueError` if a node would not."""
+        fields = read_row(row)
+        try:
+            check_outbox_item(row["queue"], fields)
+            with self._jobs.lock:
+                self._produce(row["queue"], {"items": [fields]})
+        except RefusedError as error:
+            raise ValueError(str(error)) from None
 
     def schedules(self, queue: str) -> list[Schedule]:
         """The schedules that were put and not deleted, by name."""
@@ -56,7 +98,9 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         calls: dict[str, Callable[[str, Json], Json]] = {
             "queue.produce": self._produce,
-            "queues.create": lambda *_: {},
+            "queues.create": self._create_queue,
+            "queues.info": self._queue_info,
+            "queues.update": self._put_queue,
             "queues.put": self._put_queue,
             "schedules.put": self._put_schedule,
             "schedules.list": self._list_schedules,
@@ -64,25 +108,34 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
             "subscriptions.put": self._subscribe,
             "subscriptions.list": self._list_subscriptions,
             "subscriptions.delete": self._unsubscribe,
-            "queue.wait": self._wait,
+            "schedules.run": self._run_schedule,
+            "push.put": self._put_push,
+            "push.delete": self._delete_push,
+            **self._job_calls.by_name,
         }
-        if not (call := calls.get(request.url.path.rpartition("/")[2])):
-            message = "FakeQueue only records produces and schedules; use local_node"
+        if not (call := calls.get(name := request.url.path.rpartition("/")[2])):
+            message = f"FakeQueue does not have the call {request.url.path}; use local_node"
             return httpx.Response(501, json={"code": 501, "message": message})
         fields = json.loads(request.content)
+        queue = fields.get("dead_queue" if name == "queue.redrive" else "queue_name", "")
         try:
-            check_request(fields, len(request.content))
-            return httpx.Response(200, json=call(fields["queue_name"], fields))
+            check_request(queue, len(request.content))
+            with self._jobs.lock:
+                if name not in ("queues.create", "queues.put"):
+                    self._jobs.require_queue(queue)
+                return httpx.Response(200, json=call(queue, fields))
         except RefusedError as error:
-            return httpx.Response(400, json={"code": 400, "message": str(error)})
+            details = {"reason": error.reason} if error.reason else {}
+            return httpx.Response(400, json={"code": 400, "message": str(error), "details": details})
 
     def _produce(self, queue: str, fields: Json) -> Json:
         check_produce(fields)
+        self._jobs.check_targets(queue, fields["items"])
         key = (queue, fields.get("idempotency_key") or uuid.uuid4().hex)
         repeated = key in self._answers
         if not repeated:
-            added = [self._add(queue, _recorded(each)) for each in fields["items"]]
-            ids = [item_id for item_id, _ in added]
+            added = [self._jobs.add(queue, each) for each in fields["items"]]
+            ids = [job.id for job, _ in added]
             duplicates = [index for index, (_, duplicate) in enumerate(added) if duplicate]
             self._answers[key] = fields["items"], {"ids": ids, "duplicates": duplicates}
         items, answer = self._answers[key]
@@ -92,29 +145,37 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
         )
         return {**answer, "repeated": repeated}
 
-    def _add(self, queue: str, item: NewItem) -> tuple[str, bool]:
-        """Returns the id, and whether the item is a duplicate."""
-        waiting, new_id = self._items.setdefault(queue, []), uuid.uuid4().hex
-        for index, (other_id, other) in enumerate(waiting):
-            if _duplicates(item, other):
-                if not item.replace:
-                    return other_id, True
-                waiting[index] = new_id, item
-                return new_id, False
-        waiting.append((new_id, item))
-        return new_id, False
+    def _create_queue(self, queue: str, fields: Json) -> Json:
+        if self._jobs.strict:
+            self._put_queue(queue, {**fields, "create_only": True})
+        return {}
+
+    def _queue_info(self, queue: str, _: Json) -> Json:
+        defaults = {
+            "dead_queue": self._jobs.dead_queue(queue),
+            "max_attempts": self._jobs.max_attempts(queue),
+        }
+        return {"queue_name": queue, **defaults, **self._jobs.settings.get(queue, {})}
 
     def _put_queue(self, queue: str, fields: Json) -> Json:
-        before = self._queues.get(queue)
-        after = self._queues[queue] = {**(before or {}), **fields}
+        before = self._jobs.settings.get(queue)
+        if fields.pop("create_only", False) and before:
+            raise RefusedError(f"invalid queue; '{queue}' already exists", "queue-exists")
+        after = self._jobs.settings[queue] = {**(before or {}), **fields}
         return {"result": "created" if before is None else "unchanged" if after == before else "updated"}
 
-    def _wait(self, queue: str, fields: Json) -> Json:
-        if queue not in self._results:
-            return {"state": "gone"}
-        return {"state": "completed", "item": {"id": fields["id"], "result": self._results[queue]}}
+    def _put_push(self, queue: str, fields: Json) -> Json:
+        check_push(fields)
+        has_secret = queue in self._pushes or fields.get("secrets")
+        self._pushes[queue] = fields
+        return {} if has_secret else {"secret": "whsec_" + base64.b64encode(os.urandom(32)).decode()}
+
+    def _delete_push(self, queue: str, _: Json) -> Json:
+        self._pushes.pop(queue, None)
+        return {}
 
     def _subscribe(self, queue: str, fields: Json) -> Json:
+        self._jobs.require_queue(fields["to"])
         self._subscriptions.setdefault(queue, {})[fields["name"]] = fields
         return {}
 
@@ -137,17 +198,14 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
         by_name = sorted(self._schedules.get(queue, {}).items())
         return {"items": [each for name, each in by_name if name >= fields.get("pivot", "")]}
 
+    def _run_schedule(self, queue: str, fields: Json) -> Json:
+        schedule = self._schedules.get(queue, {}).get(fields["name"], {})
+        require(schedule, f"name is invalid; the queue has no schedule '{fields['name']}'")
+        return {"id": self._jobs.add(queue, schedule.get("item", {}))[0].id}
+
     def _delete_schedule(self, queue: str, fields: Json) -> Json:
         self._schedules.get(queue, {}).pop(fields["name"], None)
         return {}
-
-
-def _duplicates(item: NewItem, other: NewItem) -> bool:
-    return (
-        bool(item.unique or item.replace or item.unique_key)
-        and (item.tenant, item.group or item.unique_key) == (other.tenant, other.group or other.unique_key)
-        and item.unique_key in ("", other.unique_key)
-    )
 
 
 def _recorded_schedule(fields: Json) -> Schedule:
@@ -180,6 +238,7 @@ def _recorded(fields: Mapping[str, Any]) -> NewItem:
         else _seconds(fields, "unique"),
         replace=fields.get("replace", False),
         max_delay=_seconds(fields, "max_delay"),
+        alias=fields.get("alias", ""),
     )
 
 

@@ -2,22 +2,49 @@
 
 import functools
 import inspect
-from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
-from contextlib import AbstractContextManager, ExitStack
+from collections.abc import Awaitable, Callable, Coroutine, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
+from ._attempt import Attempt, Wait, shielded
 from ._items import Item
+from ._log import warn_of
 from ._output_fields import write_output
 from ._outputs import Done, Split
 from ._payload_types import require_decodable
 from ._payloads import decode
+from ._retries import Retries
 from ._telemetry import Carrier, Telemetry
-from ._verdicts import Reject, Verdict, verdict_of
+from ._verdicts import GiveBack, Reject, Verdict, verdict_of
 
 Handler = Callable[[Item[Any]], object]
 Middleware = Callable[[Item[Any]], AbstractContextManager[object]]
+
+_current: ContextVar[Item[Any]] = ContextVar("querator_item")
+
+
+def current_item() -> Item[Any]:
+    """The item of the running task or handler, for progress, cancellation and checkpoints.
+
+    Raises `LookupError` anywhere else, including a thread that the handler has started.
+    """
+    if item := _current.get(None):
+        return item
+    raise LookupError("no job is running here; enqueue the task, or test it with run_item or a Simulation")
+
+
+@contextmanager
+def decoding() -> Iterator[None]:
+    """Rejects an item whose payload does not fit its type."""
+    try:
+        yield
+    except (ValueError, TypeError, ArithmeticError, RecursionError) as error:
+        if type(error).__name__ == "PydanticUserError":  # The model is wrong, not the item.
+            raise
+        raise Reject(f"cannot decode the payload: {error}") from error
 
 
 @dataclass
@@ -27,15 +54,26 @@ class Result:
     output: dict[str, Any] = field(default_factory=dict)
     """The request fields for a `Done` or `Split`."""
 
-    def accept(self, returned: object) -> None:
-        """Encodes what the handler returned. Anything but `Done` and `Split` is ignored."""
-        if isinstance(returned, Done | Split):
+    def accept(self, returned: object, raised: BaseException | None, attempt: Attempt) -> None:
+        """Encodes the ending that a step has set, or else a `Done` or `Split` that the handler returned.
+
+        Middleware therefore sees a wait as a normal return, and does not roll back what the steps have done.
+        """
+        if attempt.ending is None and raised is not None:
+            raise raised
+        if isinstance(attempt.ending, Reject):
+            raise attempt.ending
+        returned = attempt.ending or returned
+        if isinstance(returned, Wait):
+            self.output = returned.fields(attempt.clock())
+            self.verdict = Verdict("split", output=Split(()))
+        elif isinstance(returned, Done | Split):
             self.output = write_output(returned, self.trace)
             self.verdict = Verdict("complete" if isinstance(returned, Done) else "split", output=returned)
 
 
 class _Route:
-    def __init__(self, handler: Handler) -> None:
+    def __init__(self, handler: Handler, retries: Retries | None) -> None:
         if (
             not callable(handler)
             or inspect.isgeneratorfunction(handler)
@@ -46,6 +84,7 @@ class _Route:
         if not inspect.isroutine(function):
             function = function.__call__
         self.handler = handler
+        self.retries = retries
         self.is_async = inspect.iscoroutinefunction(function)
         self.payload_type = _payload_type(handler, getattr(inspect.unwrap(function), "__globals__", {}))
         require_decodable(self.payload_type)
@@ -78,13 +117,21 @@ def _payload_type(handler: Handler, names: dict[str, Any]) -> Any:
 class Handlers:
     """The handlers of a worker. They are added before the worker starts; then any thread can use them."""
 
-    def __init__(self, queues: Sequence[Telemetry], middleware: Sequence[Middleware]) -> None:
+    def __init__(
+        self,
+        queues: Sequence[Telemetry],
+        middleware: Sequence[Middleware],
+        unknown_kind_delay: float | None = None,
+    ) -> None:
         self.queues = [each.queue for each in queues]
         self._telemetry = {each.queue: each for each in queues}
         self._routes: dict[tuple[str | None, str], _Route] = {}
         self._middleware = tuple(middleware)
+        self._unknown_kind_delay = unknown_kind_delay
 
-    def add(self, handler: Handler, kind: str, queue: str | None = None) -> None:
+    def add(
+        self, handler: Handler, kind: str, queue: str | None = None, retries: Retries | None = None
+    ) -> None:
         if not isinstance(kind, str):
             raise TypeError(f"kind must be a string, not {kind!r}")
         if queue is not None and queue not in self.queues:
@@ -93,7 +140,7 @@ class Handlers:
             raise ValueError(
                 f"the kind {kind!r} already has the handler {self._routes[queue, kind].handler!r}"
             )
-        self._routes[queue, kind] = _Route(handler)
+        self._routes[queue, kind] = _Route(handler, retries)
 
     def add_all(self, handler: Handler | Mapping[str, Handler]) -> None:
         by_kind = handler if isinstance(handler, Mapping) else {"*": handler}
@@ -112,28 +159,45 @@ class Handlers:
         route = self._route(item)
         return route is not None and route.is_async
 
+    def limited(self, item: Item[Any], verdict: Verdict) -> Verdict:
+        """Applies the retry settings of the item's task."""
+        route = self._route(item) if verdict.action == "retry" else None
+        return route.retries.apply(verdict, item.attempts) if route and route.retries else verdict
+
     def run(self, item: Item[Any], wait: Callable[[Coroutine[Any, Any, None]], object]) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
         result = Result()
         try:
             with ExitStack() as stack:
-                returned = self._call(item, stack, result)
-                if returned is not None and inspect.isawaitable(returned):
-                    returned = _awaited(returned, wait)
-                result.accept(returned)
-        except BaseException as raised:  # Even sys.exit() in a handler only fails its item.
-            result.verdict = verdict_of(raised)
+                returned, raised = None, None
+                try:
+                    returned = self._call(item, stack, result)
+                    if returned is not None and inspect.isawaitable(returned):
+                        returned = _awaited(returned, wait)
+                except BaseException as error:
+                    raised = error
+                for step in item._attempt.close():
+                    step.result()
+                result.accept(returned, raised, item._attempt)
+        except BaseException as error:  # Even sys.exit() in a handler only fails its item.
+            result.verdict = verdict_of(error)
         return result
 
     async def run_async(self, item: Item[Any]) -> Result:
         result = Result()
         try:
             with ExitStack() as stack:
-                if inspect.isawaitable(returned := self._call(item, stack, result)):
-                    returned = await returned
-                result.accept(returned)
-        except BaseException as raised:
-            result.verdict = verdict_of(raised)
+                returned, raised = None, None
+                try:
+                    if inspect.isawaitable(returned := self._call(item, stack, result)):
+                        returned = await returned
+                except BaseException as error:
+                    raised = error
+                for step in item._attempt.close():
+                    await shielded(step)
+                result.accept(returned, raised, item._attempt)
+        except BaseException as error:
+            result.verdict = verdict_of(error)
         return result
 
     def _route(self, item: Item[Any]) -> _Route | None:
@@ -150,14 +214,14 @@ class Handlers:
         result.trace = stack.enter_context(self._telemetry[item.queue].process(item))
         route = self._route(item)
         if route is None:
+            if (delay := self._unknown_kind_delay) is not None:
+                warn_of(item, "no handler for this kind; the item is given back", kind=item.kind, delay=delay)
+                raise GiveBack(delay)
             kinds = [kind for queue, kind in self._routes if queue in (None, item.queue)]
             raise LookupError(f"no handler for the kind {item.kind!r}; this worker has {kinds}")
-        try:
+        with decoding():
             item.payload = decode(item.data, item.encoding, route.payload_type)
-        except (ValueError, TypeError, ArithmeticError, RecursionError) as error:
-            if type(error).__name__ == "PydanticUserError":  # The model is wrong, not the item.
-                raise
-            raise Reject(f"cannot decode the payload: {error}") from error
+        stack.callback(_current.reset, _current.set(item))
         for middleware in self._middleware:
             stack.enter_context(middleware(item))
         return route.handler(item)

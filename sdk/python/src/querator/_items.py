@@ -1,16 +1,20 @@
 """Items as producers and handlers see them."""
 
 import base64
+import functools
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
 from typing import Any, Generic, Literal, TypeVar
 
+from ._attempt import Attempt
 from ._attributes import Attribute, Attributes, read_attributes, write_attributes
 from ._durations import Duration, as_text, parse_time, seconds
+from ._log import warn
 from ._parts import Parts, read_value
 from ._payloads import to_json
+from ._step_methods import StepMethods
 
 T = TypeVar("T")
 
@@ -56,6 +60,11 @@ class NewItem:
     """With `replace`: how long the work may be put off, counted from the first item."""
     queue: str = ""
     """For a follow-up or a part, the queue that gets it. Default: the queue of the handler's item."""
+    alias: str = ""
+    """A name that you can use in place of the id, of 1 to 128 visible ASCII characters. It needs `keep`.
+
+    An alias does not deduplicate. If several items have the same alias, it means the newest.
+    """
 
 
 @dataclass(frozen=True)
@@ -89,7 +98,7 @@ class Cancelled(BaseException):
 
 
 @dataclass(eq=False)
-class Item(Generic[T]):
+class Item(StepMethods, Generic[T]):
     """A leased item. Annotate a handler's parameter as `Item[Email]` to get a checked `Email` as payload."""
 
     payload: T
@@ -97,6 +106,10 @@ class Item(Generic[T]):
 
     `T` can be `bytes`, `str`, a pydantic model, a dataclass, a `TypedDict` or a JSON type. Fields can also be
     unions, literals, enums, `datetime`, `date`, `Decimal` and `UUID`. An item that does not fit is rejected.
+
+    A union gets the member whose fields match best, so its members must not have identical fields. A
+    dataclass field with `init=False` gets its value from the payload if the value fits, unless the class has
+    a `__post_init__`. As with `json.dumps`, tuples arrive as lists, and dict keys as strings.
 
     Without `T` it is what the producer sent: parsed JSON, bytes or text. If the producer named no `encoding`,
     a JSON object or array is parsed, other UTF-8 is a `str`, and anything else is `bytes`.
@@ -143,6 +156,10 @@ class Item(Generic[T]):
     """In a queue with `keep`, the last ten failed attempts, oldest first."""
     cancelled: CancelReason | None = None
     """`lease-lost`, `stopping` or `max-runtime` once the handler should stop. Its result is then ignored."""
+    cancel_message: str | None = field(default=None, kw_only=True)
+    """The reason, possibly empty, once somebody has cancelled the job. `cancelled` is then `lease-lost`."""
+    alias: str = field(default="", kw_only=True)
+    _attempt: Attempt = field(default_factory=Attempt, kw_only=True, repr=False)
     _wake: threading.Event = field(default_factory=threading.Event, repr=False)
 
     _progress: str = field(default="", repr=False)
@@ -170,8 +187,8 @@ class Item(Generic[T]):
         self._wake.set()
 
 
-def write_item(item: NewItem) -> dict[str, Any]:
-    """Returns a QueueProduceItem."""
+def write_item(item: NewItem, queue: str = "") -> dict[str, Any]:
+    """Returns a QueueProduceItem. If the request is for `queue`, the item need not name that queue."""
     if not isinstance(item, NewItem):
         raise TypeError(f"expected NewItem(payload), not {type(item).__name__}")
     if isinstance(item.payload, NewItem):
@@ -191,16 +208,27 @@ def write_item(item: NewItem) -> dict[str, Any]:
         fields["attributes"] = write_attributes(item.attributes)
     if item.priority is not None:
         fields["priority"] = item.priority
-    if isinstance(item.delay, datetime):
-        if item.delay.utcoffset() is None:
-            raise ValueError("delay needs a time zone, as in datetime.now(timezone.utc)")
-        fields["enqueue_at"] = item.delay.isoformat()
-    elif item.delay is not None:
-        fields["delay"] = as_text("delay", item.delay)
-    if item.queue:
+    if item.delay is not None:
+        fields |= write_delay(item.delay)
+    if item.alias != "":
+        fields["alias"] = item.alias
+    if item.queue and item.queue != queue:
         fields["queue_name"] = item.queue
     _write_flow(item, fields)
     return fields
+
+
+def write_delay(delay: Duration | datetime) -> dict[str, str]:
+    if not isinstance(delay, datetime):
+        return {"delay": as_text("delay", delay)}
+    if delay.utcoffset() is None:
+        raise ValueError("delay needs a time zone, as in datetime.now(timezone.utc)")
+    return {"enqueue_at": delay.isoformat()}
+
+
+@functools.lru_cache(maxsize=256)
+def _warn_once_of_replace(kind: str) -> None:
+    warn("replace without a unique_key can delete a waiting item of any kind in its group", kind=kind)
 
 
 def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
@@ -218,6 +246,8 @@ def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
         fields["unique"] = as_text("unique", item.unique)
     if item.replace:
         fields["replace"] = True
+        if item.group and not item.unique_key:
+            _warn_once_of_replace(str(item.kind))
     if item.max_delay is not None:
         fields["max_delay"] = as_text("max_delay", item.max_delay)
 
@@ -250,6 +280,8 @@ def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any
         parent_queue=fields.get("parent_queue", ""),
         parent=fields.get("parent", ""),
         part=fields.get("part"),
+        alias=fields.get("alias", ""),
+        _attempt=Attempt(fields.get("has_checkpoints", True), fields.get("gather", "")),
         failures=[
             Failure(each.get("attempt", 0), parse_time(each["at"]), each.get("error", ""))
             for each in fields.get("failures", ())

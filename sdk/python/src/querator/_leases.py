@@ -1,22 +1,26 @@
-"""Extends leases, and notices when one is lost."""
+"""Extends leases, and notices when one is lost or its job is cancelled."""
 
 import asyncio
+import functools
 import math
 import time
 from collections import deque
 from collections.abc import Callable, Coroutine
+from concurrent.futures import Future
 from contextlib import suppress
 from typing import Any
 
-from ._connection import ATTEMPT_SECONDS, Call, Connection
+from ._connection import ATTEMPT_SECONDS, Call, Connection, Json
 from ._durations import parse
 from ._errors import QueratorError, ends_worker
 from ._gathering import ITEMS_MAX
-from ._items import CancelReason, Item
+from ._items import Cancelled, CancelReason, Item
 from ._log import warn
 
 _INTERVAL_SECONDS_MIN = 0.05
 _PROGRESS_SECONDS = 1.0
+_OLD_NODE_SECONDS = 300
+_STEP_CALL_SECONDS = 60
 
 
 class Lease:
@@ -40,12 +44,19 @@ class Lease:
         self.reported = ""
         """The progress that the last extension carried."""
         self.reported_at = -math.inf
+        self.asked_at = -math.inf
+        """When the worker last asked whether the job is cancelled."""
+
+    @property
+    def cancelled(self) -> bool:
+        return self.item.cancel_message is not None
 
     def interrupt(self, reason: CancelReason) -> None:
-        if not self.interrupted:
-            self.interrupted = reason
-            if self.on_interrupt:
-                self.on_interrupt()
+        if self.interrupted and not self.cancelled:
+            return
+        self.interrupted = self.interrupted or reason
+        if self.on_interrupt:
+            self.on_interrupt()
 
 
 def by_group(leases: list[Lease]) -> list[deque[Lease]]:
@@ -70,6 +81,12 @@ class LeaseKeeper:
         # One timer serves all leases, because most are dropped long before they are due.
         self._timer: asyncio.TimerHandle | None = None
         self._timer_at = math.inf
+        self._ask_from = 0.0
+
+    def take(self, lease: Lease) -> None:
+        """Holds a new lease, and lets the item's steps make calls from any thread."""
+        lease.item._attempt.send = functools.partial(self._send_step, asyncio.get_running_loop(), lease)
+        self.hold(lease)
 
     def hold(self, lease: Lease) -> None:
         now = time.monotonic()
@@ -82,6 +99,56 @@ class LeaseKeeper:
     def drop(self, lease: Lease) -> None:
         self._leases.discard(lease)
         lease.item._on_progress = None
+        lease.item._attempt.send = _lease_ended
+
+    async def ask(self, leases: list[Lease]) -> None:
+        """Asks whether leases of one partition are lost or cancelled. The node answers from its memory."""
+        if time.monotonic() < self._ask_from:
+            return
+        fields = self._fields(leases) | {"check_only": True}
+        try:
+            answer = await self._connection.send(Call("queue.extend", fields), leases[0].patience)
+        except QueratorError as error:
+            if error.code in (455, 501) or error.reason == "too-old":
+                self._ask_from = time.monotonic() + _OLD_NODE_SECONDS
+            return  # The next extension reports any other problem.
+        states = {each["id"]: each for each in answer.get("items", ())}
+        for lease in self._leases.intersection(leases):
+            self._learn(lease, states.get(lease.item.id, {}))
+
+    def _learn(self, lease: Lease, state: Json) -> None:
+        """Acts on a QueueExtendedItem. The lease of a cancelled job is kept until its handler has ended."""
+        if state.get("cancelled"):
+            lease.item.cancel_message = state.get("cancel_message", "")
+            lease.interrupt("lease-lost")
+        elif state.get("lost"):
+            self._lose(lease)
+
+    def _send_step(
+        self, loop: asyncio.AbstractEventLoop, lease: Lease, name: str, fields: Json
+    ) -> "Future[Json]":
+        return asyncio.run_coroutine_threadsafe(self._step_call(lease, name, fields), loop)
+
+    async def _step_call(self, lease: Lease, name: str, fields: Json) -> Json:
+        """Repeats the call only while the lease is held, because the next worker can get the same id."""
+        item, give_up_at = lease.item, time.monotonic() + _STEP_CALL_SECONDS
+        fields = {"queue_name": self._queue, "id": item.id, **fields}
+        call = Call(name, fields, persistent=True, partition=(self._queue, item.partition))
+        call.is_wanted = lambda: lease in self._leases
+        try:
+            return await self._connection.repeat(call, max(give_up_at, lease.deadline), lease.patience)
+        except QueratorError as error:
+            if error.code == 400:
+                await self.ask([lease])
+                if "ids" in error.details and not lease.interrupted:
+                    self._lose(lease)
+            if lease.interrupted:
+                item._cancel(lease.interrupted)
+            raise
+
+    def _fields(self, leases: list[Lease]) -> Json:
+        ids = [lease.item.id for lease in leases]
+        return {"queue_name": self._queue, "partition": leases[0].item.partition, "ids": ids}
 
     def _follow_progress(self, lease: Lease) -> None:
         """Brings the next extension forward if there is new progress, and else waits for some."""
@@ -142,8 +209,7 @@ class LeaseKeeper:
             self._spawn(self._extend(first, leases[start : start + ITEMS_MAX]))
 
     async def _extend(self, first: Lease, leases: list[Lease]) -> None:
-        ids = [lease.item.id for lease in leases]
-        fields = {"queue_name": self._queue, "partition": first.item.partition, "ids": ids}
+        fields = self._fields(leases)
         if first.reported:
             fields["progress"] = first.reported
         call = Call("queue.extend", fields, persistent=True)
@@ -157,9 +223,13 @@ class LeaseKeeper:
         extensions = {each["id"]: each for each in answer.get("items", ())}
         for lease in self._leases.intersection(leases):
             extension = extensions.get(lease.item.id, {})
-            if extension.get("lost"):
-                self._lose(lease)
+            self._learn(lease, extension)
+            if lease.lost:
                 continue
             if "lease_left" in extension:
                 lease.deadline = time.monotonic() + parse(extension["lease_left"])
             self.hold(lease)
+
+
+def _lease_ended(_call: str, _fields: Json) -> "Future[Json]":
+    raise Cancelled("lease-lost")

@@ -1,10 +1,12 @@
 """The log of clients and workers."""
 
 import logging
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._error_text import safe_str
-from ._items import Item
+
+if TYPE_CHECKING:
+    from ._items import Item
 
 _logger = logging.getLogger("querator")
 
@@ -23,5 +25,5 @@ def warn(message: str, cause: BaseException | None = None, **values: object) -> 
     warn(message, None, **values, error=f"{type(cause).__name__}: {safe_str(cause)}")
 
 
-def warn_of(item: Item[Any], message: str, cause: BaseException | None = None, **values: object) -> None:
+def warn_of(item: "Item[Any]", message: str, cause: BaseException | None = None, **values: object) -> None:
     warn(message, cause, queue=item.queue, id=item.origin, attempt=item.attempts, **values)

@@ -1,11 +1,15 @@
 """What a handler can return."""
 
+from __future__ import annotations
+
 from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._durations import Duration
-from ._items import NewItem
+
+if TYPE_CHECKING:
+    from ._items import NewItem
 
 
 @dataclass
@@ -33,6 +37,15 @@ class Split:
     """Up to 4 KiB of JSON, which the next step reads as `item.memo`."""
     timeout: Duration | None = None
     """How long to wait for the parts. Default: the queue's `expire_timeout`."""
+    require_success: bool = False
+    """A part that is dead-lettered does not count as ended, so the item waits until you redrive that part."""
 
     def __post_init__(self) -> None:
         self.parts = list(self.parts)
+
+
+@dataclass(kw_only=True)
+class Gather(Split):
+    """The split of `Item.gather`."""
+
+    name: str

@@ -2,12 +2,12 @@
 
 import asyncio
 import json
-from collections.abc import AsyncIterator, Callable, Iterator, Mapping
+from collections.abc import AsyncIterator, Callable, Iterator
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from typing import Any
 
-Page = Mapping[str, Any]
+Page = dict[str, Any]
 FetchPage = Callable[[int], "Future[Page]"]
 
 
@@ -20,7 +20,7 @@ class Part:
     result: Any = None
     """What its handler passed to `Done`."""
     reason: str = ""
-    """Why it failed: `attempts`, `expired`, `rejected`, `no_queue` or `removed`. Empty if it completed."""
+    """Why it failed: `attempts`, `expired`, `rejected`, `cancelled`, `no_queue` or `removed`, or empty."""
     error: str = ""
     origin: str = ""
 

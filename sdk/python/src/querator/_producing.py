@@ -42,7 +42,7 @@ def prepare(queue: str, items: Sequence[NewItem], key: str | None, trace: Carrie
         raise ValueError(f"one produce takes up to {ITEMS_MAX} items, not {len(items)}")
     if key == "":
         raise ValueError("idempotency_key must not be empty; leave it out to get a random one")
-    written = [write_item(item) for item in items]
+    written = [write_item(item, queue) for item in items]
     # A repeat under the caller's key must have the same items. These get the trace from the HTTP header.
     if trace and key is None:
         for fields in written:

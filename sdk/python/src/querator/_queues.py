@@ -100,6 +100,8 @@ async def declare(call: MakeCall, name: str, settings: Json) -> PutResult:
 async def _declare_on_old_node(call: MakeCall, name: str, settings: Json) -> PutResult:
     """Querator 0.2 has no `queues.put`, so the client supplies the defaults."""
 
+    create_only = settings.pop("create_only", False)
+
     async def save(verb: str, fields: Json) -> None:
         if not await _succeeds(call, verb, fields, "no-dead-queue"):
             dead = write_create(fields["dead_queue"], _PUT_DEFAULTS)
@@ -113,7 +115,7 @@ async def _declare_on_old_node(call: MakeCall, name: str, settings: Json) -> Put
         )
         return "created"
     except QueratorError as error:
-        if error.reason != "queue-exists":
+        if error.reason != "queue-exists" or create_only:
             raise
     if not settings:
         return "unchanged"

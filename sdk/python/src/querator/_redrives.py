@@ -29,6 +29,10 @@ class Redrive:
     """Matching items that were not moved because their queue is unknown or no longer exists."""
     note: str
     """What to do about the items that were kept."""
+    kept_not_resumable: int = 0
+    """Matching items that were not moved because they cannot be resumed."""
+    not_found: tuple[str, ...] = ()
+    """The `ids` for which the dead-letter queue has no item. Only `Client.redrive` reports them."""
 
 
 @dataclass(frozen=True)
@@ -60,9 +64,11 @@ def write_redrive(
     limit: int | None,
     rate: int | None,
     ids: Sequence[str] | None,
-    **filters: str | None,
+    **filters: str | bool | None,
 ) -> Json:
     fields: Json = {name: each for name, each in filters.items() if each is not None}
+    if fields.get("parent") == "":  # The API would select all items.
+        raise ValueError("parent must be the id of a job, or None")
     if ids is not None:
         if isinstance(ids, str) or not (ids := list(ids)):  # The API takes no ids for "all items".
             raise ValueError("ids must be a list of at least one id, or None")
@@ -83,7 +89,7 @@ def list_fields(dead_queue: str) -> Json:
     return {"dead_queue": dead_queue}
 
 
-def read_redrive(fields: Json) -> Redrive:
+def read_redrive(fields: Json, not_found: Sequence[str] = ()) -> Redrive:
     kept = fields.get("kept", {})
     return Redrive(
         dead_queue=fields["dead_queue"],
@@ -97,6 +103,8 @@ def read_redrive(fields: Json) -> Redrive:
         kept_leased=kept.get("leased", 0),
         kept_no_queue=kept.get("no_queue", 0),
         note=kept.get("note", ""),
+        kept_not_resumable=kept.get("not_resumable", 0),
+        not_found=tuple(not_found),
     )
 
 

@@ -5,9 +5,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from ._connection import MakeCall
+from ._connection import Json, MakeCall
 from ._durations import Duration, as_text, seconds
-from ._parts import read_value
+from ._values import read_typed
 
 _WAIT_SECONDS = 20.0
 
@@ -18,7 +18,7 @@ class Dead(Exception):
     def __init__(self, reason: str, error: str) -> None:
         super().__init__(reason, error)
         self.reason = reason
-        """`attempts`, `expired` or `rejected`."""
+        """`attempts`, `expired`, `rejected` or `cancelled`."""
         self.error = error
         """The error of the last attempt."""
 
@@ -26,36 +26,54 @@ class Dead(Exception):
         return f"the item is dead ({self.reason}): {self.error}".removesuffix(": ")
 
 
+class JobCancelled(Dead):
+    """The job was cancelled. It is a `Dead` whose `error` is the reason that was given."""
+
+    def __str__(self) -> str:
+        return f"the job was cancelled: {self.error}".removesuffix(": ")
+
+
 class Gone(Exception):
     """The item never existed, was removed, or ended more than the queue's `keep` ago."""
 
 
+def gone(job: Json) -> Gone:
+    return Gone(f"the queue {job['queue_name']!r} has no item {_name_of(job)!r}, or no longer keeps it")
+
+
+def _name_of(job: Json) -> object:
+    return job.get("id", job.get("alias"))
+
+
 async def wait_for_result(
     call: MakeCall,
-    queue: str,
-    item_id: str,
+    job: Json,
     timeout: Duration | None,
     on_progress: Callable[[str], object] | None,
+    returns: Any = Any,
 ) -> Any:
     deadline = math.inf if timeout is None else time.monotonic() + seconds("timeout", timeout)
     # The first call for progress returns at once, with the token for the next.
-    seen, progress = "", ""
+    state, seen, progress = "", "", ""
     while True:
-        fields = {"queue_name": queue, "id": item_id}
+        fields = dict(job)
         wait = min(deadline - time.monotonic(), _WAIT_SECONDS)
-        if wait > 0.05 and (seen or not on_progress):
+        if wait > 0.05 and (state or not on_progress):
             fields["request_timeout"] = as_text("timeout", wait)
         if on_progress and seen:
             fields["seen"] = seen
         answer = await call("queue.wait", fields)
         item, state, seen = answer.get("item", {}), answer["state"], answer.get("seen", "")
         if state == "completed":
-            return read_value(item.get("result", ""))
+            return read_typed(item.get("result", ""), returns)
         if state == "dead":
-            raise Dead(item.get("dead_reason", ""), item.get("error", ""))
+            reason = item.get("dead_reason", "")
+            raise (JobCancelled if reason == "cancelled" else Dead)(reason, item.get("error", ""))
         if state == "gone":
-            raise Gone(f"the queue {queue!r} has no item {item_id!r}, or no longer keeps it")
+            if "id" in job or wait <= 0.05:
+                raise gone(job)
+            seen = seen or "gone"  # The job may be in an outbox. Its arrival changes the token.
         if on_progress and item.get("progress", "") not in ("", progress):
             on_progress(progress := item["progress"])
         if wait <= 0.05:
-            raise TimeoutError(f"the item {item_id!r} is still {state}")
+            raise TimeoutError(f"the item {_name_of(job)!r} is still {state}")

@@ -41,7 +41,7 @@ class Runner:
         handlers_loop: asyncio.AbstractEventLoop,
         worker_loop: asyncio.AbstractEventLoop,
     ) -> None:
-        self._handlers = handlers
+        self.handlers = handlers
         self._pool = ThreadPool(concurrency)
         self._loop = handlers_loop
         self._starts = Inbox(handlers_loop)
@@ -58,13 +58,13 @@ class Runner:
         def run_plain() -> None:
             run.began = time.monotonic()
             # A new context keeps one item's context variables from the next item on this thread.
-            self._report(run, contextvars.Context().run(self._handlers.run, item, wait))
+            self._report(run, contextvars.Context().run(self.handlers.run, item, wait))
 
         async def run_async() -> None:
             run.began = time.monotonic()
-            self._report(run, await self._handlers.run_async(item))
+            self._report(run, await self.handlers.run_async(item))
 
-        if self._handlers.is_async(item):
+        if self.handlers.is_async(item):
             self._starts.post(lambda: self._loop.create_task(self._cancellable(item, run_async())))
         else:
             self._pool.submit(run_plain)

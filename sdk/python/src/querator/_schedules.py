@@ -95,7 +95,7 @@ async def _stored(call: MakeCall, queue: str, name: str) -> Json:
 
 
 def _write_schedule(queue: str, schedule: Schedule) -> Json:
-    fields: Json = {"queue_name": queue, "item": write_item(schedule.item)}
+    fields: Json = {"queue_name": queue, "item": write_item(schedule.item, queue)}
     for name in ("name", "cron", "time_zone", "overlap", "paused", "note"):
         if value := getattr(schedule, name):
             fields[name] = value

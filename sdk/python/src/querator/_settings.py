@@ -5,10 +5,13 @@ import re
 import ssl
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import TypeVar
 
 import httpx
 
 from ._durations import Duration, positive_seconds
+
+C = TypeVar("C", bound="Configured")
 
 
 @dataclass(frozen=True)
@@ -74,6 +77,13 @@ class Configured:
         self._settings = Settings(urls, key, timeout, tls, transport, fails_fast)
         self._closed = False
         self._reset()
+
+    def _as(self, kind: type[C]) -> C:
+        """Returns a client of the other kind with the same settings."""
+        other = kind.__new__(kind)
+        other._settings, other._closed = self._settings, False
+        other._reset()
+        return other
 
     def _reset(self) -> None:
         """Sets up the state of a client that has no connection yet."""

@@ -7,16 +7,14 @@ from typing import NamedTuple
 
 from ._connection import Call, Connection, Json
 from ._durations import as_text
-from ._error_text import stack_trace
 from ._errors import QueratorError
 from ._gathering import Entry, Gatherer
 from ._handlers import Result
 from ._leases import Lease
 from ._telemetry import Telemetry, first_sampled
-from ._verdicts import Verdict
+from ._verdicts import Verdict, error_text
 
 _CALL_BYTES_MAX = 200_000
-_ERROR_BYTES_MAX = 2000
 _TRY_SECONDS_MIN = 60
 
 
@@ -73,13 +71,16 @@ class Settler:
         deadline = max(time.monotonic() + _TRY_SECONDS_MIN, *(each.lease.deadline for each in batch))
         try:
             answer = await self._connection.repeat(call, deadline, batch[0].lease.patience)
-            gone = set(answer.get("details", {}).get("ids", "").split(","))
+            details = answer.get("details", {})
         except QueratorError as error:
             if not str(error).startswith("item(s) cannot be split"):
                 raise
-            gone = {batch[0].lease.item.id}
+            details = {**error.details, "ids": batch[0].lease.item.id}
+        gone, cancelled = (set(details.get(name, "").split(",")) for name in ("ids", "cancelled"))
         for each in batch:
             each.lease.confirmed = each.lease.item.id not in gone
+            if each.lease.item.id in cancelled and not each.lease.cancelled:
+                each.lease.item.cancel_message = ""
         # If an item is gone while its lease lasts, the attempt whose answer was lost has settled it.
         now = time.monotonic()
         return [each.lease.confirmed or (call.uncertain and now < each.lease.deadline) for each in batch]
@@ -98,11 +99,7 @@ def _fields(lane: _Lane, written: list[Json | str]) -> Json:
 
 
 def _retry_item(item_id: str, verdict: Verdict) -> Json:
-    text = verdict.error.encode(errors="replace")
-    if verdict.action == "retry" and verdict.cause is not None:
-        text += stack_trace(verdict.cause, _ERROR_BYTES_MAX - len(text)).encode(errors="replace")
-    error = text[:_ERROR_BYTES_MAX].decode(errors="ignore").replace("\0", " ")
-    fields: Json = {"id": item_id, "error": error, "dead": verdict.action == "reject"}
+    fields: Json = {"id": item_id, "error": error_text(verdict), "dead": verdict.action == "reject"}
     if verdict.delay is not None:
         fields["delay"] = as_text("delay", verdict.delay)
     return fields

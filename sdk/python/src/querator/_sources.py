@@ -60,7 +60,7 @@ class Source:
         finally:
             self._pollers.append(ask.poller)
         for lease in leases:
-            self.keeper.hold(lease)
+            self.keeper.take(lease)
         self.busy, self._came_full = bool(leases), len(leases) == ask.items
         return leases
 

@@ -5,8 +5,10 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from ._durations import Duration, seconds
-from ._error_text import describe, members, safe_str
+from ._error_text import describe, members, safe_str, stack_trace
 from ._outputs import Done, Split
+
+_ERROR_BYTES_MAX = 2000
 
 
 class RetryLater(Exception):
@@ -33,6 +35,10 @@ class Reject(Exception):
         super().__init__(reason)
 
 
+class SignalTimeout(Reject):
+    """A signal did not arrive in time. Unless the handler catches this, the item is rejected."""
+
+
 @dataclass(frozen=True)
 class Verdict:
     """What the worker tells the node when a handler has ended."""
@@ -52,12 +58,21 @@ class Counts:
     """What became of a worker's items."""
 
     completed: int
-    """Includes splits."""
+    """Includes splits and waits."""
     retried: int
     released: int
+    """Includes cancelled jobs."""
     rejected: int
     lost: int
     """The lease ran out, or no node confirmed the result. Such items can be delivered again."""
+
+
+def error_text(verdict: Verdict) -> str:
+    """The error as a node stores it. That of a retry includes the traceback."""
+    text = verdict.error.encode(errors="replace")
+    if verdict.action == "retry" and verdict.cause is not None:
+        text += stack_trace(verdict.cause, _ERROR_BYTES_MAX - len(text)).encode(errors="replace")
+    return text[:_ERROR_BYTES_MAX].decode(errors="ignore").replace("\0", " ")
 
 
 def verdict_of(raised: BaseException) -> Verdict:

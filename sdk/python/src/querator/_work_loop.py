@@ -4,13 +4,13 @@ import asyncio
 import time
 from collections import Counter, deque
 from collections.abc import Collection, Coroutine, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ._connection import AsyncConnection
+from ._connection import ATTEMPT_SECONDS, AsyncConnection, Call, Json, backoff
+from ._declaring import Declaration
 from ._errors import QueratorError, ends_worker
-from ._handlers import Result
-from ._items import Item
+from ._handlers import Handlers, Result
 from ._leases import Lease, by_group
 from ._log import warn, warn_of
 from ._running import Run, Runner
@@ -20,6 +20,7 @@ from ._telemetry import Telemetry
 from ._verdicts import Verdict
 
 _LONG_RUN_SECONDS = 3600
+_CANCEL_CHECK_SECONDS = 2.0
 _ANSWER_SECONDS = 1.0
 _CLEAN_UP_SECONDS = 0.5
 _LAST_CALLS_SECONDS = 4.0
@@ -33,6 +34,7 @@ class Plan:
     grace: float
     max_runtime: float | None
     stack_traces: bool
+    declarations: list[Declaration] = field(default_factory=list)
 
 
 class WorkLoop:
@@ -50,7 +52,7 @@ class WorkLoop:
         self._polls: dict[asyncio.Task[None], float] = {}
         """When each began."""
         self._items: set[asyncio.Task[None]] = set()
-        self._runs: dict[Item[Any], Run] = {}
+        self._runs: dict[Lease, Run] = {}
         self._free = plan.concurrency
         self._waiting: deque[deque[Lease]] = deque()
         """Items that arrived while no slot was free: at most one for each queue."""
@@ -69,7 +71,12 @@ class WorkLoop:
     async def run(self) -> None:
         if not self._plan.max_runtime:
             self._spawn(self._warn_of_long_runs())
+        self._spawn(self._ask_for_cancels())
         try:
+            if self._plan.declarations:
+                declaring = self._spawn(self._declare())
+                while declaring in self._tasks and not self._stopping:
+                    await self._change()
             while not self._stopping:
                 for ask in next_asks(self._rotation, 0 if self._isolating else self._free):
                     self._free -= ask.reserved
@@ -85,15 +92,47 @@ class WorkLoop:
         if self._failure:
             raise self._failure
 
+    async def _declare(self) -> None:
+        """Waits for nodes that are down, as the lease calls do."""
+
+        async def call(name: str, fields: Json) -> Json:
+            return await self._connection.repeat(Call(name, fields), time.monotonic() + ATTEMPT_SECONDS)
+
+        pending, failures = deque(self._plan.declarations), 0
+        while pending:
+            try:
+                await pending[0].apply(call)
+                pending.popleft()
+            except QueratorError as error:
+                if not error.temporary:
+                    raise
+                warn("cannot declare the queue; trying again", queue=pending[0].queue, error=str(error))
+                await asyncio.sleep(backoff(failures := failures + 1))
+
+    async def _ask_for_cancels(self) -> None:
+        """Asks every two seconds about handlers that have run that long, with one call for each partition."""
+        while True:
+            await asyncio.sleep(_CANCEL_CHECK_SECONDS / 8)
+            now = time.monotonic()
+            partitions: dict[tuple[str, int], list[Lease]] = {}
+            for lease, run in self._runs.items():
+                if run.seconds() >= _CANCEL_CHECK_SECONDS:
+                    partitions.setdefault((lease.item.queue, lease.item.partition), []).append(lease)
+            for (queue, _), leases in partitions.items():
+                if any(now - each.asked_at >= _CANCEL_CHECK_SECONDS for each in leases):
+                    for lease in leases:
+                        lease.asked_at = now
+                    self._spawn(self._sources[queue].keeper.ask(leases))
+
     async def _warn_of_long_runs(self) -> None:
         """Warns once an hour for each handler. One task is cheaper than a timer for each item."""
         warned: dict[Run, int] = {}
         while True:
             await asyncio.sleep(_LONG_RUN_SECONDS / 60)
             hours = {run: int(run.seconds() // _LONG_RUN_SECONDS) for run in self._runs.values()}
-            for item, run in self._runs.items():
+            for lease, run in self._runs.items():
                 if hours[run] > warned.get(run, 0):
-                    warn_of(item, "a handler is still running", seconds=hours[run] * _LONG_RUN_SECONDS)
+                    warn_of(lease.item, "a handler is still running", seconds=hours[run] * _LONG_RUN_SECONDS)
             warned = hours
 
     async def _wind_down(self) -> None:
@@ -191,6 +230,8 @@ class WorkLoop:
             return
         while True:
             lease = group.popleft()
+            if lease.cancelled:
+                lease.item._cancel("lease-lost")  # The handler is then not called.
             run = self._runner.start(lease.item)
             fate = await self._settle(lease, await self._watch(lease, run))
             removed = lease.confirmed and fate in ("complete", "reject")
@@ -216,13 +257,15 @@ class WorkLoop:
     async def _watch(self, lease: Lease, run: Run) -> Result | None:
         """Returns what to tell the node; nothing if the lease is lost."""
         item, limit = lease.item, self._plan.max_runtime
-        self._runs[item] = run
+        self._runs[lease] = run
         while not (run.result or lease.interrupted):
             if limit and run.seconds() >= limit:
                 lease.interrupt("max-runtime")
             else:
                 await _change_of(lease, run, limit and limit - run.seconds())
-        del self._runs[item]
+        del self._runs[lease]
+        if lease.cancelled:
+            return await self._stop_cancelled(lease, run)
         if run.result or not (reason := lease.interrupted):
             return run.result
         self._runner.cancel(item, reason)
@@ -237,6 +280,14 @@ class WorkLoop:
         )
         return Result(verdict, run.result.trace if run.result else {})
 
+    async def _stop_cancelled(self, lease: Lease, run: Run) -> Result | None:
+        """Keeps the lease until the handler has ended, so that the group's next item does not overlap."""
+        limit = self._plan.max_runtime
+        self._runner.cancel(lease.item, "lease-lost")
+        while not (run.result or lease.lost or self._grace_over or (limit and run.seconds() >= limit)):
+            await _change_of(lease, run, limit and limit - run.seconds())
+        return None if lease.lost else Result(Verdict("release"), run.result.trace if run.result else {})
+
     async def _settle(self, lease: Lease, result: Result | None) -> str:
         item, fate, source = lease.item, "lost", self._sources[lease.item.queue]
         if result and result.verdict.action == "reject":
@@ -246,7 +297,11 @@ class WorkLoop:
             if not self._plan.stack_traces:
                 result.verdict = replace(result.verdict, cause=None)
         try:
-            if result and (action := await _report(source, lease, result)):
+            action = result and await _report(source, self._runner.handlers, lease, result)
+            if lease.cancelled:
+                fate = "release"
+                warn_of(item, "job cancelled", reason=item.cancel_message)
+            elif action:
                 fate = action
             else:
                 warn_of(item, "lease lost; the item may be delivered again")
@@ -260,8 +315,9 @@ class WorkLoop:
         return fate
 
 
-async def _report(source: Source, lease: Lease, result: Result) -> str | None:
+async def _report(source: Source, handlers: Handlers, lease: Lease, result: Result) -> str | None:
     """Returns the action that took effect. An output that the node refuses fails the attempt instead."""
+    result.verdict = handlers.limited(lease.item, result.verdict)
     try:
         return result.verdict.action if await source.settler.settle(lease, result) else None
     except QueratorError as error:
@@ -269,7 +325,9 @@ async def _report(source: Source, lease: Lease, result: Result) -> str | None:
         if not refused or result.verdict.output is None or error.reason == "no-queue":
             raise
         warn_of(lease.item, "the node refused what the handler returned", error=str(error))
-        return await _report(source, lease, Result(Verdict("retry", error=str(error)), result.trace))
+        return await _report(
+            source, handlers, lease, Result(Verdict("retry", error=str(error)), result.trace)
+        )
 
 
 async def _change_of(lease: Lease, run: Run, seconds: float | None) -> None:

@@ -5,7 +5,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future, wait
-from typing import TypeVar, overload
+from typing import TYPE_CHECKING, TypeVar, overload
 
 from ._async_client import AsyncClient
 from ._client import Client
@@ -19,6 +19,9 @@ from ._threads import LoopThread, post, require_native_threads
 from ._verdicts import Counts
 from ._work_loop import Plan, WorkLoop
 
+if TYPE_CHECKING:
+    from ._tasks import Tasks
+
 H = TypeVar("H", bound=Handler)
 
 _QUEUES_MAX = 100
@@ -30,6 +33,10 @@ class Worker:
     Plain handlers run on threads, and learn of a cancellation from their `Item`. Async handlers run as tasks,
     which are cancelled. A worker runs once: by `run`, by `run_async`, or in the background of a `with` or
     `async with` block, which leaves signals to your program.
+
+    Each item has its own context variables, and handlers can use `multiprocessing` and `subprocess`. If an
+    `asyncio.TaskGroup` raises only `Reject`, only `RetryLater` or only `GiveBack`, that outcome applies. Any
+    other exception group is an ordinary failure.
     """
 
     def __init__(
@@ -44,6 +51,7 @@ class Worker:
         middleware: Sequence[Middleware] = (),
         trace: TraceMode = "parent",
         stack_traces: bool = True,
+        unknown_kind_delay: Duration | None = None,
     ) -> None:
         """Starts nothing yet.
 
@@ -60,6 +68,8 @@ class Worker:
           the outermost first.
         - `trace`: `parent` continues the producer's trace; `link` starts a new one that links to it.
         - `stack_traces`: false leaves the traceback out of the `error` of a failed item.
+        - `unknown_kind_delay`: an item without a handler is given back with this delay instead of being
+          retried. It uses no attempt, so it survives a rolling deploy.
         """
         names = _queue_names(queue)
         if not isinstance(concurrency, int) or not 1 <= concurrency <= ITEMS_MAX:
@@ -71,7 +81,10 @@ class Worker:
         limit = None if max_runtime is None else positive_seconds("max_runtime", max_runtime)
         queues = [Telemetry(settings.urls[0], name, trace) for name in names]
         self._plan = Plan(settings, queues, concurrency, seconds("grace", grace), limit, stack_traces)
-        self._handlers = Handlers(queues, middleware)
+        if unknown_kind_delay is not None:
+            unknown_kind_delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
+        self._handlers = Handlers(queues, middleware, unknown_kind_delay)
+        self._tasks: list[Tasks] = []
         if handler is not None:
             self._handlers.add_all(handler)
         self._counts: Counter[str] = Counter()
@@ -124,7 +137,10 @@ class Worker:
             time.sleep(repeat_seconds_left(self.stop))
 
     async def run_async(self, *, exclusive_signals: bool = False) -> None:
-        """Like `run`, with async handlers on the caller's event loop. Cancelling it stops the worker."""
+        """Like `run`, with async handlers on the caller's event loop. Cancelling it stops the worker.
+
+        If you start it as a task, await that task at shutdown, so that handlers can finish.
+        """
         with stopped_by_signals(self.stop, exclusive_signals):
             async with self:
                 await self._end()

@@ -12,28 +12,33 @@ from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import Future
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 import httpx
 
-from ._fake_checks import RefusedError, check_output
+from ._fake_checkpoints import FakeCheckpoints
 from ._fake_queue import FakeQueue, payload_bytes
 from ._handlers import Handler, Handlers, Middleware, Result
 from ._items import Item, NewItem, read_item, write_item
+from ._node_checks import RefusedError, check_output
+from ._outbox import OutboxRow, read_row
 from ._parts import Page, Part, Parts, read_value
 from ._payloads import to_json
+from ._simulation import Simulation
+from ._task import TaskItem
+from ._tasks import Tasks
 from ._telemetry import Telemetry
 from ._verdicts import Verdict
 from ._worker import Worker
 
-__all__ = ["FakeQueue", "local_node", "run_item", "run_item_async"]
+__all__ = ["FakeQueue", "Simulation", "local_node", "run_item", "run_item_async"]
 
 _START_SECONDS = 120
 _STOP_SECONDS = 10
 
 
 def run_item(
-    handler: Handler | Mapping[str, Handler] | Worker,
+    handler: Handler | Mapping[str, Handler] | Worker | Tasks,
     payload: object,
     *,
     attempts: int = 1,
@@ -42,23 +47,27 @@ def run_item(
     step: int = 0,
     memo: object = None,
     parts: Sequence[Part] = (),
+    checkpoints: Mapping[str, object] | None = None,
+    signals: Mapping[str, object] | None = None,
 ) -> Verdict:
     """Runs a plain or async handler as a worker would, without a network.
 
-    The payload is encoded and decoded on the way. Pass a `NewItem` to give it a kind, reference or headers.
-    Pass a `Worker` as `handler` to use its routing and middleware. The item then comes from `queue`, by
-    default the worker's first queue.
+    The payload is encoded and decoded on the way. It can also be a `NewItem`, the `item` of a task, or an
+    outbox row. Pass a `Worker` or `Tasks` as `handler` to use its routing and middleware. The item then comes
+    from `queue`, by default from the queue of its task or row, or else from the worker's first queue.
 
     To test a later step, pass `step`, `memo` and the `parts` that have ended. The verdict's `output` is the
-    `Done` or `Split` that the handler returned.
+    `Done` or `Split` that the handler returned. `checkpoints` and `signals` are the values that the job has
+    stored, by name. A handler that waits gets the action `split`. A `Simulation` runs a job to its end.
     """
     handlers, item = _prepared(handler, middleware, payload, attempts, queue)
     _continue(item, step, memo, parts)
-    return _checked(handlers.run(item, asyncio.run))
+    _store(item, checkpoints or {}, signals or {})
+    return handlers.limited(item, _checked(handlers.run(item, asyncio.run)))
 
 
 async def run_item_async(
-    handler: Handler | Mapping[str, Handler] | Worker,
+    handler: Handler | Mapping[str, Handler] | Worker | Tasks,
     payload: object,
     *,
     attempts: int = 1,
@@ -67,11 +76,14 @@ async def run_item_async(
     step: int = 0,
     memo: object = None,
     parts: Sequence[Part] = (),
+    checkpoints: Mapping[str, object] | None = None,
+    signals: Mapping[str, object] | None = None,
 ) -> Verdict:
     """`run_item` for async tests."""
     handlers, item = _prepared(handler, middleware, payload, attempts, queue)
     _continue(item, step, memo, parts)
-    return _checked(await handlers.run_async(item))
+    _store(item, checkpoints or {}, signals or {})
+    return handlers.limited(item, _checked(await handlers.run_async(item)))
 
 
 def _checked(result: Result) -> Verdict:
@@ -85,12 +97,20 @@ def _checked(result: Result) -> Verdict:
 
 
 def _prepared(
-    handler: Handler | Mapping[str, Handler] | Worker,
+    handler: Handler | Mapping[str, Handler] | Worker | Tasks,
     middleware: Sequence[Middleware],
     payload: object,
     attempts: int,
     queue: str | None,
 ) -> tuple[Handlers, Item[Any]]:
+    if isinstance(payload, dict) and payload.keys() == OutboxRow.__required_keys__:
+        fields, queue = read_row(cast(OutboxRow, payload)), queue or payload["queue"]
+    else:
+        fields = write_item(payload if isinstance(payload, NewItem) else NewItem(payload))
+    if isinstance(payload, TaskItem):
+        queue = queue or payload.queue
+    if isinstance(handler, Tasks):
+        handler, middleware = handler.worker(middleware=middleware), ()
     if isinstance(handler, Worker):
         handlers = handler._handlers
         if middleware or (queue and queue not in handlers.queues):
@@ -98,7 +118,6 @@ def _prepared(
     else:
         handlers = Handlers([Telemetry("", queue or "test")], middleware)
         handlers.add_all(handler)
-    fields = write_item(payload if isinstance(payload, NewItem) else NewItem(payload))
     item = read_item(queue or handlers.queues[0], 0, {**fields, "id": uuid.uuid4().hex, "attempts": attempts})
     item.data = payload_bytes(fields)
     return handlers, item
@@ -114,6 +133,14 @@ def _continue(item: Item[Any], step: int, memo: object, parts: Sequence[Part]) -
     completed = sum(each.ok for each in parts)
     item.step, item.memo = step, read_value(to_json(memo))
     item.parts = Parts(len(parts), completed, len(parts) - completed, fetch)
+
+
+def _store(item: Item[Any], steps: Mapping[str, object], signals: Mapping[str, object]) -> None:
+    checkpoints = FakeCheckpoints()
+    for values, is_signal in ((steps, False), (signals, True)):
+        for name, value in values.items():
+            checkpoints.write({"name": name, "value": to_json(value)}, is_signal)
+    item._attempt.send = checkpoints.send
 
 
 @contextmanager

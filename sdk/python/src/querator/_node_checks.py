@@ -1,4 +1,4 @@
-"""The checks that a node makes on items and schedules, with a node's messages, for the test helpers."""
+"""The checks that a node makes on items and schedules, with a node's messages, for fakes and the outbox."""
 
 import json
 import re
@@ -9,7 +9,7 @@ from ._durations import parse
 _NAME_CHARACTERS_MAX = 500
 _HEADERS_BYTES_MAX = 4096
 _KEY_BYTES_MAX = 256
-_BODY_BYTES_MAX = 5_000_000
+BODY_BYTES_MAX = 5_000_000
 _UNIQUE_SECONDS_MAX = 24 * 3600
 _CRON_FIELDS = 5
 _TOO_LARGE = (
@@ -22,21 +22,25 @@ _TOO_LARGE = (
 class RefusedError(Exception):
     """A node would respond with 400 and this message."""
 
+    def __init__(self, message: str, reason: str = "") -> None:
+        super().__init__(message)
+        self.reason = reason
+
 
 def require(condition: object, message: str) -> None:
     if not condition:
         raise RefusedError(message)
 
 
-def check_request(fields: Json, size: int) -> None:
-    require(size <= _BODY_BYTES_MAX, _TOO_LARGE)
-    _check_queue_name(fields.get("queue_name", ""))
+def check_request(queue: str, size: int) -> None:
+    require(size <= BODY_BYTES_MAX, _TOO_LARGE)
+    _check_queue_name(queue)
 
 
 def check_output(fields: Json) -> None:
     """Checks the follow-ups or parts of a handler, but not whether their queues exist."""
     size = len(json.dumps(fields, ensure_ascii=False, separators=(",", ":")).encode())
-    require(size <= _BODY_BYTES_MAX, _TOO_LARGE)
+    require(size <= BODY_BYTES_MAX, _TOO_LARGE)
     parts = fields.get("parts", [])
     items = fields.get("then") or parts
     for name in (item["queue_name"] for item in items if "queue_name" in item):
@@ -44,7 +48,8 @@ def check_output(fields: Json) -> None:
     check_produce({"items": items})
     unique = any({"unique", "unique_key", "replace"} & part.keys() for part in parts)
     require(not unique, "parts is invalid; a part cannot be unique")
-    require(parse(fields.get("timeout", "1s")) >= 1, "timeout is invalid; cannot be less than '1s'")
+    if not {"until", "sleep"} & fields.keys():
+        require(parse(fields.get("timeout", "1s")) >= 1, "timeout is invalid; cannot be less than '1s'")
 
 
 def _check_queue_name(name: str) -> None:
@@ -63,6 +68,23 @@ def check_produce(fields: Json) -> None:
     require(
         len(key.encode()) <= _KEY_BYTES_MAX, "idempotency key is invalid; cannot be greater than '256' bytes"
     )
+
+
+def check_outbox_item(queue: str, item: Json) -> None:
+    _check_queue_name(queue)
+    check_produce({"items": [item]})
+    require(
+        "alias" not in item or {"unique", "unique_key", "replace"}.isdisjoint(item),
+        "alias is invalid; an outbox row cannot also have 'unique', 'unique_key' or 'replace'",
+    )
+
+
+def check_push(fields: Json) -> None:
+    """Whether a node may connect to the address is not checked."""
+    url, prefixes = fields.get("url"), fields.get("prefixes", ())
+    require(bool(url) != bool(prefixes), "push is invalid; give either 'url' or 'prefixes'")
+    for each in prefixes or [url]:
+        require(re.match("(?i)https?://", each), "url is invalid; must start with 'http://' or 'https://'")
 
 
 def check_schedule(fields: Json) -> None:
@@ -96,8 +118,12 @@ def check_schedule(fields: Json) -> None:
 
 
 def _check_item(item: Json) -> None:
-    for name in ("kind", "reference", "encoding", "tenant", "group", "unique_key"):
+    for name in ("kind", "reference", "encoding", "tenant", "group", "unique_key", "alias"):
         _check_no_nul(name, item.get(name, ""))
+    require(
+        re.fullmatch("[!-~]{0,128}", item.get("alias", "")),
+        "alias is invalid; must have 1 to 128 visible ASCII characters",
+    )
     require(item.get("priority", 3) in range(1, 6), "priority is invalid; must be between 1 and 5")
     for name in ("tenant", "group", "unique_key"):
         fits = len(item.get(name, "")) <= _NAME_CHARACTERS_MAX

@@ -1,0 +1,131 @@
+"""The API calls about single jobs, for `FakeQueue`."""
+
+import uuid
+from collections.abc import Callable
+from datetime import datetime, timezone
+
+from ._connection import Json
+from ._fake_jobs import FakeJob, FakeJobs
+from ._node_checks import RefusedError, require
+from ._results import gone
+
+_REASON_BYTES_MAX = 1024
+
+
+class FakeJobCalls:
+    """Each call takes the queue and the request, and returns the response. Callers hold the jobs' lock."""
+
+    def __init__(self, jobs: FakeJobs) -> None:
+        self._jobs = jobs
+        self.results: dict[str, str] = {}
+        """By queue, the result of every job that has not ended."""
+        self.by_name: dict[str, Callable[[str, Json], Json]] = {
+            "queue.wait": self._wait,
+            "queue.cancel": self._cancel,
+            "queue.signal": self._signal,
+            "queue.parts": self._parts,
+            "queue.redrive": self._redrive,
+            "items.find": self._find,
+            "items.run": self._run,
+        }
+
+    def _parts(self, queue: str, fields: Json) -> Json:
+        job = self._existing(queue, fields)
+        if fields.get("open"):
+            parts = [self._open_part(each) for n, each in enumerate(job.parts) if n not in job.reports]
+        else:
+            parts = [each for _, each in sorted(job.reports.items())]
+        return {"items": [each for each in parts if each["part"] >= fields.get("pivot", 0)]}
+
+    def _open_part(self, part: FakeJob) -> Json:
+        place = {"part": part.fields["part"], "queue_name": part.queue, "state": self._jobs.status(part)}
+        return _storage_item(part) | place
+
+    def _existing(self, queue: str, fields: Json) -> FakeJob:
+        if job := self._jobs.find(queue, fields):
+            return job
+        raise RefusedError(f"invalid storage id; '{fields.get('alias') or fields['id']}' does not exist")
+
+    def _find(self, queue: str, fields: Json) -> Json:
+        job = self._existing(queue, fields)
+        return {
+            "state": "dead" if job.state == "cancelled" else self._jobs.status(job),
+            "status": self._jobs.status(job),
+            "item": _storage_item(job),
+            "dead_queue": self._jobs.dead_queue(queue) if job.state == "dead" else "",
+        }
+
+    def _wait(self, queue: str, fields: Json) -> Json:
+        """Nothing can change while a caller waits, so this raises what the client would raise later."""
+        self._jobs.require_keep(queue)
+        job = self._jobs.find(queue, fields)
+        if job and job.ended:
+            return self._find(queue, fields)
+        if queue in self.results:
+            return {"state": "completed", "item": {"id": fields.get("id"), "result": self.results[queue]}}
+        if job and self._jobs.strict:
+            raise TimeoutError(f"the job is still {self._jobs.status(job)}; only Simulation.run runs jobs")
+        if "alias" in fields:
+            raise gone(fields)
+        return {"state": "gone"}
+
+    def _cancel(self, queue: str, fields: Json) -> Json:
+        reason, items = fields.get("reason", ""), []
+        require(
+            len(reason.encode()) <= _REASON_BYTES_MAX,
+            "reason is invalid; cannot be greater than '1024' bytes",
+        )
+        for request in [{"id": each} for each in fields.get("ids", ())] or [fields]:
+            if (job := self._jobs.find(queue, request)) and not job.ended:
+                self._jobs.cancel(job, reason)
+            items.append({"id": job.id, "state": job.state} if job else {"state": "gone"})
+        return {"items": items}
+
+    def _signal(self, queue: str, fields: Json) -> Json:
+        self._jobs.require_keep(queue)
+        job = self._existing(queue, fields)
+        require(not job.ended or (fields["name"], True) in job.checkpoints.stored, "the item has ended")
+        answer = job.checkpoints.write(fields, signal=True)
+        self._jobs.wake_if_signalled(job)
+        return answer
+
+    def _run(self, queue: str, fields: Json) -> Json:
+        answer: Json = {"skipped": [], "not_found": []}
+        for item_id in fields["ids"]:
+            if not (job := self._jobs.find(queue, {"id": item_id})):
+                answer["not_found"].append(item_id)
+            if job and job.state == "waiting":
+                job.due_at = self._jobs.due_time(fields)
+            else:
+                answer["skipped"].append(item_id)
+        return answer
+
+    def _redrive(self, dead_queue: str, fields: Json) -> Json:
+        filters = {name: fields[name] for name in ("kind", "reference", "parent") if name in fields}
+        others = sorted(fields.keys() - {"dead_queue", "ids", "resume", "rate", *filters})
+        require(not others, f"FakeQueue cannot redrive with {others}; use local_node")
+        dead = {
+            each.id: each
+            for each in self._jobs.all
+            if each.state == "dead" and self._jobs.dead_queue(each.queue) == dead_queue
+        }
+        ids = fields.get("ids", dead)
+        moved = [job for each in ids if (job := dead.get(each)) and filters.items() <= job.fields.items()]
+        for job in moved:
+            self._jobs.redrive(job, fields.get("resume"))
+        now = datetime.fromtimestamp(self._jobs.now, timezone.utc).isoformat()
+        progress = {"id": uuid.uuid4().hex, "moved": len(moved), "started_at": now, "ended_at": now}
+        return {"redrive": fields | progress, "not_found": [each for each in ids if each not in dead]}
+
+
+def _storage_item(job: FakeJob) -> Json:
+    return {
+        "id": job.id,
+        "origin": job.id,
+        "kind": job.fields.get("kind", ""),
+        "attempts": job.attempts,
+        "progress": job.progress,
+        "result": job.result,
+        "error": job.error,
+        "dead_reason": job.reason,
+    }

@@ -1,0 +1,201 @@
+"""The life of jobs in memory, on a clock that only a `Simulation` advances."""
+
+import math
+import threading
+import time
+import uuid
+from dataclasses import dataclass, field
+
+from ._attempt import Wait
+from ._connection import Json
+from ._durations import parse, parse_time
+from ._fake_checkpoints import FakeCheckpoints
+from ._node_checks import RefusedError, require
+from ._verdicts import Verdict, error_text
+
+
+@dataclass(eq=False)
+class FakeJob:
+    queue: str
+    fields: Json
+    """Its QueueProduceItem, and what a lease adds, such as `step` and `parent`."""
+    created_at: float
+    due_at: float
+    id: str = field(default_factory=lambda: uuid.uuid4().hex)
+    state: str = "waiting"
+    """A `JobStatus`, except that a delayed job is also `waiting`."""
+    started: bool = False
+    attempts: int = 0
+    result: str = ""
+    error: str = ""
+    reason: str = ""
+    progress: str = ""
+    checkpoints: FakeCheckpoints = field(default_factory=FakeCheckpoints)
+    signals: list[str] = field(default_factory=list)
+    """The names that it waits for."""
+    parts: list["FakeJob"] = field(default_factory=list)
+    """The parts of its last split."""
+    all_parts: list["FakeJob"] = field(default_factory=list)
+    reports: dict[int, Json] = field(default_factory=dict)
+    """The QueuePart of each part that ended in time."""
+    parent: "FakeJob | None" = None
+    """The job that is waiting for this part."""
+    require_success: bool = False
+
+    @property
+    def ended(self) -> bool:
+        return self.state in ("completed", "dead", "cancelled", "gone")
+
+    @property
+    def group(self) -> tuple[str, str]:
+        return self.fields.get("tenant", ""), self.fields.get("group") or self.fields.get("unique_key", "")
+
+
+class FakeJobs:
+    """The queues and their jobs. Callers hold `lock`."""
+
+    def __init__(self, strict: bool) -> None:
+        self.lock = threading.RLock()
+        self.strict = strict
+        self.now: float = math.ceil(time.time())
+        self.settings: dict[str, Json] = {}
+        self.all: list[FakeJob] = []
+
+    def require_queue(self, queue: str) -> None:
+        if self.strict and queue not in self.settings and queue not in map(self.dead_queue, self.settings):
+            raise RefusedError(f"queue does not exist; no such queue named '{queue}'", "no-queue")
+
+    def require_keep(self, queue: str) -> None:
+        keeps = not self.strict or parse(self.settings.get(queue, {}).get("keep", ""))
+        require(keeps, f"queue '{queue}' keeps no items; give it the setting 'keep', such as keep=86400")
+
+    def dead_queue(self, queue: str) -> str:
+        return str(self.settings.get(queue, {}).get("dead_queue", f"{queue}-dead"))
+
+    def max_attempts(self, queue: str) -> int:
+        return int(self.settings.get(queue, {}).get("max_attempts", 10 if self.dead_queue(queue) else 0))
+
+    def find(self, queue: str, request: Json) -> FakeJob | None:
+        jobs = (each for each in reversed(self.all) if each.queue == queue)
+        if alias := request.get("alias"):
+            self.require_keep(queue)
+            return next((each for each in jobs if each.fields.get("alias") == alias), None)
+        return next((each for each in jobs if each.id == request["id"]), None)
+
+    def status(self, job: FakeJob) -> str:
+        return "scheduled" if job.state == "waiting" and job.due_at > self.now else job.state
+
+    def due_time(self, fields: Json) -> float:
+        if "enqueue_at" in fields:
+            return parse_time(fields["enqueue_at"]).timestamp()
+        return self.now + parse(fields.get("delay", ""))
+
+    def check_targets(self, queue: str, items: list[Json]) -> None:
+        for item in items:
+            self.require_queue(target := item.get("queue_name", queue))
+            if "alias" in item:
+                self.require_keep(target)
+
+    def add(self, queue: str, fields: Json) -> tuple[FakeJob, bool]:
+        """Returns the job, and whether it is an existing duplicate."""
+        job = FakeJob(queue, dict(fields), self.now, self.due_time(fields))
+        if {"unique", "unique_key", "replace"} & fields.keys():
+            for index, other in enumerate(self.all):
+                if self._duplicates(job, other):
+                    if not fields.get("replace") or other.state != "waiting":
+                        return other, True
+                    self.all[index], other.state = job, "gone"
+                    return job, False
+        self.all.append(job)
+        return job, False
+
+    def _duplicates(self, job: FakeJob, other: FakeJob) -> bool:
+        key, unique = job.fields.get("unique_key"), job.fields.get("unique", "waiting")
+        if (job.queue, job.group) != (other.queue, other.group):
+            return False
+        if key and key != other.fields.get("unique_key"):
+            return False
+        if unique in ("waiting", "done"):
+            return not other.ended and (unique == "done" or other.state != "leased")
+        return self.now < other.created_at + parse(unique)
+
+    def settle(self, job: FakeJob, verdict: Verdict, output: Json) -> None:
+        job.state, job.due_at = "waiting", self.now + (verdict.delay or 0)
+        if verdict.action == "release":
+            job.attempts -= 1
+            job.fields["releases"] = job.fields.get("releases", 0) + 1
+        elif verdict.action == "split":
+            self._split(job, output)
+        elif verdict.action == "complete":
+            job.result, job.error = output.get("result", ""), ""
+            for each in output.get("then", ()):
+                self._add_child(job, each)
+            self._end(job, "completed")
+        else:
+            self._fail(job, verdict)
+
+    def suspend(self, job: FakeJob, wait: Wait) -> None:
+        job.attempts = 0
+        job.state = "waiting_for_signal" if wait.signals else "sleeping"
+        job.signals, job.due_at = wait.signals, wait.deadline
+        self.wake_if_signalled(job)
+
+    def wake_if_signalled(self, job: FakeJob) -> None:
+        arrived = any((name, True) in job.checkpoints.stored for name in job.signals)
+        if arrived and job.state == "waiting_for_signal":
+            job.state, job.due_at = "waiting", self.now
+
+    def cancel(self, job: FakeJob, reason: str) -> None:
+        if not job.ended:
+            job.error = reason or "cancelled"
+            self._end(job, "cancelled", "cancelled")
+        for part in job.all_parts:
+            self.cancel(part, reason)
+
+    def redrive(self, job: FakeJob, resume: bool | None) -> None:
+        job.state, job.due_at, job.attempts, job.reason = "waiting", self.now, 0, ""
+        if not (job.checkpoints.stored if resume is None else resume):
+            job.checkpoints, job.parts, job.reports = FakeCheckpoints(), [], {}
+            job.fields |= {"step": 0, "memo": "", "gather": ""}
+        if job.parent and job.parent.state == "cancelled":
+            self.cancel(job, job.parent.error)
+
+    def _fail(self, job: FakeJob, verdict: Verdict) -> None:
+        job.error, settings = error_text(verdict), self.settings.get(job.queue, {})
+        if verdict.action == "reject":
+            self._end(job, "dead", "rejected")
+        elif 0 < self.max_attempts(job.queue) <= job.attempts:
+            self._end(job, "dead", "attempts")
+        elif verdict.delay is None:
+            delay = parse(settings.get("retry_delay", "1s")) * 2 ** min(job.attempts - 1, 64)
+            job.due_at += min(delay, parse(settings.get("retry_delay_max", "1h")))
+
+    def _split(self, job: FakeJob, output: Json) -> None:
+        job.fields |= {name: output.get(name, "") for name in ("memo", "gather")}
+        job.fields["step"] = job.fields.get("step", 0) + 1
+        job.attempts, job.reports, job.require_success = 0, {}, output.get("require_success", False)
+        for earlier in job.all_parts:
+            earlier.parent = None
+        job.parts = [self._add_child(job, each) for each in output.get("parts", ())]
+        job.all_parts += job.parts
+        for number, part in enumerate(job.parts):
+            part.parent, part.fields["part"] = job, number
+        if job.parts:
+            job.state = "waiting_for_parts"
+            job.due_at += parse(output.get("timeout", "")) or math.inf
+
+    def _add_child(self, job: FakeJob, fields: Json) -> FakeJob:
+        source = {"parent_queue": job.queue, "parent": job.id}
+        return self.add(fields.get("queue_name", job.queue), fields | source)[0]
+
+    def _end(self, job: FakeJob, state: str, reason: str = "") -> None:
+        job.state, job.reason, parent = state, reason, job.parent
+        if not parent or parent.state != "waiting_for_parts":
+            return
+        if state == "dead" and parent.require_success and self.dead_queue(job.queue):
+            return
+        job.parent, number = None, job.fields["part"]
+        outcome = {"result": job.result, "reason": reason, "error": job.error}
+        parent.reports[number] = {"part": number, "origin": job.id, **outcome}
+        if len(parent.reports) == len(parent.parts):
+            parent.state, parent.due_at = "waiting", self.now

@@ -1,0 +1,87 @@
+"""The handle of a task's job."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+
+from ._durations import Duration
+from ._jobs import CancelState, JobStatus, Signal, job_fields
+from ._results import wait_for_result
+
+if TYPE_CHECKING:
+    from ._tasks import Tasks
+
+R_co = TypeVar("R_co", covariant=True)
+
+
+class Job(Generic[R_co]):
+    """One call of a task (Celery: `AsyncResult`). `Task.enqueue` and `Task.job` return it.
+
+    `Client` has methods of the same names, and explains them.
+    """
+
+    queue: str
+    id: str
+    """The id stays the same through retries and redrives. It is empty if the job is known by its alias."""
+    alias: str
+    """Set if the job is known by its alias."""
+    duplicate: bool
+    """Nothing was added because the job is `unique`, and this is the existing job."""
+
+    def __init__(
+        self, tasks: Tasks, returns: Any, job_id: str, alias: str = "", duplicate: bool = False
+    ) -> None:
+        self.queue, self.id, self.alias, self.duplicate = tasks.queue, job_id, alias, duplicate
+        self._tasks = tasks
+        self._returns = returns
+
+    def __repr__(self) -> str:
+        return f"<Job {self.id or self.alias!r} in {self.queue!r}>"
+
+    def result(
+        self, timeout: Duration | None = None, *, on_progress: Callable[[str], object] | None = None
+    ) -> R_co:
+        """Waits for the task's return value. Raises `Dead`, `JobCancelled`, `Gone` or `TimeoutError`."""
+        job, run = job_fields(self.queue, self.id, self.alias), self._tasks.client._run_calls
+        return cast(R_co, run(wait_for_result, job, timeout, on_progress, self._returns))
+
+    def status(self) -> JobStatus:
+        """The job's current status. `Client.find` has more details."""
+        return self._tasks.client.find(self.queue, self.id, alias=self.alias).status
+
+    def cancel(self, reason: str = "") -> CancelState:
+        """Cancels the job and its parts (Celery: `revoke`)."""
+        return self._tasks.client.cancel(self.queue, self.id, alias=self.alias, reason=reason)
+
+    def signal(self, name: str, value: object = None) -> Signal:
+        """Sends a value to the job's `item.wait_for(name)`."""
+        return self._tasks.client.signal(self.queue, self.id, name, value, alias=self.alias)
+
+    def reschedule(self, delay: Duration | datetime) -> bool:
+        """Moves a waiting or delayed job to another time. Returns false if it is in another state."""
+        return self._tasks.client.reschedule(self.queue, self.id, delay, alias=self.alias)
+
+    async def result_async(
+        self, timeout: Duration | None = None, *, on_progress: Callable[[str], object] | None = None
+    ) -> R_co:
+        """`result` for asyncio."""
+        job, run = job_fields(self.queue, self.id, self.alias), self._tasks.async_client._run_calls
+        return cast(R_co, await run(wait_for_result, job, timeout, on_progress, self._returns))
+
+    async def status_async(self) -> JobStatus:
+        """`status` for asyncio."""
+        return (await self._tasks.async_client.find(self.queue, self.id, alias=self.alias)).status
+
+    async def cancel_async(self, reason: str = "") -> CancelState:
+        """`cancel` for asyncio."""
+        return await self._tasks.async_client.cancel(self.queue, self.id, alias=self.alias, reason=reason)
+
+    async def signal_async(self, name: str, value: object = None) -> Signal:
+        """`signal` for asyncio."""
+        return await self._tasks.async_client.signal(self.queue, self.id, name, value, alias=self.alias)
+
+    async def reschedule_async(self, delay: Duration | datetime) -> bool:
+        """`reschedule` for asyncio."""
+        return await self._tasks.async_client.reschedule(self.queue, self.id, delay, alias=self.alias)

@@ -1,0 +1,192 @@
+"""Runs whole workflows in a test, without a node and without waiting."""
+
+import asyncio
+import math
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import Future
+from contextlib import ExitStack
+from typing import Any, NamedTuple
+
+from ._async_client import AsyncClient
+from ._attempt import Wait
+from ._client import Client
+from ._connection import Json
+from ._durations import Duration, seconds
+from ._errors import QueratorError
+from ._fake_checkpoints import answered
+from ._fake_jobs import FakeJob
+from ._fake_queue import FakeQueue, payload_bytes
+from ._handlers import Handlers, Result
+from ._items import Cancelled, Item, read_item
+from ._log import warn_of
+from ._node_checks import RefusedError, check_output
+from ._parts import Parts
+from ._tasks import Tasks
+from ._verdicts import Verdict
+from ._worker import Worker
+
+_FRUITLESS_DELIVERIES_MAX = 1000
+_ROUNDS_MAX = 100_000
+
+
+class _Delivery(NamedTuple):
+    job: FakeJob
+    handlers: Handlers
+    item: Item[Any]
+
+
+class Simulation:
+    """Runs tasks and handlers in the test's thread, one job at a time, on a clock that skips all waiting.
+
+    It follows delays, priorities, groups, retries, follow-ups, joins, checkpoints, signals, cancels and
+    redrives. It has no rate limits, expiry, subscriptions or `max_runtime`, and a schedule runs only by
+    `client.run_schedule`. Inside a `with` block, the `Tasks` use the simulation instead of a node.
+    """
+
+    fake: FakeQueue
+    """A strict `FakeQueue` that holds the jobs."""
+    client: Client
+    async_client: AsyncClient
+    crashes: int
+    """How often `crash_after_steps` has crashed a handler."""
+
+    def __init__(self, *workers: Tasks | Worker, crash_after_steps: bool = False) -> None:
+        """Declares the queues of the `Tasks`. The queues of other workers get `keep` and default settings.
+
+        With `crash_after_steps`, a handler is stopped whenever it has stored a checkpoint, and starts again
+        without using an attempt. An effect that is outside a step then happens more than once.
+        """
+        self.fake = FakeQueue(strict=True)
+        self.client = Client("http://simulation.invalid", api_key="", transport=self.fake)
+        self.async_client = self.client._as(AsyncClient)
+        self.crashes = 0
+        self._jobs = self.fake._jobs
+        self._crash_after_steps = crash_after_steps
+        self._crashed: set[tuple[FakeJob, str]] = set()
+        self._fruitless: Counter[FakeJob] = Counter()
+        self._workers = [each.worker() if isinstance(each, Tasks) else each for each in workers]
+        self._handlers = {queue: each._handlers for each in self._workers for queue in each._handlers.queues}
+        self._exit = ExitStack()
+        for worker in self._workers:
+            for declaration in worker._plan.declarations:
+                self.client._run_calls(declaration.apply)
+        for queue in self._handlers.keys() - self._jobs.settings.keys():
+            self.client.put_queue(queue, keep=86400)
+
+    def __enter__(self) -> "Simulation":
+        for tasks in (each for worker in self._workers for each in worker._tasks):
+            self._exit.callback(setattr, tasks, "_async_client", tasks._async_client)
+            self._exit.callback(setattr, tasks, "_client", tasks._client)
+            tasks.client = self.client
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._exit.close()
+
+    def run(self, duration: Duration | None = None) -> None:
+        """Runs jobs until all have ended or wait without a timeout, or for `duration` of simulated time.
+
+        `run(0)` runs only what is due now, so that a test can send a signal before its timeout.
+        """
+        for delivery in self._deliveries(duration):
+            _, handlers, item = delivery
+            if handlers.is_async(item):
+                self._settle(delivery, asyncio.run(handlers.run_async(item)))
+            else:
+                self._settle(delivery, handlers.run(item, asyncio.run))
+
+    async def run_async(self, duration: Duration | None = None) -> None:
+        """`run` for async tests."""
+        for delivery in self._deliveries(duration):
+            self._settle(delivery, await delivery.handlers.run_async(delivery.item))
+
+    def _deliveries(self, duration: Duration | None) -> Iterator[_Delivery]:
+        jobs = self._jobs
+        end = math.inf if duration is None else jobs.now + seconds("duration", duration)
+        self._fruitless.clear()
+        for _ in range(_ROUNDS_MAX):
+            heads = self._heads()
+            due_at = min((each.due_at for each in heads), default=math.inf)
+            if due_at > end or due_at == math.inf:
+                jobs.now = jobs.now if duration is None else end
+                return
+            if due_at > jobs.now:
+                jobs.now = due_at
+                continue
+            for job in sorted(heads, key=lambda each: each.fields.get("priority", 3)):
+                if job.due_at <= jobs.now and not job.ended:
+                    yield _Delivery(job, self._handlers[job.queue], self._lease(job))
+        raise RuntimeError("the jobs never end; pass a duration to run")
+
+    def _heads(self) -> list[FakeJob]:
+        """The jobs that their group does not block. A delayed job joins its group when it becomes due."""
+        heads: dict[object, FakeJob] = {}
+        for job in sorted(self._jobs.all, key=lambda each: not each.started):
+            if not job.ended and job.queue in self._handlers:
+                is_in_group = job.group[1] and (job.started or job.due_at <= self._jobs.now)
+                heads.setdefault((job.queue, job.group) if is_in_group else job, job)
+        return list(heads.values())
+
+    def _lease(self, job: FakeJob) -> Item[Any]:
+        job.state, job.attempts, job.started = "leased", job.attempts + 1, True
+        item = read_item(
+            job.queue, 0, {**job.fields, "id": job.id, "attempts": job.attempts, "error": job.error}
+        )
+        item.data = payload_bytes(job.fields)
+        failed = sum(bool(each["reason"]) for each in job.reports.values())
+        page = answered({"items": [each for _, each in sorted(job.reports.items())]})
+        item.parts = Parts(len(job.parts), len(job.reports) - failed, failed, lambda _: page)
+        item._attempt.clock = lambda: self._jobs.now
+        item._attempt.send = lambda call, fields: self._step_call(job, item, call, fields)
+        item._wake.set()  # This makes `item.sleep` return at once.
+        return item
+
+    def _step_call(self, job: FakeJob, item: Item[Any], call: str, fields: Json) -> "Future[Json]":
+        with self._jobs.lock:
+            if job.ended:
+                item.cancel_message = job.error
+                item._cancel("lease-lost")
+                raise Cancelled("lease-lost")
+            try:
+                self._jobs.require_keep(job.queue)
+            except RefusedError as error:
+                raise QueratorError(str(error), 400) from None
+            answer = job.checkpoints.send(call, fields)
+            # A handler may save the same value at every start, and must get past it the second time.
+            write = (job, repr(fields))
+            if self._crash_after_steps and call == "queue.checkpoint" and write not in self._crashed:
+                self._crashed.add(write)
+                item._cancel("lease-lost")
+                raise Cancelled("lease-lost")
+            return answer
+
+    def _settle(self, delivery: _Delivery, result: Result) -> None:
+        job, handlers, item = delivery
+        job.progress, verdict = item._progress, self._checked(job, result)
+        if isinstance(verdict.cause, KeyboardInterrupt):
+            raise verdict.cause
+        if job.ended:
+            return
+        if item.cancelled:
+            self.crashes += 1
+            job.state, job.attempts = "waiting", job.attempts - 1
+        elif verdict.action == "split" and isinstance(item._attempt.ending, Wait):
+            self._jobs.suspend(job, item._attempt.ending)
+        else:
+            if verdict.action == "retry" and verdict.cause is not None:
+                warn_of(item, "handler failed", verdict.cause)
+            self._jobs.settle(job, handlers.limited(item, verdict), result.output)
+            self._fruitless[job] += verdict.action in ("retry", "release")
+        if self._fruitless[job] >= _FRUITLESS_DELIVERIES_MAX:
+            raise RuntimeError(
+                f"a job of the kind {item.kind!r} never ends: {verdict.error or 'it is given back'}"
+            )
+
+    def _checked(self, job: FakeJob, result: Result) -> Verdict:
+        try:
+            check_output(result.output)
+            self._jobs.check_targets(job.queue, result.output.get("then") or result.output.get("parts", []))
+        except RefusedError as error:
+            return Verdict("retry", error=str(error), cause=error)
+        return result.verdict

@@ -1,0 +1,185 @@
+"""A task: a function together with the queue and the kind of its jobs."""
+
+from __future__ import annotations
+
+import copy
+import functools
+import inspect
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, Generic, Literal, ParamSpec, TypeVar, overload
+
+from ._attributes import Attributes
+from ._connection import Json
+from ._durations import Duration
+from ._handlers import decoding
+from ._items import Item, NewItem
+from ._job import Job
+from ._jobs import job_fields
+from ._outbox import OutboxRow, write_row
+from ._outputs import Done, Split
+from ._retries import Retries
+from ._task_types import TaskTypes
+from ._values import write_value
+from ._verdicts import Reject
+
+if TYPE_CHECKING:
+    from ._tasks import Tasks
+
+P = ParamSpec("P")
+R = TypeVar("R")
+R_co = TypeVar("R_co", covariant=True)
+_Output = Done | Split | Coroutine[Any, Any, Done | Split]
+
+
+@dataclass(frozen=True)
+class TaskItem(NewItem, Generic[R_co]):
+    """A `NewItem` with the checked arguments of a task (Celery: signature). `Task.item` returns it."""
+
+    _returns: Any = field(default=Any, kw_only=True, repr=False, compare=False)
+
+
+class Task(Generic[P, R_co]):
+    """A function that `Tasks.task` has decorated. Calling it runs the function at once, as before."""
+
+    name: str
+    """The `kind` of its jobs."""
+
+    def __init__(self, tasks: Tasks, name: str, function: Callable[P, R_co], retries: Retries) -> None:
+        functools.update_wrapper(self, function, updated=())
+        self.name = name
+        self._tasks = tasks
+        self._function = function
+        self._retries = retries
+        self._types = TaskTypes(name, function)
+        self._options: Json = {}
+
+    def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R_co:
+        return self._function(*args, **kwargs)
+
+    def __repr__(self) -> str:
+        return f"<Task {self.name!r} in {self._tasks.queue!r}>"
+
+    @overload
+    def enqueue(self: Task[P, _Output], /, *args: P.args, **kwargs: P.kwargs) -> Job[Any]: ...
+    @overload
+    def enqueue(self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
+    @overload
+    def enqueue(self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
+    def enqueue(self, /, *args: Any, **kwargs: Any) -> Job[Any]:
+        """Adds a job with these arguments, and returns when it is stored (Celery: `delay`).
+
+        Arguments that do not fit the function raise `TypeError`. A missing queue is created.
+        """
+        item, key = self._item(args, kwargs), self._options.get("idempotency_key")
+        return self._tasks.enqueue_all([item], idempotency_key=key)[0]
+
+    @overload
+    async def enqueue_async(self: Task[P, _Output], /, *args: P.args, **kwargs: P.kwargs) -> Job[Any]: ...
+    @overload
+    async def enqueue_async(
+        self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs
+    ) -> Job[R]: ...
+    @overload
+    async def enqueue_async(self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Job[R]: ...
+    async def enqueue_async(self, /, *args: Any, **kwargs: Any) -> Job[Any]:
+        """`enqueue` for asyncio."""
+        item, key = self._item(args, kwargs), self._options.get("idempotency_key")
+        return (await self._tasks.enqueue_all_async([item], idempotency_key=key))[0]
+
+    @overload
+    def item(self: Task[P, _Output], /, *args: P.args, **kwargs: P.kwargs) -> TaskItem[Any]: ...
+    @overload
+    def item(self: Task[P, Coroutine[Any, Any, R]], /, *args: P.args, **kwargs: P.kwargs) -> TaskItem[R]: ...
+    @overload
+    def item(self: Task[P, R], /, *args: P.args, **kwargs: P.kwargs) -> TaskItem[R]: ...
+    def item(self, /, *args: Any, **kwargs: Any) -> TaskItem[Any]:
+        """Returns an item for `Tasks.enqueue_all`, `Item.gather`, `Done(then=...)` or a `Schedule`."""
+        return self._shared_item(args, kwargs)
+
+    def outbox_row(self, /, *args: P.args, **kwargs: P.kwargs) -> OutboxRow:
+        """Returns a row for the outbox table, as `outbox_row` does with `strict`."""
+        return write_row(self._tasks.queue, self._shared_item(args, kwargs), strict=True)
+
+    @overload
+    def job(self: Task[P, _Output], job_id: str = "", *, alias: str = "") -> Job[Any]: ...
+    @overload
+    def job(self: Task[P, Coroutine[Any, Any, R]], job_id: str = "", *, alias: str = "") -> Job[R]: ...
+    @overload
+    def job(self: Task[P, R], job_id: str = "", *, alias: str = "") -> Job[R]: ...
+    def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:
+        """The handle of a job of this task, by its id or alias. This method makes no call."""
+        job_fields(self._tasks.queue, job_id, alias)
+        return Job(self._tasks, self._types.result, job_id, alias)
+
+    def using(
+        self,
+        *,
+        delay: Duration | datetime | None = None,
+        priority: int | None = None,
+        tenant: str | None = None,
+        group: str | None = None,
+        alias: str | None = None,
+        reference: str | None = None,
+        headers: Mapping[str, str] | None = None,
+        attributes: Attributes | None = None,
+        unique_key: str | None = None,
+        unique: Literal["waiting", "done"] | Duration | None = None,
+        replace: bool | None = None,
+        max_delay: Duration | None = None,
+        idempotency_key: str | None = None,
+    ) -> Task[P, R_co]:
+        """Returns a copy of the task whose jobs have these options. `NewItem` explains them.
+
+        `unique` and `replace` compare only jobs of this task, and never their arguments: the stored key is
+        the task's name, followed by a colon and `unique_key` if you give one.
+        """
+        given = {name: each for name, each in locals().items() if name != "self" and each is not None}
+        task = copy.copy(self)
+        task._options = self._options | given
+        return task
+
+    def _shared_item(self, args: Sequence[object], kwargs: Json) -> TaskItem[Any]:
+        if "idempotency_key" in self._options:
+            raise ValueError("idempotency_key covers a request, so only enqueue and enqueue_all can use it")
+        return self._item(args, kwargs)
+
+    def _item(self, args: Sequence[object], kwargs: Json) -> TaskItem[Any]:
+        options = {name: each for name, each in self._options.items() if name != "idempotency_key"}
+        if (key := options.get("unique_key", "")) != "":
+            options["unique_key"] = f"{self.name}:{key}"
+        elif "unique" in options or options.get("replace"):
+            options["unique_key"] = self.name
+        payload = self._types.write(args, kwargs)
+        return TaskItem(
+            payload, kind=self.name, queue=self._tasks.queue, _returns=self._types.result, **options
+        )
+
+    def _handle(self, item: Item[Any]) -> Done | Split | Awaitable[Done | Split]:
+        if (limit := self._retries.max_attempts) and item.attempts > limit:
+            # The worker of the last attempt crashed, so it could not reject the job.
+            raise Reject(f"the task has used its {limit} attempts: {item.error or 'the lease ran out'}")
+        with decoding():
+            item.payload = self._types.read(item.data)
+        function: Callable[..., object] = self._function
+        returned = function(**item.payload)
+        return _awaited_output(returned) if inspect.isawaitable(returned) else _output(returned)
+
+    async def _handle_async(self, item: Item[Any]) -> Done | Split:
+        output = self._handle(item)
+        return output if isinstance(output, Done | Split) else await output
+
+
+async def _awaited_output(returned: Awaitable[object]) -> Done | Split:
+    return _output(await returned)
+
+
+def _output(returned: object) -> Done | Split:
+    if isinstance(returned, Done | Split):
+        return returned
+    try:
+        write_value("result", returned)
+    except (TypeError, ValueError) as error:  # A retry would repeat the task's effects, and fail again.
+        raise Reject(f"the task has run, but its result cannot be stored: {error}") from error
+    return Done(returned)

@@ -1,0 +1,251 @@
+"""The tasks of one queue: a thin layer over `Client` and `Worker`."""
+
+import inspect
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Any, ParamSpec, TypeVar, overload
+
+from ._async_client import AsyncClient
+from ._client import Client
+from ._declaring import SCHEDULE_NOTE, Declaration
+from ._durations import Duration, parse, seconds
+from ._errors import QueratorError
+from ._flow import Flow
+from ._handlers import Middleware
+from ._items import Produced
+from ._job import Job
+from ._jobs import job_fields
+from ._queues import write_options, write_settings
+from ._retries import Retries
+from ._schedules import Schedule
+from ._task import Task, TaskItem
+from ._telemetry import TraceMode
+from ._worker import Worker
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+
+class Tasks:
+    """A queue and its tasks (Celery: the app). `python -m querator module:tasks` runs their worker.
+
+    A job's `kind` is the name of its task, and its payload is a JSON object of the named arguments.
+    """
+
+    queue: str
+
+    def __init__(
+        self,
+        queue: str,
+        *,
+        client: Client | AsyncClient | None = None,
+        keep: Duration | None = None,
+        dead_queue: str | None = None,
+        partitions: int | None = None,
+        max_attempts: int | None = None,
+        lease_timeout: Duration | None = None,
+        expire_timeout: Duration | None = None,
+        retry_delay: Duration | None = None,
+        retry_delay_max: Duration | None = None,
+        flow: Flow | None = None,
+        drop_expired: bool | None = None,
+        tags: Mapping[str, str] | None = None,
+    ) -> None:
+        """Connects on first use. `client` supplies the URL, key and TLS settings, for threads and asyncio.
+
+        `Client.put_queue` explains the other arguments. Results, aliases and checkpoints need `keep`. A
+        worker applies the settings when it starts. A producer uses them only to create a missing queue.
+        """
+        if not isinstance(queue, str) or not queue.strip():
+            raise ValueError(f"queue must be a name, not {queue!r}")
+        settings = write_settings(
+            dead_queue,
+            partitions,
+            max_attempts,
+            flow,
+            keep=keep,
+            lease_timeout=lease_timeout,
+            expire_timeout=expire_timeout,
+            retry_delay=retry_delay,
+            retry_delay_max=retry_delay_max,
+        )
+        self.queue = queue
+        self._declaration = Declaration(queue, settings | write_options(drop_expired, tags))
+        self._by_name: dict[str, Task[..., Any]] = {}
+        self._client = client._as(Client) if isinstance(client, AsyncClient) else client
+        self._async_client = client if isinstance(client, AsyncClient) else None
+
+    @property
+    def client(self) -> Client:
+        """The client that the tasks use. Assigning another one also replaces `async_client`."""
+        self._client = self._client or Client()
+        return self._client
+
+    @client.setter
+    def client(self, client: Client) -> None:
+        self._client, self._async_client = client, None
+
+    @property
+    def async_client(self) -> AsyncClient:
+        """The client that the `_async` methods use."""
+        self._async_client = self._async_client or self.client._as(AsyncClient)
+        return self._async_client
+
+    @overload
+    def task(self, function: Callable[P, R], /) -> Task[P, R]: ...
+    @overload
+    def task(
+        self,
+        *,
+        name: str | None = None,
+        max_attempts: int | None = None,
+        retry_delay: Duration | None = None,
+        retry_delay_max: Duration | None = None,
+        cron: str = "",
+        every: Duration | None = None,
+        time_zone: str = "",
+        arguments: Mapping[str, object] | None = None,
+    ) -> Callable[[Callable[P, R]], Task[P, R]]: ...
+    def task(
+        self,
+        function: Callable[..., Any] | None = None,
+        *,
+        name: str | None = None,
+        max_attempts: int | None = None,
+        retry_delay: Duration | None = None,
+        retry_delay_max: Duration | None = None,
+        cron: str = "",
+        every: Duration | None = None,
+        time_zone: str = "",
+        arguments: Mapping[str, object] | None = None,
+    ) -> object:
+        """A decorator that makes a plain or async function a `Task`. `Item.payload` lists the allowed types.
+
+        - `name`: the `kind` of its jobs. Default: the function's name, without its module.
+        - `max_attempts`: the worker rejects the job when this attempt fails. It cannot exceed the queue's.
+        - `retry_delay`, `retry_delay_max`: replace the queue's back-off. The delay doubles with each attempt,
+          and is up to a tenth shorter at random.
+        - `cron`, `every`, `time_zone`: the worker declares a `Schedule` with the task's name, whose jobs get
+          the `arguments`. A schedule stays until you delete it, even if its task is removed.
+        """
+        retries = self._retries(max_attempts, retry_delay, retry_delay_max)
+        is_periodic = bool(cron) or every is not None
+        if (time_zone or arguments) and not is_periodic:
+            raise ValueError("time_zone and arguments belong to a schedule; also give cron or every")
+
+        def register(function: Callable[P, R]) -> Task[P, R]:
+            task = Task(self, self._free_name(name, function), function, retries)
+            if is_periodic:
+                item = task._item((), dict(arguments or {}))
+                self._declaration.schedules.append(
+                    Schedule(task.name, item, cron=cron, every=every, time_zone=time_zone, note=SCHEDULE_NOTE)
+                )
+            if max_attempts:
+                self._declaration.max_attempts[task.name] = max_attempts
+            self._by_name[task.name] = task
+            return task
+
+        return register if function is None else register(function)
+
+    def enqueue_all(
+        self, items: Iterable[TaskItem[R]], *, idempotency_key: str | None = None
+    ) -> list[Job[R]]:
+        """Adds up to 1,000 jobs in one request: `tasks.enqueue_all(invoice.item(n) for n in orders)`."""
+        items, client = self._own(items), self.client
+        try:
+            produced = client.produce_all(self.queue, items, idempotency_key=idempotency_key)
+        except QueratorError as error:
+            client._run_calls(self._declaration.create_if_missing, error)
+            produced = client.produce_all(self.queue, items, idempotency_key=idempotency_key)
+        return list(map(self._job_of, items, produced))
+
+    async def enqueue_all_async(
+        self, items: Iterable[TaskItem[R]], *, idempotency_key: str | None = None
+    ) -> list[Job[R]]:
+        """`enqueue_all` for asyncio."""
+        items, client = self._own(items), self.async_client
+        try:
+            produced = await client.produce_all(self.queue, items, idempotency_key=idempotency_key)
+        except QueratorError as error:
+            await client._run_calls(self._declaration.create_if_missing, error)
+            produced = await client.produce_all(self.queue, items, idempotency_key=idempotency_key)
+        return list(map(self._job_of, items, produced))
+
+    def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:
+        """The handle of any job in the queue. Its result is plain JSON, unlike with `Task.job`."""
+        job_fields(self.queue, job_id, alias)
+        return Job(self, Any, job_id, alias)
+
+    def worker(
+        self,
+        *others: "Tasks",
+        concurrency: int = 10,
+        grace: Duration = 25,
+        max_runtime: Duration | None = None,
+        middleware: Sequence[Middleware] = (),
+        trace: TraceMode = "parent",
+        stack_traces: bool = True,
+        unknown_kind_delay: Duration = 10,
+    ) -> Worker:
+        """Returns a `Worker` for the tasks that are defined so far, and for those of `others`.
+
+        When the worker starts, it declares the queues and schedules, or warns if its API key may not. It
+        stops with a `ValueError` if a task's `max_attempts` exceeds the limit of its queue.
+        """
+        worker = Worker(
+            [each.queue for each in (self, *others)],
+            client=self.client,
+            concurrency=concurrency,
+            grace=grace,
+            max_runtime=max_runtime,
+            middleware=middleware,
+            trace=trace,
+            stack_traces=stack_traces,
+            unknown_kind_delay=unknown_kind_delay,
+        )
+        for each in (self, *others):
+            each._add_to(worker)
+        return worker
+
+    def _add_to(self, worker: Worker) -> None:
+        if not self._by_name:
+            raise ValueError(f"the queue {self.queue!r} has no tasks; import the modules that define them")
+        self._declaration.require_attempts_within(self._declaration.settings)
+        worker._plan.declarations.append(self._declaration)
+        worker._tasks.append(self)
+        for task in self._by_name.values():
+            task._types.resolve()
+            handler = task._handle_async if inspect.iscoroutinefunction(task._function) else task._handle
+            worker._handlers.add(handler, task.name, self.queue, task._retries)
+
+    def _free_name(self, name: str | None, function: Callable[..., object]) -> str:
+        if not callable(function):
+            raise TypeError(f"a task is a function; to name one, write @tasks.task(name={function!r})")
+        name = getattr(function, "__name__", "") if name is None else name
+        if not isinstance(name, str) or name in ("", "*", "<lambda>"):
+            raise ValueError(f"a task needs a name such as 'invoice', not {name!r}")
+        if other := self._by_name.get(name):
+            raise ValueError(
+                f"the module {other.__module__!r} already has a task named {name!r} in the queue "
+                f"{self.queue!r}; give one of them another name="
+            )
+        return name
+
+    def _retries(self, attempts: int | None, delay: Duration | None, delay_max: Duration | None) -> Retries:
+        if attempts is not None and (type(attempts) is not int or attempts < 1):
+            raise ValueError(f"max_attempts must be a whole number from 1, not {attempts!r}")
+        if delay is None and delay_max is None:
+            return Retries(attempts, None, 0)
+        queue = self._declaration.settings
+        first = parse(queue.get("retry_delay", "1s")) if delay is None else seconds("retry_delay", delay)
+        if delay_max is None:
+            return Retries(attempts, first, max(first, parse(queue.get("retry_delay_max", "1h"))))
+        return Retries(attempts, first, seconds("retry_delay_max", delay_max))
+
+    def _own(self, items: Iterable[TaskItem[R]]) -> list[TaskItem[R]]:
+        items = list(items)
+        if not all(isinstance(each, TaskItem) and each.queue == self.queue for each in items):
+            raise TypeError(f"expected items of the tasks in {self.queue!r}, such as invoice.item(17)")
+        return items
+
+    def _job_of(self, item: TaskItem[R], produced: Produced) -> Job[R]:
+        return Job(self, item._returns, produced.id, "" if produced.id else item.alias, produced.duplicate)
