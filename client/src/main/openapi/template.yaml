@@ -143,6 +143,8 @@ calls:
       - 400 request is invalid; the storage refuses its data
       - 454 request timeout; the request was not finished in time, try again
       - $ref: '#/components/x-messages/partition'
+      - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+      - 400 alias is invalid; set keep on '<q>'
   /v1/queue.lease:
     tag: queue
     summary: "Leases items, which hides them from other consumers until the lease timeout (SQS: visibility timeout)."
@@ -425,7 +427,8 @@ calls:
     summary: Waits until an item has ended, and returns its state and result.
     description: |
       The queue must have `keep`. The call returns as soon as `state` is `completed`, `dead` or `gone`, and otherwise after
-      `request_timeout` with the current state. The item has no payload.
+      `request_timeout` with the current state. The item has no payload. If no item has the `alias` yet, the call waits for
+      one, and returns `gone` only at its timeout.
     requests:
       half-a-minute: {"queue_name":"reports","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb","request_timeout":"30s"}
     result: The item's state.
@@ -442,6 +445,10 @@ calls:
       - 400 queue keeps nothing; set keep on '<q>'
       - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
       - $ref: '#/components/x-messages/partition'
+      - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+      - 400 alias is invalid; set keep on '<q>'
+      - 400 alias is invalid; give either an id or an alias
+      - 454 request timeout; there are too many items to search for one that has moved, ask storage/items.find for its present id
   /v1/queue.cancel:
     tag: queue
     summary: Cancels items and their parts.
@@ -744,6 +751,8 @@ calls:
       - 400 schedules cannot be used; a node of the cluster is too old
       - 454 request timeout; the request was not finished in time, try again
       - $ref: '#/components/x-messages/partition'
+      - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+      - 400 alias is invalid; set keep on '<q>'
   /v1/schedules.list:
     tag: schedules
     summary: Lists the schedules of a queue by name.
@@ -922,6 +931,7 @@ calls:
       - '400 invalid storage id; ''<id>'': <ksuid text>'
       - $ref: '#/components/x-messages/partition'
       - 400 history is invalid; must be '5m' or '6h', and cannot be given with an id
+      - 454 request timeout; there are too many items to search for one that has moved, ask storage/items.find for its present id
   /v1/queue.failures:
     tag: queue
     summary: Groups the errors of a queue's failed items by cause, and lists the items with the most attempts.
@@ -1228,12 +1238,15 @@ calls:
       - 400 request is invalid; the storage refuses its data
       - 454 request timeout; the request was not finished in time, try again
       - $ref: '#/components/x-messages/partition'
+      - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+      - 400 alias is invalid; set keep on '<q>'
   /v1/storage/items.delete:
     tag: storage
     summary: Deletes items by id, whether or not they are leased.
     description: |
-      Unknown ids are ignored. With `fields=all` in `Accept`, you can also pass the id that an item had when it was produced.
-      The node then searches for the item for up to 10 seconds.
+      The items can be in any partitions. In a queue with `keep`, or with `fields=all` in `Accept`, you can also pass the id
+      that an item had when it was produced. The node then searches for the item for up to 10 seconds. An unknown id is not
+      an error. With `fields=all`, it is listed in `not_found`.
     requests:
       one-item: {"queue_name":"email-queue","partition":0,"ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
     errors:
@@ -1247,10 +1260,11 @@ calls:
       - $ref: '#/components/x-messages/partition'
   /v1/storage/items.run:
     tag: storage
-    summary: Runs retrying or scheduled items now.
+    summary: Runs retrying or scheduled items now, or moves items to another time.
     description: |
       Each item is treated as if its back-off or delay had just ended. It goes to the back of the queue with a new id, and
-      keeps its attempts and its error. A retrying item of a group keeps its id and stays first in its group.
+      keeps its attempts and its error. A retrying item of a group keeps its id and stays first in its group. With `delay` or
+      `enqueue_at`, waiting and delayed items are moved to that time instead.
     requests:
       one-item: {"queue_name":"email-queue","partition":0,"ids":["38j2WTwJsQKcKBGiDlBIgMHJnMb"]}
     result: The ids that were skipped.
@@ -1265,13 +1279,19 @@ calls:
       - 400 storage/items.run cannot be used; a node of the cluster is too old
       - 454 request timeout; the request was not finished in time, try again
       - $ref: '#/components/x-messages/partition'
+      - 400 delay is invalid; give either 'delay' or 'enqueue_at'
+      - '400 delay is invalid; <go text> - expected format: 30s, 5m or 24h'
+      - 400 delay is invalid; cannot be negative
+      - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
+      - 400 enqueue_at is invalid; not within the years 1 to 9999
+      - 454 request timeout; there are too many items to search for one that has moved, ask storage/items.find for its present id
   /v1/storage/items.find:
     tag: storage
-    summary: Finds an item by its current id or by the id that it had when it was produced.
+    summary: Finds an item by its current id, its first id or its alias.
     description: |
       An item gets a new id when it is retried, when its lease expires, when its scheduled time comes and when it is
       dead-lettered. Its first id always finds it, even in the dead-letter queue. An item whose id never changed is found at
-      once. Otherwise the node searches all later items of the partition.
+      once, and so is any item of a queue with `keep`. Otherwise the node scans the queue.
     requests:
       an-item: {"queue_name":"email-queue","id":"38j2WTwJsQKcKBGiDlBIgMHJnMb"}
     result: The item.
@@ -1287,6 +1307,10 @@ calls:
       - 400 invalid storage id; '<id>' does not exist
       - 454 request timeout; there are too many items to search for one that has moved, give a longer request_timeout
       - $ref: '#/components/x-messages/partition'
+      - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+      - 400 alias is invalid; set keep on '<q>'
+      - 400 alias is invalid; give either an id or an alias
+      - 400 invalid alias; '<alias>' does not exist
   /v1/storage/items.search:
     tag: storage
     summary: Searches all partitions of a queue for items, without leasing them.

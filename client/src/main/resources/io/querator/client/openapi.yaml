@@ -158,6 +158,8 @@ paths:
         - 400 request is invalid; the storage refuses its data
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
   /v1/queue.lease:
     post:
       tags: [queue]
@@ -662,7 +664,8 @@ paths:
       summary: Waits until an item has ended, and returns its state and result.
       description: |
         The queue must have `keep`. The call returns as soon as `state` is `completed`, `dead` or `gone`, and otherwise after
-        `request_timeout` with the current state. The item has no payload.
+        `request_timeout` with the current state. The item has no payload. If no item has the `alias` yet, the call waits for
+        one, and returns `gone` only at its timeout.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -708,6 +711,10 @@ paths:
         - 400 queue keeps nothing; set keep on '<q>'
         - 454 namespace quota exceeded; '<n>' allows <limit> waiting calls, try again later
         - $ref: '#/components/x-messages/partition'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
+        - 400 alias is invalid; give either an id or an alias
+        - 454 request timeout; there are too many items to search for one that has moved, ask storage/items.find for its present id
   /v1/queue.cancel:
     post:
       tags: [queue]
@@ -1380,6 +1387,8 @@ paths:
         - 400 schedules cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
   /v1/schedules.list:
     post:
       tags: [schedules]
@@ -1841,6 +1850,7 @@ paths:
         - '400 invalid storage id; ''<id>'': <ksuid text>'
         - $ref: '#/components/x-messages/partition'
         - 400 history is invalid; must be '5m' or '6h', and cannot be given with an id
+        - 454 request timeout; there are too many items to search for one that has moved, ask storage/items.find for its present id
   /v1/queue.failures:
     post:
       tags: [queue]
@@ -2469,14 +2479,17 @@ paths:
         - 400 request is invalid; the storage refuses its data
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
   /v1/storage/items.delete:
     post:
       tags: [storage]
       operationId: storageItemsDelete
       summary: Deletes items by id, whether or not they are leased.
       description: |
-        Unknown ids are ignored. With `fields=all` in `Accept`, you can also pass the id that an item had when it was produced.
-        The node then searches for the item for up to 10 seconds.
+        The items can be in any partitions. In a queue with `keep`, or with `fields=all` in `Accept`, you can also pass the id
+        that an item had when it was produced. The node then searches for the item for up to 10 seconds. An unknown id is not
+        an error. With `fields=all`, it is listed in `not_found`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -2514,10 +2527,11 @@ paths:
     post:
       tags: [storage]
       operationId: storageItemsRun
-      summary: Runs retrying or scheduled items now.
+      summary: Runs retrying or scheduled items now, or moves items to another time.
       description: |
         Each item is treated as if its back-off or delay had just ended. It goes to the back of the queue with a new id, and
-        keeps its attempts and its error. A retrying item of a group keeps its id and stays first in its group.
+        keeps its attempts and its error. A retrying item of a group keeps its id and stays first in its group. With `delay` or
+        `enqueue_at`, waiting and delayed items are moved to that time instead.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -2561,15 +2575,21 @@ paths:
         - 400 storage/items.run cannot be used; a node of the cluster is too old
         - 454 request timeout; the request was not finished in time, try again
         - $ref: '#/components/x-messages/partition'
+        - 400 delay is invalid; give either 'delay' or 'enqueue_at'
+        - '400 delay is invalid; <go text> - expected format: 30s, 5m or 24h'
+        - 400 delay is invalid; cannot be negative
+        - 400 delay is invalid; maximum is '8760h0m0s' but '<d>' was requested
+        - 400 enqueue_at is invalid; not within the years 1 to 9999
+        - 454 request timeout; there are too many items to search for one that has moved, ask storage/items.find for its present id
   /v1/storage/items.find:
     post:
       tags: [storage]
       operationId: storageItemsFind
-      summary: Finds an item by its current id or by the id that it had when it was produced.
+      summary: Finds an item by its current id, its first id or its alias.
       description: |
         An item gets a new id when it is retried, when its lease expires, when its scheduled time comes and when it is
         dead-lettered. Its first id always finds it, even in the dead-letter queue. An item whose id never changed is found at
-        once. Otherwise the node searches all later items of the partition.
+        once, and so is any item of a queue with `keep`. Otherwise the node scans the queue.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -2614,6 +2634,10 @@ paths:
         - 400 invalid storage id; '<id>' does not exist
         - 454 request timeout; there are too many items to search for one that has moved, give a longer request_timeout
         - $ref: '#/components/x-messages/partition'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 alias is invalid; set keep on '<q>'
+        - 400 alias is invalid; give either an id or an alias
+        - 400 invalid alias; '<alias>' does not exist
   /v1/storage/items.search:
     post:
       tags: [storage]
@@ -8194,6 +8218,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
+          description: Only needed by nodes before version 0.4.0. Newer nodes find the items in any partition.
           type: integer
           format: int32
           minimum: 0
@@ -8219,6 +8244,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         partition:
+          description: Only needed by nodes before version 0.4.0. Newer nodes find the items in any partition.
           type: integer
           format: int32
           minimum: 0
@@ -8226,7 +8252,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: int32
         ids:
-          description: The current ids of the items.
+          description: The origins or current ids of the items.
           type: array
           items: {type: string, format: ksuid}
           minItems: 1
@@ -8253,7 +8279,7 @@ components:
       additionalProperties: false
       properties:
         skipped:
-          description: The ids that were skipped, because the partition has no scheduled or retrying item with that id.
+          description: The ids that were skipped, because their items do not exist or cannot be moved.
           type: array
           items: {type: string}
           x-protobuf-name: skipped

@@ -41,6 +41,7 @@ import io.querator.storage.StorageException;
 import io.querator.storage.alarm.LimitedWait;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -184,20 +185,25 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
     if (!mayBeElsewhere || !(isGone(item) || item.getState().equals("dead"))) {
       return item;
     }
-    Job job =
-        jobs.locate(
-                queue,
-                request.getId(),
-                request.getAlias(),
-                context,
-                spent(context).plus(READ_TIMEOUT))
-            .orElse(null);
+    Job job = locate(queue, request, context).orElse(null);
     if (job == null || (!isGone(item) && job.id().toString().equals(item.getItem().getId()))) {
       return item;
     }
     QueueWaitRequest byOrigin =
         request.toBuilder().clearAlias().setId(job.origin().toString()).build();
     return waitOn(queue, job.slot(), byOrigin, timeout, context);
+  }
+
+  private Optional<Job> locate(
+      ServedQueue queue, QueueWaitRequest request, RequestContext context) {
+    Duration timeout = spent(context).plus(READ_TIMEOUT);
+    return request.getAlias().isEmpty()
+        ? jobs
+            .locate(queue, List.of(ItemSearches.id(request.getId())), context, timeout)
+            .values()
+            .stream()
+            .findAny()
+        : jobs.locate(queue, "", request.getAlias(), context, timeout);
   }
 
   private QueueItem waitOn(

@@ -161,7 +161,7 @@ final class JobRows {
     if (ending.isCompleted()) {
       return Job.Stage.COMPLETED;
     }
-    return ending.reason().equals("cancelled") ? Job.Stage.CANCELLED : Job.Stage.DEAD;
+    return ending.equals(ItemChain.Ending.CANCELLED) ? Job.Stage.CANCELLED : Job.Stage.DEAD;
   }
 
   /// Waits until a kept row that was just read is durable.

@@ -82,7 +82,6 @@ class JobLocatorTest {
             costOf(() -> assertThat(locate(queue, "unknown")).isEmpty()));
 
     assertThat(costs).allMatch(one -> one.reads() <= 8 && one.rows() <= 100);
-    System.out.println("COST " + costs);
   }
 
   @Test
@@ -98,7 +97,6 @@ class JobLocatorTest {
     Cost all = costOf(() -> assertThat(locate(queue, ids).keySet()).containsExactlyElementsOf(ids));
 
     assertThat(all.reads()).isLessThanOrEqualTo(12);
-    System.out.println("COST " + all);
   }
 
   @Test

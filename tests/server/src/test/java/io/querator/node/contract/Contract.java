@@ -838,6 +838,10 @@ record Contract(
             "{'ids':[]}",
             "{'ids':[" + listOf(1001, "'x'") + "]}")
         .refuses("invalid storage id; 'x': " + LENGTH, "{'ids':['x']}")
+        .refuses(
+            "delay is invalid; give either 'delay' or 'enqueue_at'",
+            "{'delay':'1s','enqueue_at':'2030-01-01T00:00:00Z'}")
+        .and(rules -> ChainRules.duration(rules, "delay", "delay", "8760h0m0s", "8761h0m0s"))
         .build();
   }
 
