@@ -70,10 +70,13 @@ export interface OpenPart {
   queue: string;
   /** Empty while the part is on its way to its queue. */
   origin: string;
+  /** For example `waiting`, `leased`, `retrying` or `dead`. */
   state: string;
   attempts: number;
   progress: string;
   error: string;
+  /** The dead-letter queue from which a `dead` part can be redriven. Otherwise empty. */
+  deadQueue: string;
 }
 
 /** The parts for which a job waits. */
@@ -141,5 +144,5 @@ export async function listOpenParts(call: MakeCall, queue: string, id: string): 
 
 function readOpenPart(part: messages.QueuePart): OpenPart {
   const { queue_name: queue = "", origin = "", state, attempts = 0, progress = "", error = "" } = part;
-  return { number: part.part ?? 0, queue, origin, state, attempts, progress, error };
+  return { number: part.part ?? 0, queue, origin, state, attempts, progress, error, deadQueue: part.dead_queue ?? "" };
 }

@@ -92,6 +92,7 @@ bothTest(
     await until(
       async () => (await open()).map(({ number, state, error }) => [number, state, error]).join() === "1,dead,bug",
     );
+    assert.equal((await open())[0].deadQueue, deadQueue);
     broken = undefined;
     await redrive(client, deadQueue, { parent: job.id, ids: [(await open())[0].origin] });
     assert.deepEqual(

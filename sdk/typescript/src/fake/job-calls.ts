@@ -83,8 +83,19 @@ export class JobCalls {
   #parts(fields: messages.QueuePartsRequest): messages.QueuePartsResponse {
     const { reports = [], parts = [] } = this.store.find(fields)?.join ?? {};
     const open = [...parts].map((job): messages.QueuePart => {
-      const { state, item } = this.#describe(job);
-      return { ...item, state, part: job.parent?.part, queue_name: job.queue };
+      const { id: origin, queue: queue_name, attempts, progress, error, ending, parent } = job;
+      const status = job.status(this.store.now);
+      const state = status !== "scheduled" ? status : attempts > 0 ? "retrying" : "delayed";
+      return {
+        origin,
+        queue_name,
+        state,
+        attempts,
+        progress,
+        error,
+        dead_queue: ending?.deadQueue,
+        part: parent?.part,
+      };
     });
     const items = (fields.open ? open : reports).filter(({ part = 0 }) => part >= (fields.pivot ?? 0));
     return { items: items.sort((one, other) => one.part! - other.part!) };
