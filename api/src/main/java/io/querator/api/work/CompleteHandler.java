@@ -44,6 +44,6 @@ record CompleteHandler(
     if (!refused.isEmpty() && !request.getPartial()) {
       throw refusedIds.explain(ids, refused);
     }
-    return Batches.doneBut(refused);
+    List<String> cancelled = RefusedIds.cancelled(ids, refused); Reply reply = Batches.doneBut(refused); return cancelled.isEmpty() ? reply : reply.toBuilder().putAllDetails(RefusedIds.detailOf(cancelled)).build();
   }
 }

@@ -138,7 +138,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     Waiter waiter = context.waiter(request.getClientId(), request.getBatchSize(), null);
     try {
       return leases.lease(queue, waiter, leaseWait(queue, request, context), context).toBuilder()
-          .addAllLost(ended.getLostList())
+          .addAllLost(ended.getLostList()).addAllCancelled(ended.getCancelledList())
           .build();
     } catch (ReplyException e) {
       if (ends || e.why().equals(Optional.of(RefusalCode.NO_ITEMS))) {
@@ -195,7 +195,7 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
                     .setQueueName(queue.name())
                     .setPartition(slot.index())
                     .build();
-        yield answer.toBuilder()
+        yield answer.toBuilder().addAllCancelled(RefusedIds.cancelled(ids, lost))
             .addAllLost(lost.stream().map(ItemId::toString).distinct().toList())
             .build();
       }

@@ -1,5 +1,6 @@
 package io.querator.connectors.webhook;
 
+import java.util.stream.IntStream;
 import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
@@ -148,7 +149,9 @@ final class ParkedLeases {
                   extendAt(item.getLeaseLeft())));
         }
       }
-    } catch (QueratorException e) {
+    List<Lease> cancelled = IntStream.range(0, batch.size()).filter(i -> answer.getItems(i).getCancelled()).mapToObj(batch::get).toList();
+if (!cancelled.isEmpty()) { release(client, cancelled, Duration.ZERO); }
+} catch (QueratorException e) {
       failed(batch, e, true);
     }
   }

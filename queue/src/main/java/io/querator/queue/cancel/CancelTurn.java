@@ -75,7 +75,10 @@ public final class CancelTurn {
     List<Long> leased = new ArrayList<>();
     for (ItemId id : command.ids()) {
       ItemExtra extra = requireNonNull(extras.get(id.position()));
-      CancelResult.State state = cancel(id, stored.get(id.position()), extra, command.reason());
+      if (extra.chain().part() != null && extra.chain().part().required()) {
+ memory.chains.use(); // In a dead-letter queue, this may be the first item that must report.
+}
+CancelResult.State state = cancel(id, stored.get(id.position()), extra, command.reason());
       states.add(state);
       if (state == CancelResult.State.CANCELLING) {
         leased.add(id.position());

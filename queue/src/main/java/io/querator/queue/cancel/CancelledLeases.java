@@ -1,5 +1,6 @@
 package io.querator.queue.cancel;
 
+import java.util.LinkedHashSet;
 import io.querator.queue.memory.CacheShare;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.state.StateKey;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// by the partition loop.
 public final class CancelledLeases {
   private static final int ITEM_BYTES = 64;
+ private static final int RECENT_MAX = 1_000;
 
   private final CacheShare share;
   private final Map<Long, Mark> byPosition = new HashMap<>();
@@ -22,7 +24,10 @@ public final class CancelledLeases {
   /// The stored records whose leases have all ended.
   private final List<StateKey> ended = new ArrayList<>();
 
-  private static final class Mark {
+  /// The positions of the last cancelled items whose leases have ended. They are not stored.
+ private final LinkedHashSet<Long> recent = new LinkedHashSet<>();
+
+private static final class Mark {
     private final StateKey key;
     private final String reason;
     private int leased;
@@ -62,11 +67,14 @@ public final class CancelledLeases {
     return reason(position) != null;
   }
 
-  public void leaseEnded(long position) {
+  /// Whether a lease that has just ended was that of a cancelled item.
+ public boolean wasCancelled(long position) { return recent.contains(position); }
+
+public void leaseEnded(long position) {
     Mark mark = byPosition.isEmpty() ? null : byPosition.remove(position);
     if (mark != null) {
       mark.leased--;
-      share.add(-ITEM_BYTES);
+      recent.add(position); if (recent.size() > RECENT_MAX) { recent.removeFirst(); share.add(-ITEM_BYTES); }
       endIfUnused(mark);
     }
   }

@@ -90,7 +90,7 @@ public final class ChainMemory {
     return inUse;
   }
 
-  void use() {
+  public void use() {
     inUse = true;
     // With subqueues, a clear no longer raises the low-water mark of all rows that are not ready.
     memory.expect(ChainRows.MIN);

@@ -214,11 +214,11 @@ final class DepartureEffects {
     }
   }
 
-  /// Whether the end of a part is reported to its join. The end of a dead letter never is.
+  /// Whether the end of a part is reported to its join. A dead letter is reported only if it is a
+  /// required part that is cancelled.
   private static boolean reports(Departure departure, ItemChain.Part part) {
     ItemExtra extra = departure.extra();
-    if (!extra.death().equals(ItemExtra.Death.NONE)) {
-      return false;
+    if (!extra.death().equals(ItemExtra.Death.NONE)) { return part.required() && ItemChain.Ending.CANCELLED.equals(departure.ending);
     }
     // A required part that moves to another queue can still run, and reports after that.
     return part.required()

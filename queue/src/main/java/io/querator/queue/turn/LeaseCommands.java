@@ -279,10 +279,14 @@ final class LeaseCommands {
   }
 
   List<Extended> check(List<ItemId> ids) {
-    return ids.stream().map(id -> find(id) == null ? Extended.lost(id) : extended(id)).toList();
+    return ids.stream().map(id -> find(id) == null ? notLeased(id) : extended(id)).toList();
   }
 
-  /// Returns the current deadline of a leased item.
+  private Extended notLeased(ItemId id) {
+ boolean cancelled = id.partition().equals(memory.key()) && memory.cancels.leases.wasCancelled(id.position());
+ return new Extended(id, Extended.lost(id).deadline(), id, cancelled ? "" : null); }
+
+/// Returns the current deadline of a leased item.
   Extended extended(ItemId id) {
     return new Extended(
         id,

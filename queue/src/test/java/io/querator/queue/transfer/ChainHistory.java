@@ -83,7 +83,6 @@ final class ChainHistory {
   private static final String COPIED_KIND = "order.paid";
   private static final Duration LEASE = Duration.ofSeconds(8);
   private static final Duration LONG = Duration.ofDays(300);
-  private static final ByteSize MIB = new ByteSize(1 << 20);
 
   /// A fault that a history plants, to show that its checks notice.
   enum Defect {
@@ -113,14 +112,7 @@ final class ChainHistory {
 
   private final SplittableRandom random;
   private final Defect defect;
-  private final ManualClock clock = new ManualClock();
-  private final MemoryPartitionStore truth = new MemoryPartitionStore(clock);
-  private final FaultyPartitionStore store;
-  private final List<Runnable> background = new ArrayList<>();
-  private final SimulatedNetwork network;
-  private final PartitionContext context;
-  private final Map<PartitionKey, String> queueOf = new HashMap<>();
-  private final Map<String, QueueSettings> settings = new HashMap<>();
+private final SimulatedCluster cluster; private final ManualClock clock; private final SimulatedNetwork network;
   private final List<Held> held = new ArrayList<>();
   private final Duration keep;
 
@@ -132,41 +124,7 @@ final class ChainHistory {
   ChainHistory(long seed, Defect defect) {
     this.defect = defect;
     random = new SplittableRandom(seed);
-    network =
-        new SimulatedNetwork(
-            random.split(),
-            defect == Defect.REFUSALS_NOT_STORED
-                ? TransferHistory.Defect.REFUSALS_NOT_STORED
-                : TransferHistory.Defect.NONE,
-            () -> {});
-    network.supportsBatches = true;
-    store = new FaultyPartitionStore(observed(), faults(random.nextDouble(0.05)), _ -> false);
-    PartitionLimits limits =
-        new PartitionLimits(
-            5_000,
-            MIB,
-            10_000,
-            MIB,
-            100,
-            MIB,
-            100,
-            MIB,
-            random.nextInt(1, 20),
-            MIB,
-            random.nextInt(1, 20),
-            1);
-    context =
-        new PartitionContext(
-            clock,
-            new DatabaseClocks(clock, Duration.ZERO),
-            limits,
-            new LeaseBudget(100_000),
-            new MemoryBudget(1 << 28),
-            background::add,
-            network,
-            TurnObserver.NONE,
-            random.split());
-    keep = Duration.ofSeconds(random.nextBoolean() ? 15 : 3_600);
+cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? TransferHistory.Defect.REFUSALS_NOT_STORED : TransferHistory.Defect.NONE, this::commit); clock = cluster.clock; network = cluster.network; keep = Duration.ofSeconds(random.nextBoolean() ? 15 : 3_600);
     Duration expire = random.nextBoolean() ? LONG : Duration.ofSeconds(20);
     create(DEAD, LONG, KeepRule.NONE);
     create(COPIES, LONG, KeepRule.NONE);
@@ -174,40 +132,22 @@ final class ChainHistory {
     create(PLAIN, expire, KeepRule.NONE);
     Subscription subscription =
         new Subscription(
-            1, COPIES, COPIES, anchor(COPIES).bits(), List.of("order.*"), null, null, false);
+            1, COPIES, COPIES, cluster.anchor(COPIES).bits(), List.of("order.*"), null, null, false);
     create(KEEPING, expire, new KeepRule(keep, false, List.of(subscription)));
     create(TOPIC, LONG, new KeepRule(keep, true, List.of(subscription)));
   }
 
-  /// Returns the store with its commits observed, and with the planted defect.
-  private PartitionStore observed() {
-    return (PartitionStore)
-        Proxy.newProxyInstance(
-            PartitionStore.class.getClassLoader(),
-            new Class<?>[] {PartitionStore.class},
-            (_, method, arguments) -> {
-              if (method.getName().equals("commit")) {
-                return ((List<?>) arguments[0])
-                    .stream().map(batch -> commit((Batch) batch)).toList();
-              }
-              try {
-                return method.invoke(truth, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
-  }
 
   private CommitResult commit(Batch batch) {
-    CommitResult result = truth.commit(List.of(withDefect(batch))).getFirst();
+    CommitResult result = cluster.truth.commit(List.of(withDefect(batch))).getFirst();
     if (result instanceof CommitResult.Committed) {
-      ledger.committed(requireNonNull(queueOf.get(batch.partition().key())), batch);
+      ledger.committed(cluster.queueOf(batch.partition().key()), batch);
       long[] kept =
           batch.moves().stream()
               .filter(move -> ChainRows.isKept(move.dueAt()))
               .mapToLong(Move::to)
               .toArray();
-      truth.items(batch.partition(), kept).stream()
+      cluster.truth.items(batch.partition(), kept).stream()
           .filter(row -> row.content().kind().equals(COPIED_KIND))
           .filter(row -> requireNonNull(row.extra().chain().ending()).isCompleted())
           .forEach(row -> selected.add(ChainLedger.payload(row.content())));
@@ -263,13 +203,9 @@ final class ChainHistory {
         extra.with(extra.chain().with(ItemChain.Ending.completed(""))));
   }
 
-  private Faults faults(double rate) {
-    return network.untilReliable(Faults.seeded(random.split(), rate));
-  }
 
   private void create(String name, Duration expire, KeepRule keeping) {
-    settings.put(
-        name,
+    cluster.create(
         new QueueSettings(
                 name,
                 LEASE,
@@ -280,28 +216,14 @@ final class ChainHistory {
                 false,
                 Flow.NONE)
             .withKeeping(keeping));
-    network.define(name, new SimulatedQueue(Layout.FIRST, 1, List.of(partition(name))));
   }
 
-  private SimulatedPartition partition(String queue) {
-    PartitionKey key = new PartitionKey(queueOf.size() + 1);
-    queueOf.put(key, queue);
-    return new SimulatedPartition(key, requireNonNull(settings.get(queue)), truth, store, context);
-  }
 
-  private List<SimulatedPartition> partitions(String... queues) {
-    return Arrays.stream(queues)
-        .flatMap(name -> requireNonNull(network.queues.get(name)).partitions().stream())
-        .toList();
-  }
 
   private List<SimulatedPartition> all() {
-    return partitions(KEEPING, PLAIN, TOPIC, DOOMED, COPIES, DEAD);
+    return cluster.partitions(KEEPING, PLAIN, TOPIC, DOOMED, COPIES, DEAD);
   }
 
-  private PartitionKey anchor(String queue) {
-    return partitions(queue).getFirst().key;
-  }
 
   private <T> T pick(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
@@ -310,28 +232,23 @@ final class ChainHistory {
   void run(int steps) {
     for (int step = 0; step < steps; step++) {
       act();
-      for (int i = random.nextInt(8); i > 0; i--) {
-        if (!background.isEmpty()) {
-          background.remove(random.nextInt(background.size())).run();
-        }
-        pick(partitions(KEEPING, PLAIN, TOPIC)).anyOwner(random).loop.step();
-      }
+      cluster.stepSome(cluster.partitions(KEEPING, PLAIN, TOPIC));
       ledger.check();
-      checkCounts(pick(partitions(KEEPING, PLAIN, TOPIC)));
+      checkCounts(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
     }
     finish();
   }
 
   private void act() {
-    SimulatedPartition partition = pick(partitions(KEEPING, PLAIN));
+    SimulatedPartition partition = pick(cluster.partitions(KEEPING, PLAIN));
     switch (random.nextInt(30)) {
-      case 0, 1 -> produce(pick(partitions(KEEPING, PLAIN, TOPIC)));
+      case 0, 1 -> produce(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
       case 2, 3, 4, 5, 6, 7, 8 -> lease(partition, 3);
       case 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19 -> work();
       case 20, 21 -> network.deliverLateCopy();
       case 22, 23, 24 -> clock.advance(Duration.ofMillis(random.nextInt(2_500)));
-      case 25 -> replaceOwner(pick(all()));
-      case 26, 27 -> checkLocations(pick(partitions(KEEPING)));
+      case 25 -> cluster.replaceOwner(pick(all()));
+      case 26, 27 -> checkLocations(pick(cluster.partitions(KEEPING)));
       default -> changeSomethingRare(partition);
     }
   }
@@ -344,27 +261,18 @@ final class ChainHistory {
               .call(new Command.Clear(random.nextBoolean(), false, random.nextBoolean()));
       case 1 -> deleteItem(partition);
       case 2 -> {
-        partitions(DOOMED).forEach(SimulatedPartition::stop);
+        cluster.partitions(DOOMED).forEach(SimulatedPartition::stop);
         create(DOOMED, LONG, KeepRule.NONE);
       }
       case 3 -> {
         String name = pick(List.of(KEEPING, PLAIN, COPIES));
-        network.define(
-            name,
-            requireNonNull(network.queues.get(name))
-                .withActive(random.nextInt(1, 3), () -> partition(name)));
+        cluster.repartition(name, random.nextInt(1, 3));
       }
       case 4 -> network.paused.add(pick(List.of(KEEPING, PLAIN, COPIES)));
       default -> network.paused.clear();
     }
   }
 
-  private void replaceOwner(SimulatedPartition partition) {
-    if (random.nextBoolean()) {
-      partition.stop();
-    }
-    partition.takeOver();
-  }
 
   private void deleteItem(SimulatedPartition partition) {
     List<StoredItem> rows =
@@ -405,18 +313,13 @@ final class ChainHistory {
       if (queue.equals(DOOMED)) {
         ledger.mayBeLostWithItsQueue(ChainLedger.payload(item.content()));
       }
-      items.add(new FollowUp(new TransferTarget(queue, random.nextInt(3)), anchor(queue), item));
+      items.add(new FollowUp(new TransferTarget(queue, random.nextInt(3)), cluster.anchor(queue), item));
     }
     return items;
   }
 
   private void lease(SimulatedPartition partition, int batch) {
-    SimulatedPartition.Owner owner = partition.owner();
-    Waiter waiter = new Waiter("worker", batch);
-    owner.room.park(waiter);
-    owner.loop.step();
-    owner.room.leave(waiter, Outcome.Reason.TIMEOUT);
-    for (LeasedItem item : LoopHarness.items(waiter)) {
+    for (LeasedItem item : SimulatedCluster.lease(partition, batch)) {
       held.add(new Held(partition, item));
       ItemChain.Split split = item.extra().chain().split();
       if (split != null) {
@@ -560,7 +463,7 @@ final class ChainHistory {
     ledger.checkAllHaveArrived();
 
     List<SubscriptionCursor> cursors =
-        partitions(KEEPING, TOPIC).stream()
+        cluster.partitions(KEEPING, TOPIC).stream()
             .flatMap(one -> one.state(StateKind.SUBSCRIPTION_CURSOR).stream())
             .map(SubscriptionCursor::decode)
             .toList();
@@ -573,7 +476,7 @@ final class ChainHistory {
     assertThat(cursors.stream().mapToLong(cursor -> cursor.copied() + cursor.missed()).sum())
         .as("each selected item is copied or missed")
         .isEqualTo(selected.size());
-    for (SimulatedPartition partition : partitions(KEEPING, PLAIN, TOPIC)) {
+    for (SimulatedPartition partition : cluster.partitions(KEEPING, PLAIN, TOPIC)) {
       checkCounts(partition);
       assertThat(partition.keys())
           .as("keys at rest")
@@ -583,13 +486,8 @@ final class ChainHistory {
 
   private void settle(Predicate<StoredItem> mustGo) {
     for (int round = 0; round < 1_000 && (round < 3 || !rows(mustGo).isEmpty()); round++) {
-      for (int i = 0; i < 3; i++) {
-        while (!background.isEmpty()) {
-          background.removeFirst().run();
-        }
-        all().forEach(partition -> partition.owner().loop.step());
-      }
-      partitions(KEEPING, PLAIN).forEach(partition -> lease(partition, 100));
+      cluster.stepAll(all());
+      cluster.partitions(KEEPING, PLAIN).forEach(partition -> lease(partition, 100));
       held.forEach(one -> complete(one, List.of()));
       held.clear();
       clock.advance(Duration.ofSeconds(1));
@@ -598,12 +496,12 @@ final class ChainHistory {
   }
 
   private List<String> rows(Predicate<StoredItem> wanted) {
-    return partitions(KEEPING, PLAIN, TOPIC).stream()
+    return cluster.partitions(KEEPING, PLAIN, TOPIC).stream()
         .flatMap(partition ->
             partition.rows().stream()
                 .filter(wanted)
                 .map(row ->
-                    queueOf.get(partition.key) + " " + row.head() + " " + row.extra().chain()))
+                    cluster.queueOf(partition.key) + " " + row.head() + " " + row.extra().chain()))
         .toList();
   }
 }

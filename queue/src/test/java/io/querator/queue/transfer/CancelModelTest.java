@@ -1,0 +1,59 @@
+package io.querator.queue.transfer;
+
+import org.junit.jupiter.api.Tag;
+import io.querator.storage.Seeds;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.function.Supplier;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.LongStream;
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+
+/// Runs random [CancelHistory]s. `-Dquerator.cancel.histories=N` runs more of them, and `-Dseed=N`
+/// repeats one.
+final class CancelModelTest {
+  private static final int STEPS = 400;
+  private static final Logger log = (Logger) LoggerFactory.getLogger("io.querator.queue");
+
+  /// The histories cause thousands of faults on purpose.
+  @BeforeAll static void turnLogOff() { log.setLevel(Level.OFF); }
+
+  @AfterAll static void turnLogOn() { log.setLevel(null); }
+
+  @Test @Tag("histories")
+  void keepsThePromise() {
+    Seeds.histories("querator.cancel.histories", 50, seed -> assertThat(run(seed, CancelDefect.NONE, "")).isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RETRY_UNCHECKED,was delivered",
+    "COMPLETE_UNCHECKED,added follow-ups",
+    "COMPLETE_UNCHECKED,was copied",
+    "SPLIT_UNCHECKED,added parts",
+    "REJECT_UNCHECKED,was dead-lettered",
+    "LEASE_ENDED_EARLY,has lost its group",
+    "MARKS_LOST,was not reported to its worker",
+    "CANCELLATIONS_LOST,a cancelled part was delivered",
+    "KEYS_LOST,a cancelled part was delivered",
+    "REPORTS_LOST,waits for ever"
+  })
+  void findsAPlantedDefect(CancelDefect defect, String problem) {
+    assertThat(LongStream.range(0, 200).anyMatch(seed -> !run(seed, defect, problem).isEmpty())).isTrue();
+  }
+
+  /// Runs a history until it has problems that contain `wanted`, and returns those.
+  private static List<String> run(long seed, CancelDefect defect, String wanted) {
+    CancelHistory history = new CancelHistory(seed, defect);
+    Supplier<List<String>> found = () -> history.ledger.problems.stream().filter(problem -> problem.contains(wanted)).toList();
+    for (int step = 0; step < STEPS && found.get().isEmpty(); step++) { history.step(); }
+    if (found.get().isEmpty()) { history.finish(); }
+    return found.get();
+  }
+}
