@@ -66,6 +66,7 @@ export interface QueueLeaseResponse {
   partition?: number;
   items?: QueueLeaseItem[];
   lost?: string[];
+  cancelled?: string[];
 }
 
 export interface QueueLeaseItem {

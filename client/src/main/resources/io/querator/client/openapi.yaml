@@ -763,6 +763,8 @@ paths:
         - $ref: '#/components/x-messages/queueName'
         - 400 queue.cancel cannot be used; a node of the cluster is too old
         - 400 ids is invalid; give either 'ids' or 'alias'
+        - 400 alias is invalid; must be 1 to 128 visible ASCII characters
+        - 400 queue keeps nothing; set keep on '<q>'
         - 400 ids is invalid; max_items is 1000 but received <n>
         - 400 reason is invalid; cannot be greater than '1024' bytes
         - 400 reason is invalid; cannot contain a NUL character
@@ -4664,6 +4666,13 @@ components:
           items: {type: string, format: ksuid}
           x-protobuf-name: lost
           x-protobuf-number: 100
+          x-protobuf-type: repeated string
+        cancelled:
+          description: Those ids in `lost` whose items were cancelled, and will not be delivered again.
+          type: array
+          items: {type: string}
+          x-protobuf-name: cancelled
+          x-protobuf-number: 300
           x-protobuf-type: repeated string
     QueueLeaseItem:
       type: object

@@ -29,8 +29,11 @@ public final class JobMessages {
   /// Like the state, with the cases that older clients do not know.
   public static String status(ListedItem item) {
     ItemChain chain = item.item().extra().chain();
-    if (chain.ending() != null && chain.ending().reason().equals("cancelled")) {
+    if (ItemChain.Ending.CANCELLED.equals(chain.ending())) {
       return "cancelled";
+    }
+    if (item.lease() != null && item.lease().cancelling()) {
+      return "cancelling";
     }
     Suspension suspension = item.suspension();
     return suspension == null ? state(item) : suspension.text();

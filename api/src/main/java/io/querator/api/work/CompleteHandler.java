@@ -44,6 +44,10 @@ record CompleteHandler(
     if (!refused.isEmpty() && !request.getPartial()) {
       throw refusedIds.explain(ids, refused);
     }
-    List<String> cancelled = RefusedIds.cancelled(ids, refused); Reply reply = Batches.doneBut(refused); return cancelled.isEmpty() ? reply : reply.toBuilder().putAllDetails(RefusedIds.detailOf(cancelled)).build();
+    List<String> cancelled = RefusedIds.cancelled(ids, refused);
+    Reply reply = Batches.doneBut(refused);
+    return cancelled.isEmpty()
+        ? reply
+        : reply.toBuilder().putAllDetails(RefusedIds.detailOf(cancelled)).build();
   }
 }

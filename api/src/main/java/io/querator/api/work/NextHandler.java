@@ -138,7 +138,8 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
     Waiter waiter = context.waiter(request.getClientId(), request.getBatchSize(), null);
     try {
       return leases.lease(queue, waiter, leaseWait(queue, request, context), context).toBuilder()
-          .addAllLost(ended.getLostList()).addAllCancelled(ended.getCancelledList())
+          .addAllLost(ended.getLostList())
+          .addAllCancelled(ended.getCancelledList())
           .build();
     } catch (ReplyException e) {
       if (ends || e.why().equals(Optional.of(RefusalCode.NO_ITEMS))) {
@@ -195,7 +196,8 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
                     .setQueueName(queue.name())
                     .setPartition(slot.index())
                     .build();
-        yield answer.toBuilder().addAllCancelled(RefusedIds.cancelled(ids, lost))
+        yield answer.toBuilder()
+            .addAllCancelled(RefusedIds.cancelled(ids, lost))
             .addAllLost(lost.stream().map(ItemId::toString).distinct().toList())
             .build();
       }

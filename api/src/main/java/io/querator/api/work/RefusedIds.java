@@ -1,12 +1,12 @@
 package io.querator.api.work;
 
-import io.querator.queue.Partition;
-import io.querator.queue.Command;
 import io.querator.api.Hint;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
+import io.querator.queue.Partition;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ItemState;
@@ -27,8 +27,10 @@ public record RefusedIds(ItemReader items) {
   private static final Hint MALFORMED =
       new Hint("", "an id is that of an item as queue.lease has answered it", "");
 
-  private static final Hint CANCELLED = new Hint("", "the items in details.cancelled were cancelled, and will not be delivered again", "");
-private static final Hint LATE =
+  private static final Hint CANCELLED =
+      new Hint(
+          "", "the items in details.cancelled were cancelled, and will not be delivered again", "");
+  private static final Hint LATE =
       new Hint(
           "",
           "an id ends with its lease: the item was completed, given back, or its lease ran out and"
@@ -81,23 +83,30 @@ private static final Hint LATE =
             .map(wrong::get)
             .orElseGet(() -> notLeased(request, ids.getFirst()));
     List<String> cancelled = cancelled(request, refused);
-ReplyException refusal = refusal(message, ids, cancelled.isEmpty() ? LATE : CANCELLED);
-Map<String, String> details = new LinkedHashMap<>(refusal.details());
-details.putAll(detailOf(cancelled));
-return new ReplyException(refusal.code(), refusal.text(), details); }
-
-/// Returns those of the `lost` ids that were cancelled, as far as the partition remembers.
-static List<String> cancelled(Request request, List<ItemId> lost) {
-  Partition partition = lost.isEmpty() ? null : request.slot().partition(request.deadline());
-  if (partition != null && partition.usesJobFormat()
-      && partition.call(new Command.CheckLeases(lost), request.deadline()) instanceof Outcome.Done<List<Command.Extended>>(var leases)) {
-    return leases.stream().filter(one -> one.cancelReason() != null).map(one -> one.id().toString()).distinct().toList();
+    ReplyException refusal = refusal(message, ids, cancelled.isEmpty() ? LATE : CANCELLED);
+    Map<String, String> details = new LinkedHashMap<>(refusal.details());
+    details.putAll(detailOf(cancelled));
+    return new ReplyException(refusal.code(), refusal.text(), details);
   }
-  return List.of();
-}
 
-static Map<String, String> detailOf(List<String> cancelled) {
-  return cancelled.isEmpty() ? Map.of() : Map.of("cancelled", String.join(",", cancelled));
+  /// Returns those of the `lost` ids that were cancelled, as far as the partition remembers.
+  static List<String> cancelled(Request request, List<ItemId> lost) {
+    Partition partition = lost.isEmpty() ? null : request.slot().partition(request.deadline());
+    if (partition != null
+        && partition.usesJobFormat()
+        && partition.call(new Command.CheckLeases(lost), request.deadline())
+            instanceof Outcome.Done<List<Command.Extended>>(var leases)) {
+      return leases.stream()
+          .filter(one -> one.cancelReason() != null)
+          .map(one -> one.id().toString())
+          .distinct()
+          .toList();
+    }
+    return List.of();
+  }
+
+  static Map<String, String> detailOf(List<String> cancelled) {
+    return cancelled.isEmpty() ? Map.of() : Map.of("cancelled", String.join(",", cancelled));
   }
 
   private static ReplyException refusal(String message, List<String> ids, Hint hint) {

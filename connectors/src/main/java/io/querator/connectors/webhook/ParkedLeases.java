@@ -1,6 +1,5 @@
 package io.querator.connectors.webhook;
 
-import java.util.stream.IntStream;
 import io.querator.client.Call;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
@@ -30,6 +29,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,9 +149,15 @@ final class ParkedLeases {
                   extendAt(item.getLeaseLeft())));
         }
       }
-    List<Lease> cancelled = IntStream.range(0, batch.size()).filter(i -> answer.getItems(i).getCancelled()).mapToObj(batch::get).toList();
-if (!cancelled.isEmpty()) { release(client, cancelled, Duration.ZERO); }
-} catch (QueratorException e) {
+      List<Lease> cancelled =
+          IntStream.range(0, batch.size())
+              .filter(i -> answer.getItems(i).getCancelled())
+              .mapToObj(batch::get)
+              .toList();
+      if (!cancelled.isEmpty()) {
+        release(client, cancelled, Duration.ZERO);
+      }
+    } catch (QueratorException e) {
       failed(batch, e, true);
     }
   }

@@ -13,6 +13,7 @@ import io.querator.service.routing.PartitionSlot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,21 @@ class ChainMetricsTest {
 
     call("queues.put", "{'queue_name':'source','keep':'1ms'}");
     awaitValues(new Values(0, 0, 4, 2));
+  }
+
+  @Test
+  void countsACancelledItemAsNeitherDeadNorRetried() {
+    node.produce("source", "a");
+    String id = node.lease("source", 1, "1m").body().at("/items/0/id").asText();
+
+    call("queue.cancel", "{'queue_name':'source','ids':['%s']}".formatted(id));
+    call("queue.retry", "{'queue_name':'source','items':[{'id':'%s','dead':true}]}".formatted(id));
+
+    Map<String, Double> samples = Exposition.parse(metrics.text()).samples();
+    assertThat(
+            Stream.of("cancelled", "dead_lettered", "dropped", "retried")
+                .map(name -> value(samples, "queue_items_" + name + "_total")))
+        .containsExactly(1.0, 0.0, 0.0, 0.0);
   }
 
   private void call(String name, String json) {

@@ -76,9 +76,9 @@ public final class CancelTurn {
     for (ItemId id : command.ids()) {
       ItemExtra extra = requireNonNull(extras.get(id.position()));
       if (extra.chain().part() != null && extra.chain().part().required()) {
- memory.chains.use(); // In a dead-letter queue, this may be the first item that must report.
-}
-CancelResult.State state = cancel(id, stored.get(id.position()), extra, command.reason());
+        memory.chains.use(); // In a dead-letter queue, this may be the first item that must report.
+      }
+      CancelResult.State state = cancel(id, stored.get(id.position()), extra, command.reason());
       states.add(state);
       if (state == CancelResult.State.CANCELLING) {
         leased.add(id.position());

@@ -1,12 +1,12 @@
 package io.querator.queue.cancel;
 
-import java.util.LinkedHashSet;
 import io.querator.queue.memory.CacheShare;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.cancel.CancelMark;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// by the partition loop.
 public final class CancelledLeases {
   private static final int ITEM_BYTES = 64;
- private static final int RECENT_MAX = 1_000;
+  private static final int RECENT_MAX = 1_000;
 
   private final CacheShare share;
   private final Map<Long, Mark> byPosition = new HashMap<>();
@@ -25,9 +25,9 @@ public final class CancelledLeases {
   private final List<StateKey> ended = new ArrayList<>();
 
   /// The positions of the last cancelled items whose leases have ended. They are not stored.
- private final LinkedHashSet<Long> recent = new LinkedHashSet<>();
+  private final LinkedHashSet<Long> recent = new LinkedHashSet<>();
 
-private static final class Mark {
+  private static final class Mark {
     private final StateKey key;
     private final String reason;
     private int leased;
@@ -68,13 +68,19 @@ private static final class Mark {
   }
 
   /// Whether a lease that has just ended was that of a cancelled item.
- public boolean wasCancelled(long position) { return recent.contains(position); }
+  public boolean wasCancelled(long position) {
+    return recent.contains(position);
+  }
 
-public void leaseEnded(long position) {
+  public void leaseEnded(long position) {
     Mark mark = byPosition.isEmpty() ? null : byPosition.remove(position);
     if (mark != null) {
       mark.leased--;
-      recent.add(position); if (recent.size() > RECENT_MAX) { recent.removeFirst(); share.add(-ITEM_BYTES); }
+      recent.add(position);
+      if (recent.size() > RECENT_MAX) {
+        recent.removeFirst();
+        share.add(-ITEM_BYTES);
+      }
       endIfUnused(mark);
     }
   }

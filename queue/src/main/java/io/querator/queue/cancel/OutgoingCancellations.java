@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// delays the later records only once.
 public final class OutgoingCancellations {
   private static final long PAUSE_MIN_MICROS = 250_000;
- private static final long PAUSE_MAX_MICROS = 4_000_000;
+  private static final long PAUSE_MAX_MICROS = 4_000_000;
 
   /// The name of the last record that has had its first attempt.
   private String attempted = "";
@@ -29,7 +29,8 @@ public final class OutgoingCancellations {
   private boolean addedDuringTask;
   private boolean hasFailed;
   private boolean failedDuringRound;
-  private long retryAt; private long pauseMicros;
+  private long retryAt;
+  private long pauseMicros;
 
   /// What a task has done with one page of records.
   ///
@@ -92,12 +93,12 @@ public final class OutgoingCancellations {
   public void apply(Progress progress, TurnChanges changes, long now) {
     progress.delivered().forEach(changes::deleteState);
     if (progress.failed() && progress.isRetry()) {
- pauseMicros = Math.min(PAUSE_MAX_MICROS, pauseMicros * 3 / 2);
- retryAt = now + (progress.more() ? PAUSE_MIN_MICROS : pauseMicros);
-} else if (progress.failed()) {
- pauseMicros = PAUSE_MIN_MICROS;
- retryAt = Math.min(hasFailed ? retryAt : Long.MAX_VALUE, now + pauseMicros);
-}
+      pauseMicros = Math.min(PAUSE_MAX_MICROS, pauseMicros * 3 / 2);
+      retryAt = now + (progress.more() ? PAUSE_MIN_MICROS : pauseMicros);
+    } else if (progress.failed()) {
+      pauseMicros = PAUSE_MIN_MICROS;
+      retryAt = Math.min(hasFailed ? retryAt : Long.MAX_VALUE, now + pauseMicros);
+    }
     failedDuringRound |= progress.failed();
     if (progress.isRetry()) {
       retried = progress.more() ? progress.last() : "";

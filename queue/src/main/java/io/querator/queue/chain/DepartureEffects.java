@@ -218,7 +218,8 @@ final class DepartureEffects {
   /// required part that is cancelled.
   private static boolean reports(Departure departure, ItemChain.Part part) {
     ItemExtra extra = departure.extra();
-    if (!extra.death().equals(ItemExtra.Death.NONE)) { return part.required() && ItemChain.Ending.CANCELLED.equals(departure.ending);
+    if (!extra.death().equals(ItemExtra.Death.NONE)) {
+      return part.required() && ItemChain.Ending.CANCELLED.equals(departure.ending);
     }
     // A required part that moves to another queue can still run, and reports after that.
     return part.required()

@@ -283,10 +283,12 @@ final class LeaseCommands {
   }
 
   private Extended notLeased(ItemId id) {
- boolean cancelled = id.partition().equals(memory.key()) && memory.cancels.leases.wasCancelled(id.position());
- return new Extended(id, Extended.lost(id).deadline(), id, cancelled ? "" : null); }
+    boolean cancelled =
+        id.partition().equals(memory.key()) && memory.cancels.leases.wasCancelled(id.position());
+    return new Extended(id, Extended.lost(id).deadline(), id, cancelled ? "" : null);
+  }
 
-/// Returns the current deadline of a leased item.
+  /// Returns the current deadline of a leased item.
   Extended extended(ItemId id) {
     return new Extended(
         id,

@@ -1,56 +1,80 @@
 package io.querator.queue.cancel;
 
-import io.querator.storage.state.StateKind;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.querator.queue.Command;
-import io.querator.storage.item.ItemHead;
+import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
-import io.querator.storage.state.cancel.Cancellation;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
-import java.time.Duration;
-import io.querator.storage.state.cancel.OutgoingCancellation;
-import org.junit.jupiter.api.Test;
-import java.util.Collections;
 import io.querator.storage.catalog.KeepRule;
-import io.querator.storage.item.ItemContent;
-import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.storage.item.ItemChain;
-import java.util.stream.IntStream;
-import io.querator.storage.state.cancel.CancelScope;
-import io.querator.queue.ItemId;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.querator.queue.LoopHarness;
-import java.util.List;
+import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.state.StateKind;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.Cancellation;
+import io.querator.storage.state.cancel.OutgoingCancellation;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
 /// The cases of a single partition that random histories with small items rarely reach.
 final class CancelTest {
   private static final String PARENT = "parent";
 
-  private final LoopHarness queue = new LoopHarness(
-      new QueueSettings(LoopHarness.LEASE, Duration.ofHours(1), 0, "dead").withKeeping(new KeepRule(Duration.ofDays(1), false, List.of())),
-      LoopHarness.small(2_000, 2_000), 2_000);
+  private final LoopHarness queue =
+      new LoopHarness(
+          new QueueSettings(LoopHarness.LEASE, Duration.ofHours(1), 0, "dead")
+              .withKeeping(new KeepRule(Duration.ofDays(1), false, List.of())),
+          LoopHarness.small(2_000, 2_000),
+          2_000);
 
-  private <R> R done(Command<R> command) { return ((Outcome.Done<R>) queue.call(command)).value(); }
+  private <R> R done(Command<R> command) {
+    return ((Outcome.Done<R>) queue.call(command)).value();
+  }
 
   private List<ItemId> produce(int count, ItemContent content) {
-    return done(new Command.Produce(Collections.nCopies(count, new Command.NewItem(content, Command.AT_ONCE)), 0, null, true)).ids();
+    return done(new Command.Produce(
+            Collections.nCopies(count, new Command.NewItem(content, Command.AT_ONCE)),
+            0,
+            null,
+            true))
+        .ids();
   }
 
   private List<ItemId> produceParts(int count) {
-    ItemChain chain = ItemChain.sent(new ItemChain.Parent("q", PARENT), new ItemChain.Part(1, 1, 0, false), new ItemChain.Send("q", 1, 0, 0, null, false)).arrived();
+    ItemChain chain =
+        ItemChain.sent(
+                new ItemChain.Parent("q", PARENT),
+                new ItemChain.Part(1, 1, 0, false),
+                new ItemChain.Send("q", 1, 0, 0, null, false))
+            .arrived();
     return produce(count, LoopHarness.content("part", "").with(ItemExtra.NONE.with(chain)));
   }
 
-  private List<ItemId> lease(int count) { return queue.lease(count).stream().map(LeasedItem::id).toList(); }
-
-  private CancelResult cancel(List<ItemId> ids) { return done(new Command.Cancel(ids, "stop", CancelScope.ALL)); }
-
-  private void cancelParent() {
-    done(new Command.CancelParts(List.of(new Cancellation(List.of(PARENT), "stop", CancelScope.ALL)), false));
+  private List<ItemId> lease(int count) {
+    return queue.lease(count).stream().map(LeasedItem::id).toList();
   }
 
-  @Test void checksLeasesWithoutAReadOrACommit() {
+  private CancelResult cancel(List<ItemId> ids) {
+    return done(new Command.Cancel(ids, "stop", CancelScope.ALL));
+  }
+
+  private void cancelParent() {
+    done(
+        new Command.CancelParts(
+            List.of(new Cancellation(List.of(PARENT), "stop", CancelScope.ALL)), false));
+  }
+
+  @Test
+  void checksLeasesWithoutAReadOrACommit() {
     queue.produce("a", "b");
     List<ItemId> ids = lease(2);
     cancel(ids.subList(0, 1));
@@ -58,11 +82,14 @@ final class CancelTest {
     queue.duringCommit = accesses::incrementAndGet;
     queue.duringRead = accesses::incrementAndGet;
 
-    assertThat(done(new Command.CheckLeases(ids))).extracting(Command.Extended::cancelReason).containsExactly("stop", null);
+    assertThat(done(new Command.CheckLeases(ids)))
+        .extracting(Command.Extended::cancelReason)
+        .containsExactly("stop", null);
     assertThat(accesses).hasValue(0);
   }
 
-  @Test void marksMoreLeasedPartsThanFitIntoOnePage() {
+  @Test
+  void marksMoreLeasedPartsThanFitIntoOnePage() {
     List<ItemId> ids = produceParts(1_100);
     lease(1_000);
     lease(100);
@@ -70,10 +97,12 @@ final class CancelTest {
     cancelParent();
     queue.restart();
 
-    assertThat(done(new Command.CheckLeases(ids))).allMatch(lease -> "stop".equals(lease.cancelReason()));
+    assertThat(done(new Command.CheckLeases(ids)))
+        .allMatch(lease -> "stop".equals(lease.cancelReason()));
   }
 
-  @Test void doesNotDeadLetterPartsThatExpireBeforeTheSweepReachesThem() {
+  @Test
+  void doesNotDeadLetterPartsThatExpireBeforeTheSweepReachesThem() {
     produceParts(20);
     cancelParent();
 
@@ -84,7 +113,8 @@ final class CancelTest {
     assertThat(queue.loop.stats().chains().cancelled()).isEqualTo(20);
   }
 
-  @Test void cancelsLargeItemsInSeveralTurns() {
+  @Test
+  void cancelsLargeItemsInSeveralTurns() {
     ItemContent large = new ItemContent("", "", "", new byte[600_000]);
     List<ItemId> ids = IntStream.range(0, 3).mapToObj(_ -> produce(1, large).getFirst()).toList();
 
@@ -92,7 +122,8 @@ final class CancelTest {
     assertThat(queue.storedRows()).hasSize(3).allMatch(ItemHead::isKept);
   }
 
-  @Test void returnsOnlyTheOtherItemsOfAnUndeliveredLease() {
+  @Test
+  void returnsOnlyTheOtherItemsOfAnUndeliveredLease() {
     queue.produce("a", "b");
     List<ItemId> ids = lease(2);
     cancel(ids.subList(1, 2));
@@ -103,16 +134,20 @@ final class CancelTest {
     assertThat(lease(2)).containsExactly(ids.getFirst());
   }
 
-  @Test void leavesTheOtherItemsOfARefusedCompleteLeased() {
+  @Test
+  void leavesTheOtherItemsOfARefusedCompleteLeased() {
     queue.produce("a", "b");
     List<ItemId> ids = lease(2);
     cancel(ids.subList(0, 1));
 
     assertThat(done(new Command.Complete(ids))).containsExactly(ids.getFirst());
-    assertThat(done(new Command.CheckLeases(ids))).extracting(Command.Extended::isLost).containsExactly(true, false);
+    assertThat(done(new Command.CheckLeases(ids)))
+        .extracting(Command.Extended::isLost)
+        .containsExactly(true, false);
   }
 
-  @Test void deletesTheMarksOfClearedLeases() {
+  @Test
+  void deletesTheMarksOfClearedLeases() {
     queue.produce("a");
     cancel(lease(1));
 
@@ -121,17 +156,31 @@ final class CancelTest {
     assertThat(queue.storedState(StateKind.CANCEL_MARK)).isEmpty();
   }
 
-  @Test void asksAllQueuesForThePartsOfASplitThatListsNone() {
-    String stored = """
-        {"origin":"%s","chain":{"split":{"step":1,"join":-5,"total":2}}}""".formatted(ItemId.of(LoopHarness.KEY, 0, 1));
+  @Test
+  void asksAllQueuesForThePartsOfASplitThatListsNone() {
+    String stored =
+        """
+        {"origin":"%s","chain":{"split":{"step":1,"join":-5,"total":2}}}\
+        """
+            .formatted(ItemId.of(LoopHarness.KEY, 0, 1));
 
     cancel(produce(1, new ItemContent("", "", "", new byte[0], stored.getBytes(UTF_8))));
 
-    assertThat(queue.storedState(StateKind.OUTGOING_CANCELLATION)).singleElement().matches(entry -> OutgoingCancellation.decode(entry).anyQueue());
+    assertThat(queue.storedState(StateKind.OUTGOING_CANCELLATION))
+        .singleElement()
+        .matches(entry -> OutgoingCancellation.decode(entry).anyQueue());
   }
 
-  @Test void makesSendersWaitWhileItHasTooManyTombstones() {
-    List<Cancellation> many = IntStream.range(0, 25).mapToObj(page -> new Cancellation(IntStream.range(0, 1_000).mapToObj(job -> page + "/" + job).toList(), "", CancelScope.ALL)).toList();
+  @Test
+  void makesSendersWaitWhileItHasTooManyTombstones() {
+    List<Cancellation> many =
+        IntStream.range(0, 25)
+            .mapToObj(page ->
+                new Cancellation(
+                    IntStream.range(0, 1_000).mapToObj(job -> page + "/" + job).toList(),
+                    "",
+                    CancelScope.ALL))
+            .toList();
 
     assertThat(done(new Command.CancelParts(many, false))).isEmpty();
     queue.settle();

@@ -1,43 +1,43 @@
 package io.querator.queue.transfer;
 
-import io.querator.storage.item.RowState;
-import java.util.ArrayList;
-import io.querator.storage.Micros;
-import java.util.function.Predicate;
-import io.querator.storage.state.StateKind;
-import io.querator.storage.item.Move;
 import io.querator.queue.Command;
+import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
-import io.querator.storage.state.StateEntry;
+import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
-import io.querator.storage.TurnToken;
 import io.querator.queue.QueueSettings;
-import io.querator.storage.item.Subqueue;
-import java.util.Map;
-import java.time.Duration;
-import io.querator.storage.state.cancel.OutgoingCancellation;
-import io.querator.storage.catalog.Subscription;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import io.querator.queue.cancel.CancelResult;
-import io.querator.storage.Batch;
-import io.querator.storage.CommitResult;
-import io.querator.storage.state.StateChanges;
-import io.querator.storage.state.cancel.CancelledJobRecord;
-import io.querator.storage.catalog.KeepRule;
+import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
-import io.querator.storage.item.ItemFlow;
-import io.querator.storage.item.StoredItem;
-import java.util.SplittableRandom;
-import io.querator.queue.chain.Completion;
-import io.querator.storage.state.cancel.CancelScope;
-import io.querator.queue.ItemId;
-import io.querator.queue.LoopHarness;
-import java.util.List;
-import io.querator.storage.item.ItemExtra;
+import io.querator.storage.Batch;
+import io.querator.storage.CommitResult;
+import io.querator.storage.Micros;
+import io.querator.storage.TurnToken;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.catalog.Subscription;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
+import io.querator.storage.item.Move;
+import io.querator.storage.item.RowState;
+import io.querator.storage.item.StoredItem;
+import io.querator.storage.item.Subqueue;
+import io.querator.storage.state.StateChanges;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKind;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.cancel.CancelledJobRecord;
+import io.querator.storage.state.cancel.OutgoingCancellation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// One random history in a [SimulatedCluster] that mixes cancels with retries, expiry, groups,
 /// nested splits, redrives, pauses, added partitions and failovers.
@@ -47,15 +47,20 @@ final class CancelHistory {
   private static final String KEEPING = "keeping";
   private static final String PLAIN = "plain";
   private static final String TOPIC = "topic";
-  private static final List<String> TARGETS = List.of(KEEPING, KEEPING, KEEPING, PLAIN, PLAIN, TOPIC);
+  private static final List<String> TARGETS =
+      List.of(KEEPING, KEEPING, KEEPING, PLAIN, PLAIN, TOPIC);
   private static final Duration LEASE = Duration.ofSeconds(8);
   private static final Duration LONG = Duration.ofDays(300);
   private static final int DEPTH_MAX = 4;
 
   private record Held(SimulatedPartition partition, LeasedItem item) {
-    String job() { return LoopHarness.payload(item); }
+    String job() {
+      return LoopHarness.payload(item);
+    }
 
-    List<String> group() { return List.of(partition.settings.queue(), item.extra().flow().group()); }
+    List<String> group() {
+      return List.of(partition.settings.queue(), item.extra().flow().group());
+    }
   }
 
   private record Cancelled(SimulatedPartition partition, String job, String origin) {}
@@ -74,15 +79,29 @@ final class CancelHistory {
     cluster = new SimulatedCluster(random, TransferHistory.Defect.NONE, this::commit);
     Duration expire = random.nextBoolean() ? LONG : Duration.ofSeconds(12);
     create(DEAD, LONG, KeepRule.NONE);
-    create(COPIES, LONG, KeepRule.NONE);
+    // A copy has the name of its original, so it must not expire while the history runs.
+    create(COPIES, LONG.multipliedBy(2), KeepRule.NONE);
     create(PLAIN, expire, KeepRule.NONE);
-    List<Subscription> subscriptions = List.of(new Subscription(1, COPIES, COPIES, cluster.anchor(COPIES).bits(), List.of(), null, null, false));
+    List<Subscription> subscriptions =
+        List.of(
+            new Subscription(
+                1, COPIES, COPIES, cluster.anchor(COPIES).bits(), List.of(), null, null, false));
     create(KEEPING, expire, new KeepRule(Duration.ofHours(1), false, subscriptions));
     create(TOPIC, LONG, new KeepRule(Duration.ofHours(1), true, subscriptions));
   }
 
   private void create(String name, Duration expire, KeepRule keeping) {
-    cluster.create(new QueueSettings(name, LEASE, expire, 3, name.equals(DEAD) ? "" : DEAD, RetryRule.NONE, false, Flow.NONE).withKeeping(keeping));
+    cluster.create(
+        new QueueSettings(
+                name,
+                LEASE,
+                expire,
+                3,
+                name.equals(DEAD) ? "" : DEAD,
+                RetryRule.NONE,
+                false,
+                Flow.NONE)
+            .withKeeping(keeping));
   }
 
   private CommitResult commit(Batch batch) {
@@ -95,14 +114,23 @@ final class CancelHistory {
     return result;
   }
 
-  private <T> T pick(List<T> choices) { return choices.get(random.nextInt(choices.size())); }
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
 
-  private List<SimulatedPartition> senders() { return cluster.partitions(KEEPING, PLAIN, TOPIC, DEAD); }
+  private List<SimulatedPartition> senders() {
+    return cluster.partitions(KEEPING, PLAIN, TOPIC, DEAD);
+  }
 
   void step() {
     SimulatedPartition partition = pick(cluster.partitions(KEEPING, PLAIN));
     switch (random.nextInt(30)) {
-      case 0 -> partition.owner().call(new Command.Produce(List.of(newItem(""), newItem("")), cluster.clock.micros(), null));
+      case 0 ->
+          partition
+              .owner()
+              .call(
+                  new Command.Produce(
+                      List.of(newItem(""), newItem("")), cluster.clock.micros(), null));
       case 1, 2, 3, 4, 5, 6, 7 -> lease(partition, 2);
       case 8, 9, 10, 11, 12, 13, 14, 15 -> work();
       case 16, 17, 18 -> cancel(partition);
@@ -129,13 +157,16 @@ final class CancelHistory {
   // What operators do
 
   private void cancel(SimulatedPartition partition) {
-    Predicate<StoredItem> wanted = switch (random.nextInt(5)) {
-      case 0, 1 -> row -> row.head().isUnfinished() && row.extra().chain().split() != null;
-      case 2, 3 -> row -> held.stream().anyMatch(one -> one.item().id().names(row.head()));
-      default -> row -> row.head().isItem() || row.head().isKept();
-    };
+    Predicate<StoredItem> wanted =
+        switch (random.nextInt(5)) {
+          case 0, 1 -> row -> row.head().isUnfinished() && row.extra().chain().split() != null;
+          case 2, 3 -> row -> held.stream().anyMatch(one -> one.item().id().names(row.head()));
+          default -> row -> row.head().isItem() || row.head().isKept();
+        };
     List<StoredItem> rows = partition.rows().stream().filter(wanted).toList();
-    if (rows.isEmpty()) { return; }
+    if (rows.isEmpty()) {
+      return;
+    }
     StoredItem row = pick(rows);
     String job = ChainLedger.payload(row.content());
     List<ItemId> ids = List.of(ItemId.of(partition.key, row.head()));
@@ -143,17 +174,21 @@ final class CancelHistory {
     if (random.nextInt(4) == 0) {
       work(); // The job may move between the lookup and the command.
     }
-    if (partition.anyOwner(random).call(new Command.Cancel(ids, "stop", CancelScope.ALL)) instanceof Outcome.Done<CancelResult>(var result)
+    if (partition.anyOwner(random).call(new Command.Cancel(ids, "stop", CancelScope.ALL))
+            instanceof Outcome.Done<CancelResult>(var result)
         && result.states().getFirst() != CancelResult.State.MOVED) {
       ledger.cancelled.add(job);
       onTheirWay.add(new Cancelled(partition, job, row.extra().origin()));
-      if (defect == CancelDefect.LEASE_ENDED_EARLY) { partition.owner().call(new Command.Release(ids, 0)); }
+      if (defect == CancelDefect.LEASE_ENDED_EARLY) {
+        partition.owner().call(new Command.Release(ids, 0));
+      }
     }
   }
 
   private void noteArrivals() {
     for (Cancelled one : List.copyOf(onTheirWay)) {
-      if (one.partition().state(StateKind.OUTGOING_CANCELLATION).stream().map(OutgoingCancellation::decode)
+      if (one.partition().state(StateKind.OUTGOING_CANCELLATION).stream()
+          .map(OutgoingCancellation::decode)
           .noneMatch(stored -> stored.cancellation().ids().contains(one.origin()))) {
         ledger.arrived.add(one.job());
         onTheirWay.remove(one);
@@ -163,8 +198,18 @@ final class CancelHistory {
 
   private void redrive(int max) {
     SimulatedPartition dead = cluster.partitions(DEAD).getFirst();
-    dead.owner().call(new Command.Redrive(dead.rows().stream().filter(row -> row.head().isQueued()).limit(max)
-        .map(row -> new Command.RedriveItem(ItemId.of(dead.key, row.head()), new TransferTarget(row.extra().death().from(), random.nextInt(3)).toString())).toList()));
+    dead.owner()
+        .call(
+            new Command.Redrive(
+                dead.rows().stream()
+                    .filter(row -> row.head().isQueued())
+                    .limit(max)
+                    .map(row ->
+                        new Command.RedriveItem(
+                            ItemId.of(dead.key, row.head()),
+                            new TransferTarget(row.extra().death().from(), random.nextInt(3))
+                                .toString()))
+                    .toList()));
   }
 
   // What workers do
@@ -172,7 +217,9 @@ final class CancelHistory {
   private Command.NewItem newItem(String group) {
     ItemExtra extra = ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, "", group));
     boolean delayed = group.isEmpty() && random.nextInt(6) == 0;
-    return new Command.NewItem(LoopHarness.content("i" + ++names, "").with(extra), delayed ? cluster.clock.micros() + 3_000_000 : Command.AT_ONCE);
+    return new Command.NewItem(
+        LoopHarness.content("i" + ++names, "").with(extra),
+        delayed ? cluster.clock.micros() + 3_000_000 : Command.AT_ONCE);
   }
 
   private List<FollowUp> items(int count, String group, Consumer<String> record) {
@@ -181,7 +228,8 @@ final class CancelHistory {
       String queue = pick(TARGETS);
       Command.NewItem item = newItem(random.nextBoolean() ? group : "");
       record.accept(ChainLedger.payload(item.content()));
-      items.add(new FollowUp(new TransferTarget(queue, random.nextInt(3)), cluster.anchor(queue), item));
+      items.add(
+          new FollowUp(new TransferTarget(queue, random.nextInt(3)), cluster.anchor(queue), item));
     }
     return items;
   }
@@ -191,17 +239,23 @@ final class CancelHistory {
       Held one = new Held(partition, item);
       ledger.forbid(one.job(), "was delivered");
       if (!item.extra().flow().group().isEmpty()) {
-        held.stream().filter(other -> isRunning(other) && other.group().equals(one.group()))
-            .forEach(other -> ledger.forbid(other.job(), "has lost its group while it was running"));
+        held.stream()
+            .filter(other -> isRunning(other) && other.group().equals(one.group()))
+            .forEach(
+                other -> ledger.forbid(other.job(), "has lost its group while it was running"));
       }
       held.add(one);
     }
   }
 
-  private boolean isRunning(Held one) { return one.item().deadline() > cluster.clock.micros(); }
+  private boolean isRunning(Held one) {
+    return one.item().deadline() > cluster.clock.micros();
+  }
 
   private void work() {
-    if (held.isEmpty()) { return; }
+    if (held.isEmpty()) {
+      return;
+    }
     Held one = held.remove(random.nextInt(held.size()));
     List<ItemId> ids = List.of(one.item().id());
     checkLease(one);
@@ -209,32 +263,47 @@ final class CancelHistory {
       case 0, 1, 2, 3, 4 -> split(one);
       case 5 -> retry(one, false);
       case 6, 7 -> retry(one, true);
-      case 8 -> one.partition().owner().call(new Command.Release(ids, random.nextInt(2) * 500_000L));
+      case 8 ->
+          one.partition().owner().call(new Command.Release(ids, random.nextInt(2) * 500_000L));
       case 9 -> {} // The worker crashes, so its lease expires.
-      default -> complete(one, items(random.nextInt(3), "g", job -> ledger.followUp(job, one.job())));
+      default ->
+          complete(one, items(random.nextInt(3), "g", job -> ledger.followUp(job, one.job())));
     }
   }
 
   private void checkLease(Held one) {
     List<ItemId> ids = List.of(one.item().id());
-    Command<List<Command.Extended>> check = random.nextBoolean() ? new Command.CheckLeases(ids) : new Command.Extend(ids, 0);
-    if (isRunning(one) && one.partition().owner().call(check) instanceof Outcome.Done<List<Command.Extended>>(var leases)) {
-      if (leases.getFirst().cancelReason() == null) { ledger.forbid(one.job(), "was not reported to its worker"); }
-      else { ledger.endedAsCancelled(one.job()); }
+    Command<List<Command.Extended>> check =
+        random.nextBoolean() ? new Command.CheckLeases(ids) : new Command.Extend(ids, 0);
+    if (isRunning(one)
+        && one.partition().owner().call(check)
+            instanceof Outcome.Done<List<Command.Extended>>(var leases)) {
+      if (leases.getFirst().cancelReason() == null) {
+        ledger.forbid(one.job(), "was not reported to its worker");
+      } else {
+        ledger.endedAsCancelled(one.job());
+      }
     }
   }
 
   private void retry(Held one, boolean dead) {
     plant(dead ? CancelDefect.REJECT_UNCHECKED : CancelDefect.RETRY_UNCHECKED, one);
     long at = cluster.clock.micros() + random.nextInt(500_000);
-    one.partition().anyOwner(random).call(new Command.Retry(List.of(new Command.RetryItem(one.item().id(), at, dead, "failed"))));
+    one.partition()
+        .anyOwner(random)
+        .call(
+            new Command.Retry(List.of(new Command.RetryItem(one.item().id(), at, dead, "failed"))));
   }
 
   private void complete(Held one, List<FollowUp> then) {
     plant(CancelDefect.COMPLETE_UNCHECKED, one);
     ItemId id = one.item().id();
-    Command.Complete complete = new Command.Complete(List.of(id), random.nextBoolean(), false, Map.of(id, new Completion("", then)));
-    if (one.partition().anyOwner(random).call(complete) instanceof Outcome.Done<List<ItemId>>(var lost) && lost.isEmpty()) {
+    Command.Complete complete =
+        new Command.Complete(
+            List.of(id), random.nextBoolean(), false, Map.of(id, new Completion("", then)));
+    if (one.partition().anyOwner(random).call(complete)
+            instanceof Outcome.Done<List<ItemId>>(var lost)
+        && lost.isEmpty()) {
       ledger.forbid(one.job(), "was completed");
     }
   }
@@ -246,15 +315,37 @@ final class CancelHistory {
     int count = ledger.partOf(one.job()).size() == DEPTH_MAX ? 0 : random.nextInt(5);
     List<FollowUp> parts = items(count, "g" + names, job -> ledger.part(job, one.job(), required));
     long timeout = random.nextBoolean() ? Micros.of(LONG) : random.nextInt(1_000_000, 4_000_000);
-    one.partition().anyOwner(random).call(new Command.Split(one.item().id(), new SplitRequest(parts, "", timeout, required, "", List.of(), false)));
+    one.partition()
+        .anyOwner(random)
+        .call(
+            new Command.Split(
+                one.item().id(),
+                new SplitRequest(parts, "", timeout, required, "", List.of(), false)));
   }
 
   /// Makes the partition overlook that an item is cancelled, if that is the history's defect.
   private void plant(CancelDefect unchecked, Held one) {
     if (defect == unchecked && ledger.isStopped(one.job())) {
       SimulatedPartition partition = one.partition();
-      StateChanges marks = new StateChanges(List.of(), partition.state(StateKind.CANCEL_MARK).stream().map(StateEntry::key).toList());
-      cluster.truth.commit(List.of(new Batch(partition.open(), new TurnToken(random.nextLong()), List.of(), List.of(), new long[0], List.of(), new long[0], List.of(), List.of(), null, marks, 0)));
+      StateChanges marks =
+          new StateChanges(
+              List.of(),
+              partition.state(StateKind.CANCEL_MARK).stream().map(StateEntry::key).toList());
+      cluster.truth.commit(
+          List.of(
+              new Batch(
+                  partition.open(),
+                  new TurnToken(random.nextLong()),
+                  List.of(),
+                  List.of(),
+                  new long[0],
+                  List.of(),
+                  new long[0],
+                  List.of(),
+                  List.of(),
+                  null,
+                  marks,
+                  0)));
       partition.takeOver();
     }
   }
@@ -284,7 +375,10 @@ final class CancelHistory {
   private List<Object> remains() {
     List<Object> remains = new ArrayList<>();
     for (SimulatedPartition partition : senders()) {
-      partition.rows().stream().map(StoredItem::head).filter(row -> row.isItem() || row.state() == RowState.OUTGOING).forEach(remains::add);
+      partition.rows().stream()
+          .map(StoredItem::head)
+          .filter(row -> row.isItem() || row.state() == RowState.OUTGOING)
+          .forEach(remains::add);
       Stream.of(StateKind.CANCEL_MARK, StateKind.TOMBSTONE, StateKind.OUTGOING_CANCELLATION)
           .forEach(kind -> partition.state(kind).forEach(entry -> remains.add(entry.key())));
     }

@@ -1,15 +1,16 @@
 package io.querator.queue.transfer;
 
-import io.querator.storage.item.RowState;
 import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.RowState;
+import io.querator.storage.item.StoredItem;
 import java.util.ArrayList;
 import java.util.HashMap;
-import io.querator.storage.item.StoredItem;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.HashSet;
 import java.util.stream.Stream;
-import java.util.List;
+
 /// Which jobs of a [CancelHistory] are cancelled, and what the store has committed about them. A
 /// job is known by its payload, which is a unique name.
 final class CancelLedger {
@@ -35,10 +36,15 @@ final class CancelLedger {
   /// @param partOf empty for a follow-up
   private record Sent(String by, List<String> partOf, boolean required) {}
 
-  void followUp(String job, String by) { sent.put(job, new Sent(by, List.of(), false)); }
+  void followUp(String job, String by) {
+    sent.put(job, new Sent(by, List.of(), false));
+  }
 
   void part(String job, String parent, boolean required) {
-    sent.put(job, new Sent(parent, Stream.concat(Stream.of(parent), partOf(parent).stream()).toList(), required));
+    sent.put(
+        job,
+        new Sent(
+            parent, Stream.concat(Stream.of(parent), partOf(parent).stream()).toList(), required));
   }
 
   List<String> partOf(String job) {
@@ -47,12 +53,15 @@ final class CancelLedger {
   }
 
   /// Whether the promise of a cancel applies to the job.
-  boolean isStopped(String job) { return cancelled.contains(job) || partOf(job).stream().anyMatch(arrived::contains); }
+  boolean isStopped(String job) {
+    return cancelled.contains(job) || partOf(job).stream().anyMatch(arrived::contains);
+  }
 
   /// Records a problem if the job has done something that a cancelled job must not do.
   void forbid(String job, String what) {
     if (isStopped(job)) {
-      problems.add("%s: a cancelled %s %s".formatted(job, cancelled.contains(job) ? "job" : "part", what));
+      problems.add(
+          "%s: a cancelled %s %s".formatted(job, cancelled.contains(job) ? "job" : "part", what));
     }
   }
 
@@ -67,7 +76,9 @@ final class CancelLedger {
     Sent origin = sent.get(job);
     ItemChain.Send send = row.extra().chain().send();
     if (queue.equals(CancelHistory.COPIES)) {
-      if (completedTooLate.contains(job)) { forbid(job, "was copied"); }
+      if (completedTooLate.contains(job)) {
+        forbid(job, "was copied");
+      }
     } else if (origin != null && !queue.equals(CancelHistory.DEAD)) {
       if (send != null && !send.copy()) {
         forbid(origin.by(), origin.partOf().isEmpty() ? "added follow-ups" : "added parts");

@@ -1,19 +1,20 @@
 package io.querator.queue.transfer;
 
-import org.junit.jupiter.api.Tag;
-import io.querator.storage.Seeds;
-import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.function.Supplier;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.LongStream;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.querator.storage.Seeds;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /// Runs random [CancelHistory]s. `-Dquerator.cancel.histories=N` runs more of them, and `-Dseed=N`
 /// repeats one.
@@ -22,13 +23,23 @@ final class CancelModelTest {
   private static final Logger log = (Logger) LoggerFactory.getLogger("io.querator.queue");
 
   /// The histories cause thousands of faults on purpose.
-  @BeforeAll static void turnLogOff() { log.setLevel(Level.OFF); }
+  @BeforeAll
+  static void turnLogOff() {
+    log.setLevel(Level.OFF);
+  }
 
-  @AfterAll static void turnLogOn() { log.setLevel(null); }
+  @AfterAll
+  static void turnLogOn() {
+    log.setLevel(null);
+  }
 
-  @Test @Tag("histories")
+  @Test
+  @Tag("histories")
   void keepsThePromise() {
-    Seeds.histories("querator.cancel.histories", 50, seed -> assertThat(run(seed, CancelDefect.NONE, "")).isEmpty());
+    Seeds.histories(
+        "querator.cancel.histories",
+        50,
+        seed -> assertThat(run(seed, CancelDefect.NONE, "")).isEmpty());
   }
 
   @ParameterizedTest
@@ -45,15 +56,21 @@ final class CancelModelTest {
     "REPORTS_LOST,waits for ever"
   })
   void findsAPlantedDefect(CancelDefect defect, String problem) {
-    assertThat(LongStream.range(0, 200).anyMatch(seed -> !run(seed, defect, problem).isEmpty())).isTrue();
+    assertThat(LongStream.range(0, 200).anyMatch(seed -> !run(seed, defect, problem).isEmpty()))
+        .isTrue();
   }
 
   /// Runs a history until it has problems that contain `wanted`, and returns those.
   private static List<String> run(long seed, CancelDefect defect, String wanted) {
     CancelHistory history = new CancelHistory(seed, defect);
-    Supplier<List<String>> found = () -> history.ledger.problems.stream().filter(problem -> problem.contains(wanted)).toList();
-    for (int step = 0; step < STEPS && found.get().isEmpty(); step++) { history.step(); }
-    if (found.get().isEmpty()) { history.finish(); }
+    Supplier<List<String>> found =
+        () -> history.ledger.problems.stream().filter(problem -> problem.contains(wanted)).toList();
+    for (int step = 0; step < STEPS && found.get().isEmpty(); step++) {
+      history.step();
+    }
+    if (found.get().isEmpty()) {
+      history.finish();
+    }
     return found.get();
   }
 }

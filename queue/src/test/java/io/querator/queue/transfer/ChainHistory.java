@@ -5,31 +5,19 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.Command;
-import io.querator.queue.DatabaseClocks;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.ManualClock;
 import io.querator.queue.Outcome;
-import io.querator.queue.PartitionContext;
-import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
-import io.querator.queue.TurnObserver;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
-import io.querator.queue.flow.affinity.Layout;
-import io.querator.queue.memory.LeaseBudget;
-import io.querator.queue.memory.MemoryBudget;
 import io.querator.queue.transfer.ChainLedger.Effect;
-import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Batch;
 import io.querator.storage.CommitResult;
-import io.querator.storage.Faults;
-import io.querator.storage.FaultyPartitionStore;
 import io.querator.storage.Micros;
-import io.querator.storage.PartitionKey;
-import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
@@ -41,22 +29,17 @@ import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
+import io.querator.storage.item.RowState;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
-import io.querator.storage.memory.MemoryPartitionStore;
-import io.querator.storage.setting.ByteSize;
 import io.querator.storage.state.ChainSummary;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LocationRecord;
 import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +95,9 @@ final class ChainHistory {
 
   private final SplittableRandom random;
   private final Defect defect;
-private final SimulatedCluster cluster; private final ManualClock clock; private final SimulatedNetwork network;
+  private final SimulatedCluster cluster;
+  private final ManualClock clock;
+  private final SimulatedNetwork network;
   private final List<Held> held = new ArrayList<>();
   private final Duration keep;
 
@@ -124,7 +109,16 @@ private final SimulatedCluster cluster; private final ManualClock clock; private
   ChainHistory(long seed, Defect defect) {
     this.defect = defect;
     random = new SplittableRandom(seed);
-cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? TransferHistory.Defect.REFUSALS_NOT_STORED : TransferHistory.Defect.NONE, this::commit); clock = cluster.clock; network = cluster.network; keep = Duration.ofSeconds(random.nextBoolean() ? 15 : 3_600);
+    cluster =
+        new SimulatedCluster(
+            random,
+            defect == Defect.REFUSALS_NOT_STORED
+                ? TransferHistory.Defect.REFUSALS_NOT_STORED
+                : TransferHistory.Defect.NONE,
+            this::commit);
+    clock = cluster.clock;
+    network = cluster.network;
+    keep = Duration.ofSeconds(random.nextBoolean() ? 15 : 3_600);
     Duration expire = random.nextBoolean() ? LONG : Duration.ofSeconds(20);
     create(DEAD, LONG, KeepRule.NONE);
     create(COPIES, LONG, KeepRule.NONE);
@@ -132,11 +126,17 @@ cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? Tr
     create(PLAIN, expire, KeepRule.NONE);
     Subscription subscription =
         new Subscription(
-            1, COPIES, COPIES, cluster.anchor(COPIES).bits(), List.of("order.*"), null, null, false);
+            1,
+            COPIES,
+            COPIES,
+            cluster.anchor(COPIES).bits(),
+            List.of("order.*"),
+            null,
+            null,
+            false);
     create(KEEPING, expire, new KeepRule(keep, false, List.of(subscription)));
     create(TOPIC, LONG, new KeepRule(keep, true, List.of(subscription)));
   }
-
 
   private CommitResult commit(Batch batch) {
     CommitResult result = cluster.truth.commit(List.of(withDefect(batch))).getFirst();
@@ -203,7 +203,6 @@ cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? Tr
         extra.with(extra.chain().with(ItemChain.Ending.completed(""))));
   }
 
-
   private void create(String name, Duration expire, KeepRule keeping) {
     cluster.create(
         new QueueSettings(
@@ -218,12 +217,9 @@ cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? Tr
             .withKeeping(keeping));
   }
 
-
-
   private List<SimulatedPartition> all() {
     return cluster.partitions(KEEPING, PLAIN, TOPIC, DOOMED, COPIES, DEAD);
   }
-
 
   private <T> T pick(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
@@ -273,7 +269,6 @@ cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? Tr
     }
   }
 
-
   private void deleteItem(SimulatedPartition partition) {
     List<StoredItem> rows =
         partition.rows().stream()
@@ -313,7 +308,8 @@ cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? Tr
       if (queue.equals(DOOMED)) {
         ledger.mayBeLostWithItsQueue(ChainLedger.payload(item.content()));
       }
-      items.add(new FollowUp(new TransferTarget(queue, random.nextInt(3)), cluster.anchor(queue), item));
+      items.add(
+          new FollowUp(new TransferTarget(queue, random.nextInt(3)), cluster.anchor(queue), item));
     }
     return items;
   }
@@ -456,7 +452,7 @@ cluster = new SimulatedCluster(random, defect == Defect.REFUSALS_NOT_STORED ? Tr
   private void finish() {
     network.reliable = true;
     network.paused.clear();
-    settle(row -> !row.head().isKept());
+    settle(row -> !row.head().isKept() && row.head().state() != RowState.PART_RESULT);
     clock.advance(keep);
     settle(_ -> true);
     ledger.check();

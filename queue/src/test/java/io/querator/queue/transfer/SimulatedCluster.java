@@ -1,37 +1,38 @@
 package io.querator.queue.transfer;
 
-import java.util.function.Function;
-import java.util.ArrayList;
-import io.querator.queue.memory.LeaseBudget;
+import static java.util.Objects.requireNonNull;
+
+import io.querator.queue.DatabaseClocks;
 import io.querator.queue.LeasedItem;
+import io.querator.queue.LoopHarness;
+import io.querator.queue.ManualClock;
 import io.querator.queue.Outcome;
-import io.querator.storage.memory.MemoryPartitionStore;
-import io.querator.storage.FaultyPartitionStore;
+import io.querator.queue.PartitionContext;
+import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
-import java.util.Arrays;
-import io.querator.storage.Faults;
-import java.util.Map;
-import java.time.Duration;
 import io.querator.queue.TurnObserver;
-import io.querator.storage.PartitionKey;
 import io.querator.queue.flow.affinity.Layout;
+import io.querator.queue.memory.LeaseBudget;
+import io.querator.queue.memory.MemoryBudget;
 import io.querator.queue.waiting.Waiter;
-import java.util.HashMap;
 import io.querator.storage.Batch;
 import io.querator.storage.CommitResult;
-import io.querator.queue.ManualClock;
-import io.querator.queue.DatabaseClocks;
-import io.querator.queue.PartitionLimits;
-import io.querator.storage.setting.ByteSize;
-import io.querator.queue.memory.MemoryBudget;
-import java.util.SplittableRandom;
+import io.querator.storage.Faults;
+import io.querator.storage.FaultyPartitionStore;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
-import io.querator.queue.PartitionContext;
-import io.querator.queue.LoopHarness;
-import java.util.List;
-import static java.util.Objects.requireNonNull;
+import io.querator.storage.memory.MemoryPartitionStore;
+import io.querator.storage.setting.ByteSize;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /// Several queues on real partition loops, for random histories. Commits and reads fail, messages
 /// get lost or arrive late, and owners are replaced. The history steps all loops by hand.
@@ -49,35 +50,75 @@ final class SimulatedCluster {
   private final Map<PartitionKey, String> queueOf = new HashMap<>();
 
   /// @param commit writes a batch to [#truth]. It lets a history observe commits and plant defects
-  SimulatedCluster(SplittableRandom random, TransferHistory.Defect defect, Function<Batch, CommitResult> commit) {
+  SimulatedCluster(
+      SplittableRandom random,
+      TransferHistory.Defect defect,
+      Function<Batch, CommitResult> commit) {
     this.random = random;
     network = new SimulatedNetwork(random.split(), defect, () -> {});
     network.supportsBatches = true;
     double faultRate = random.nextDouble(0.05);
-    store = new FaultyPartitionStore(observed(commit), network.untilReliable(Faults.seeded(random.split(), faultRate)), _ -> false);
-    PartitionLimits limits = new PartitionLimits(5_000, MIB, 10_000, MIB, 100, MIB, 100, MIB, random.nextInt(1, 20), MIB, random.nextInt(1, 20), 1);
-    context = new PartitionContext(clock, new DatabaseClocks(clock, Duration.ZERO), limits, new LeaseBudget(100_000), new MemoryBudget(1 << 28), background::add, network, TurnObserver.NONE, random.split());
+    store =
+        new FaultyPartitionStore(
+            observed(commit),
+            network.untilReliable(Faults.seeded(random.split(), faultRate)),
+            _ -> false);
+    PartitionLimits limits =
+        new PartitionLimits(
+            5_000,
+            MIB,
+            10_000,
+            MIB,
+            100,
+            MIB,
+            100,
+            MIB,
+            random.nextInt(1, 20),
+            MIB,
+            random.nextInt(1, 20),
+            1);
+    context =
+        new PartitionContext(
+            clock,
+            new DatabaseClocks(clock, Duration.ZERO),
+            limits,
+            new LeaseBudget(100_000),
+            new MemoryBudget(1 << 28),
+            background::add,
+            network,
+            TurnObserver.NONE,
+            random.split());
   }
 
   private PartitionStore observed(Function<Batch, CommitResult> commit) {
-    return (PartitionStore) Proxy.newProxyInstance(PartitionStore.class.getClassLoader(), new Class<?>[] {PartitionStore.class},
-        (_, method, arguments) -> {
-          if (method.getName().equals("commit")) {
-            return ((List<?>) arguments[0]).stream().map(Batch.class::cast).map(commit).toList();
-          }
-          try { return method.invoke(truth, arguments); } catch (InvocationTargetException e) { throw e.getCause(); }
-        });
+    return (PartitionStore)
+        Proxy.newProxyInstance(
+            PartitionStore.class.getClassLoader(),
+            new Class<?>[] {PartitionStore.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("commit")) {
+                return ((List<?>) arguments[0])
+                    .stream().map(Batch.class::cast).map(commit).toList();
+              }
+              try {
+                return method.invoke(truth, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
   }
 
   /// Creates a queue with one partition, in place of any queue with the same name.
   void create(QueueSettings settings) {
-    network.define(settings.queue(), new SimulatedQueue(Layout.FIRST, 1, List.of(partition(settings))));
+    network.define(
+        settings.queue(), new SimulatedQueue(Layout.FIRST, 1, List.of(partition(settings))));
   }
 
   /// Adds partitions, or lets the last ones drain.
   void repartition(String name, int active) {
     SimulatedQueue queue = requireNonNull(network.queues.get(name));
-    network.define(name, queue.withActive(active, () -> partition(queue.partitions().getFirst().settings)));
+    network.define(
+        name, queue.withActive(active, () -> partition(queue.partitions().getFirst().settings)));
   }
 
   private SimulatedPartition partition(QueueSettings settings) {
@@ -86,24 +127,34 @@ final class SimulatedCluster {
     return new SimulatedPartition(key, settings, truth, store, context);
   }
 
-  String queueOf(PartitionKey partition) { return requireNonNull(queueOf.get(partition)); }
-
-  List<SimulatedPartition> partitions(String... queues) {
-    return Arrays.stream(queues).flatMap(name -> requireNonNull(network.queues.get(name)).partitions().stream()).toList();
+  String queueOf(PartitionKey partition) {
+    return requireNonNull(queueOf.get(partition));
   }
 
-  PartitionKey anchor(String queue) { return partitions(queue).getFirst().key; }
+  List<SimulatedPartition> partitions(String... queues) {
+    return Arrays.stream(queues)
+        .flatMap(name -> requireNonNull(network.queues.get(name)).partitions().stream())
+        .toList();
+  }
+
+  PartitionKey anchor(String queue) {
+    return partitions(queue).getFirst().key;
+  }
 
   /// Gives a partition a new owner. The former owner may keep running.
   void replaceOwner(SimulatedPartition partition) {
-    if (random.nextBoolean()) { partition.stop(); }
+    if (random.nextBoolean()) {
+      partition.stop();
+    }
     partition.takeOver();
   }
 
   /// Runs a few background tasks, and a few turns of these partitions, in random order.
   void stepSome(List<SimulatedPartition> partitions) {
     for (int i = random.nextInt(8); i > 0; i--) {
-      if (!background.isEmpty()) { background.remove(random.nextInt(background.size())).run(); }
+      if (!background.isEmpty()) {
+        background.remove(random.nextInt(background.size())).run();
+      }
       partitions.get(random.nextInt(partitions.size())).anyOwner(random).loop.step();
     }
   }
@@ -111,7 +162,9 @@ final class SimulatedCluster {
   /// Runs all background tasks and a turn of each partition, often enough to transfer one batch.
   void stepAll(List<SimulatedPartition> partitions) {
     for (int i = 0; i < 3; i++) {
-      while (!background.isEmpty()) { background.removeFirst().run(); }
+      while (!background.isEmpty()) {
+        background.removeFirst().run();
+      }
       partitions.forEach(partition -> partition.owner().loop.step());
     }
   }

@@ -5,6 +5,8 @@ import static io.querator.connectors.sqs.SqsTestQueue.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.client.Call;
+import io.querator.client.message.QueueCancelRequest;
 import io.querator.connectors.sqs.SqsWire.Failure;
 import io.querator.connectors.sqs.SqsWire.Format;
 import io.querator.node.contract.SharedServer;
@@ -51,6 +53,28 @@ class SqsReceiptsIT extends BothProtocols {
         .isEqualTo(first.at("/Attributes/ApproximateFirstReceiveTimestamp"));
     assertThat(second.at("/Attributes/SentTimestamp"))
         .isEqualTo(first.at("/Attributes/SentTimestamp"));
+  }
+
+  @Test
+  void endsACancelledMessageWhenItIsDeletedOrReturned(TestServer node) {
+    SqsTestQueue queue = queue();
+    queue.send("a");
+    JsonNode deleted = queue.receiveOne("VisibilityTimeout", 600);
+    queue.send("b");
+    JsonNode returned = queue.receiveOne("VisibilityTimeout", 600);
+    node.api()
+        .ok(
+            Call.QUEUE_CANCEL,
+            QueueCancelRequest.newBuilder()
+                .setQueueName(queue.name())
+                .addIds(ReceiptHandle.parse(handle(deleted)).id())
+                .addIds(ReceiptHandle.parse(handle(returned)).id()));
+
+    assertThat(refusedChange(queue, handle(deleted))).isEqualTo(gone(deleted));
+    queue.delete(deleted);
+    queue.changeVisibility(returned, 0);
+
+    queue.awaitCounts(0, 0, 0);
   }
 
   @Test

@@ -116,6 +116,32 @@ final class PushIT {
   }
 
   @Test
+  void breaksOffTheRequestOfACancelledItem() {
+    PushQueue queue = queue(settings -> settings.setKeep("1h").setLeaseTimeout("1h"));
+    queue.push(toUrl());
+    CountDownLatch end = new CountDownLatch(1);
+    receiver.respond(request -> {
+      if (request.body().equals("hangs")) {
+        end.await();
+      }
+      return TestReceiver.Response.of(200);
+    });
+    String id = queue.produce(item("hangs").setGroup("g"), item("next").setGroup("g")).getFirst();
+    receiver.awaitRequests(1);
+    CancelCalls cancels = new CancelCalls(new ChainCalls(client));
+
+    try {
+      assertThat(cancels.cancel(queue.name(), id)).containsExactly("cancelling");
+
+      cancels.awaitCancelled(queue.name(), id);
+      cancels.awaitEmpty(queue.name());
+      assertThat(receiver.bodies()).containsExactly("hangs", "next");
+    } finally {
+      end.countDown();
+    }
+  }
+
+  @Test
   void postsAnItemWithItsFactsAndCompletesIt() {
     PushQueue queue = pushing(toUrl().putHeaders("Authorization", "Bearer abc"));
 
