@@ -78,6 +78,19 @@ class NewFieldsTest {
   }
 
   @Test
+  void sendsAFieldOfVersion04WithItsOwnContentType() {
+    node.refuses(455, "Content-Type header '%s' is invalid".formatted(JobFields.CONTENT_TYPE));
+    var restart = QueueRedriveRequest.newBuilder().addIds("a").setResume(false).build();
+
+    QueratorException e =
+        catchThrowableOfType(QueratorException.class, () -> client.redrive(restart));
+
+    assertThat(node.received().getFirst().headers())
+        .containsEntry("Content-type", List.of(JobFields.CONTENT_TYPE));
+    assertThat(e).hasMessage("resume cannot be used; a node of the cluster is too old");
+  }
+
+  @Test
   void leavesOutWhatAnOlderNodeMayIgnore() {
     var redrive = QueueRedriveRequest.newBuilder().setErrorMatch("exact").setByCause(true);
 

@@ -281,6 +281,36 @@ final class ReleasedVersionIT {
     }
   }
 
+  @Test
+  void version030OpensTheDatabaseUntilAJobFeatureIsUsed() throws IOException, InterruptedException {
+    Path released = Release.V0_3_0.jar();
+    TestPostgres.Database database = TestPostgres.database();
+    QueueProduceItem named = TestQueue.item("named").toBuilder().setAlias("refund-17").build();
+
+    try (NodeProcess node = alone(NodeProcess.JAR, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri)) {
+      new ChainQueues(api).fill();
+      TestQueue.create(api, "named", info -> info.setKeep("1h"));
+    }
+    try (NodeProcess node = alone(released, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri);
+        QueratorClient client = QueratorClient.to(node.uri())) {
+      new ChainQueues(api).finish();
+      var produce = new TestQueue(api, "named").produceRequest().addItems(named).build();
+      assertThatThrownBy(() -> client.produce(produce))
+          .hasMessage("alias cannot be used; a node of the cluster is too old");
+    }
+    try (NodeProcess node = alone(NodeProcess.JAR, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri)) {
+      new TestQueue(api, "named").produce(named);
+    }
+
+    try (NodeProcess node = alone(released, database)) {
+      assertThat(node.awaitEnd()).isNotZero();
+      assertThat(node.output()).contains("needs at least version 5 of this program; it has 4");
+    }
+  }
+
   private static NodeProcess alone(Path jar, TestPostgres.Database database, String... further)
       throws IOException {
     List<String> flags =

@@ -320,11 +320,11 @@ final class MongoLogIT {
 
   @Test
   void doesNotOpenWhatANewerVersionWrote() {
-    raw.update(Filters.eq("owner", claim(1).owner()), Updates.set("format", 4));
+    raw.update(Filters.eq("owner", claim(1).owner()), Updates.set("format", 5));
 
     assertThatThrownBy(this::takeOver)
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("has format 4, this version knows up to 3");
+        .hasMessageContaining("has format 5, this version knows up to 4");
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.JobFormatMark;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -323,6 +324,9 @@ abstract class MysqlSetupSuite {
       assertThat(execute(oldest)).isEqualTo("3");
       assertThat(execute("SELECT format FROM fence WHERE partition_key = 1")).isEqualTo("1");
       assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("2");
+      store.commit(List.of(batch(withState).state(puts(new JobFormatMark().encode())).build()));
+      assertThat(execute(oldest)).isEqualTo("4");
+      assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("3");
       store.drop(withState.key());
       assertThat(execute("SELECT COUNT(*) FROM state")).isEqualTo("0");
     }

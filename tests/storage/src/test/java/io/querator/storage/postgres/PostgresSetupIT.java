@@ -25,6 +25,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.JobFormatMark;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -296,6 +297,9 @@ final class PostgresSetupIT {
       assertThat(execute(oldest)).isEqualTo("4");
       assertThat(execute("SELECT format FROM querator.fence WHERE partition = 1")).isEqualTo("1");
       assertThat(execute("SELECT format FROM querator.fence WHERE partition = 2")).isEqualTo("2");
+      store.commit(List.of(batch(withState).state(puts(new JobFormatMark().encode())).build()));
+      assertThat(execute(oldest)).isEqualTo("5");
+      assertThat(execute("SELECT format FROM querator.fence WHERE partition = 2")).isEqualTo("3");
       store.drop(withState.key());
       assertThat(execute("SELECT COUNT(*) FROM querator.state")).isEqualTo("0");
     }

@@ -1,0 +1,44 @@
+package io.querator.node.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.cluster.Release;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The calls and fields for jobs are refused while the cluster has a node of version 0.3.0.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class JobFeatureGateTest {
+  @AutoClose private final TestNode node = new TestNode(Release.V0_3);
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          queue.cancel      | 'ids':['a']                       | queue.cancel
+          queue.checkpoint  | 'id':'a'                          | queue.checkpoint
+          queue.checkpoints | 'id':'a'                          | queue.checkpoints
+          queue.signal      | 'id':'a'                          | queue.signal
+          queue.produce     | 'items':[{},{'alias':'a'}]        | alias
+          queue.complete    | 'done':[{'then':[{'alias':'a'}]}] | alias
+          queue.extend      | 'check_only':true                 | check_only
+          queue.split       | 'until':['a']                     | until
+          storage/items.run | 'delay':'1h'                      | delay
+          """)
+  void refusesANewFeature(String call, String field, String feature) {
+    TestNode.Answer answer =
+        node.postWith(
+            "/v1/" + call,
+            "{'queue_name':'%s',%s}".formatted(node.queue(""), field),
+            "Accept",
+            "application/json;fields=all");
+
+    assertThat(answer.message())
+        .isEqualTo(feature + " cannot be used; a node of the cluster is too old");
+    assertThat(answer.detail("reason")).isEqualTo("too-old");
+  }
+}
