@@ -4165,6 +4165,7 @@ components:
       - 455 Content-Type header '<v>' is invalid format or unrecognized content type
       - '455 proto: <what>'
       - 400 http request is invalid; <what>
+      - 400 <field> cannot be used; a node of the cluster is too old
       - 454 service is starting; try again later
       - 453 service is shutting down
       - 454 queue is overloaded; try again later

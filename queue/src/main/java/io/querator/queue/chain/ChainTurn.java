@@ -139,6 +139,8 @@ public final class ChainTurn {
     StoredItem inserted = written ? moves.changes.inserted(head.position()) : null;
     if (inserted != null) {
       departure.extra = inserted.extra();
+    } else if (!written && departure.extra == null && moves.isKnownWithoutExtra(head)) {
+      departure.extra = ItemExtra.NONE;
     }
     return departure;
   }

@@ -49,6 +49,9 @@ public final class Lease {
   /// The number of items that are still under this lease.
   public int held;
 
+  /// Whether it is known that none of the items has an `extra`, which then need not be read.
+  public boolean withoutExtras;
+
   /// @param given the items, with attempt counts that include this lease. They must be sorted by
   ///   position unless one of them is in a subqueue
   public Lease(

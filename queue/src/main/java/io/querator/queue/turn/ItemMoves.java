@@ -519,6 +519,12 @@ public final class ItemMoves {
     return leasedAt == 0 ? extra : extra.with(new FirstTimes(leasedAt, 0));
   }
 
+  /// Whether `head` has just left a lease which shows that its row has no `extra`.
+  public boolean isKnownWithoutExtra(ItemHead head) {
+    Lease lease = trail.endedLease(head);
+    return lease != null && lease.withoutExtras;
+  }
+
   /// Returns when the lease that `head` has just left began, or 0 if that lease was not exact or
   /// the item has no counted attempt.
   private long exactLeaseStart(ItemHead head) {

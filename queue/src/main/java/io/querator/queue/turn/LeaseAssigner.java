@@ -241,6 +241,9 @@ public final class LeaseAssigner {
     Lease lease =
         new Lease(
             memory.nextLease(), assignment.waiter.clientId, now, deadline, timeout != null, heads);
+    lease.withoutExtras =
+        memory.chains.isInUse()
+            && assignment.items.stream().allMatch(item -> item.content().extra() == null);
     turn.beginLease(lease);
     memory.undelivered.begun(lease);
     turn.totals().leased += heads.size();

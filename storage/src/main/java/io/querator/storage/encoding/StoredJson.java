@@ -58,11 +58,6 @@ public final class StoredJson {
     }
   }
 
-  /// Returns `value` as a part of a larger JSON document.
-  public static JsonNode tree(Record value) {
-    return MAPPER.valueToTree(value);
-  }
-
   /// @throws StorageException.Corrupt if `json` is not such a record
   public static <T extends Record> T read(JsonNode json, Class<T> type) {
     try {

@@ -3,6 +3,7 @@ package io.querator.storage.item;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.querator.storage.encoding.StoredJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -300,7 +301,8 @@ public record ItemChain(
 
   void write(ObjectNode extra) {
     if (!equals(NONE)) {
-      extra.set(FIELD, StoredJson.tree(this));
+      extra.putRawValue(
+          FIELD, new RawValue(new String(StoredJson.write(this), StandardCharsets.UTF_8)));
     }
   }
 }
