@@ -107,6 +107,8 @@ public final class OverloadRun {
       for (Action action : readers.actions()) {
         reading.add(crowd.repeat(action, READER_PAUSE, dice));
       }
+      reading.add(
+          crowd.repeat(new Action("run a saga", new Sagas(api, crowd)::run), READER_PAUSE, dice));
       overload(producers);
 
       progress.accept("draining");

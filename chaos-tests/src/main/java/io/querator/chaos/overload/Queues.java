@@ -23,6 +23,7 @@ final class Queues {
   static final List<String> SUBSCRIBERS = BUSY.subList(0, 3);
   static final String TOPIC = "topic";
   static final String DEAD = "dead";
+  static final String SAGAS = "sagas";
 
   /// This queue is cleared during the run, so its items are not in the ledger.
   static final String SCRATCH = "scratch";
@@ -46,6 +47,7 @@ final class Queues {
     }
     definitions.add(
         QueuesPutRequest.newBuilder().setQueueName(TOPIC).setTopic(true).setKeep("15m"));
+    definitions.add(Api.queue(SAGAS).setKeep("10s").setLeaseTimeout("5m"));
     plain = names("plain", count - definitions.size());
     plain.stream().map(Api::queue).forEach(definitions::add);
   }

@@ -117,10 +117,6 @@ final class Ids {
     return between(versions, versions + digits(turn));
   }
 
-  static Bson allState() {
-    return between("s", "t");
-  }
-
   /// The two ranges of the state records that have no [CheckpointStamps].
   static List<Bson> unstampedState() {
     return List.of(

@@ -19,6 +19,7 @@ import io.querator.storage.state.StateKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,30 @@ abstract class StateContract extends ContractPart {
     assertThat(states(store(), opened)).isEqualTo(expected);
     Opened next = (Opened) open(another(), opened.key(), claim(2));
     assertThat(states(another(), next)).isEqualTo(expected);
+  }
+
+  @Test
+  void looksUpRecordsOfSeveralKindsByTheirKeys() {
+    Opened opened = opened();
+    StateEntry checkpoint =
+        new StateEntry(new StateKey(StateKind.CHECKPOINT, "a'"), new byte[] {1});
+    committed(
+        batch(opened)
+            .state(
+                puts(
+                    state("a", "1"),
+                    state("A", "1"),
+                    state("a'", "1"),
+                    state("b", "1"),
+                    checkpoint)));
+    committed(batch(opened).state(putAndDelete(state("a", "2"), "b")));
+    committed(batch(opened()).state(puts(state("c", "of another partition"))));
+
+    assertThat(
+            store()
+                .state(
+                    opened, Set.of(stateKey("a"), stateKey("b"), stateKey("c"), checkpoint.key())))
+        .containsExactlyInAnyOrder(state("a", "2"), checkpoint);
   }
 
   @Test

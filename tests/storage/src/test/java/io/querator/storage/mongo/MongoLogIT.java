@@ -32,6 +32,7 @@ import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
+import io.querator.storage.checkpoint.DiscardRecord;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
@@ -42,6 +43,9 @@ import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
+import io.querator.storage.state.StateKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -213,6 +217,29 @@ final class MongoLogIT {
   }
 
   @Test
+  void keepsTheEpochsOfCheckpointsAndSweepsThoseThatWereNotCommitted() {
+    StateEntry real = new StateEntry(new StateKey(StateKind.CHECKPOINT, "a"), new byte[] {1});
+    committed(batch(opened).state(puts(real)).build());
+    raw.insert(
+        List.of(
+            StateDocuments.encode(
+                new StateEntry(real.key(), new byte[] {2}), opened.epoch().value(), 999)));
+    assertThat(store.state(opened, Set.of(real.key()))).containsExactly(real);
+
+    for (int i = 0; i < 40; i++) {
+      takeOver();
+      committed(batch(opened).state(puts(state("b", "" + i))).build());
+    }
+
+    assertThat(requireNonNull(new PartitionLog(raw).head()).open().ends()).hasSizeLessThan(40);
+    assertThat(store.state(opened, Set.of(real.key()))).containsExactly(real);
+    assertThat(store.keysAfter(opened, DiscardRecord.START, 9)).isEmpty();
+    await()
+        .untilAsserted(
+            () -> assertThat(raw.list(Query.of(Ids.allState(StateKind.CHECKPOINT)))).hasSize(1));
+  }
+
+  @Test
   void deletesReplacedVersionsOfState() {
     for (int i = 0; i < 20; i++) {
       committed(batch(opened).state(puts(state("a", "" + i), state("a!", "" + i))).build());
@@ -221,7 +248,7 @@ final class MongoLogIT {
 
     await()
         .untilAsserted(() ->
-            assertThat(raw.list(Query.of(Ids.allState())))
+            assertThat(raw.list(Query.of(Ids.allState(StateKind.TRANSFER_RECEIPT))))
                 .extracting(StateDocuments::key)
                 .containsExactlyInAnyOrder(stateKey("a!"), stateKey("b")));
   }

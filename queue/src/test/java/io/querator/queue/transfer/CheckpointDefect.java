@@ -1,0 +1,78 @@
+package io.querator.queue.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.querator.storage.Batch;
+import io.querator.storage.checkpoint.CheckpointIndex;
+import io.querator.storage.checkpoint.DiscardRecord;
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Move;
+import io.querator.storage.state.LeaseRecord;
+import io.querator.storage.state.StateChanges;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKind;
+import java.util.List;
+
+/// A fault that a [CheckpointHistory] plants in its commits, to show that its checks notice.
+enum CheckpointDefect {
+  NONE,
+  /// A job's index is not stored with its later checkpoints.
+  INDEX_LOST,
+  /// Leases are not stored, so after a failover two workers hold the same id.
+  LEASE_LOST,
+  /// A waiting job does not record which signals wake it.
+  WAIT_LOST,
+  /// A dead letter does not record that it had checkpoints.
+  FLAG_LOST,
+  /// Discarded checkpoints are never deleted.
+  DISCARD_LOST;
+
+  Batch plant(Batch batch) {
+    return new Batch(
+        batch.partition(),
+        batch.token(),
+        batch.items(),
+        batch.moves().stream().map(this::plant).toList(),
+        batch.removed(),
+        batch.leases().stream()
+            .filter(lease -> this != LEASE_LOST || LeaseRecord.decode(lease) != null)
+            .toList(),
+        batch.endedLeases(),
+        batch.keys().stream()
+            .filter(key -> this != DISCARD_LOST || !DiscardRecord.is(key))
+            .toList(),
+        batch.removedKeys(),
+        batch.lowWater(),
+        new StateChanges(
+            batch.state().puts().stream().filter(this::stores).toList(), batch.state().deletes()),
+        0);
+  }
+
+  private boolean stores(StateEntry entry) {
+    return this != INDEX_LOST
+        || entry.key().kind() != StateKind.CHECKPOINT_INDEX
+        || CheckpointIndex.decode(entry).count() < 2;
+  }
+
+  private Move plant(Move move) {
+    ItemExtra extra = requireNonNull(move.noted());
+    if (this == WAIT_LOST && extra.chain().waitAt(move.to()) != null) {
+      extra = extra.with(extra.chain().with(new ItemChain.Wait(move.to(), List.of())));
+    } else if (this == FLAG_LOST && move.dueAt() == ItemHead.NEVER) {
+      var json = ItemExtra.read(requireNonNull(extra.encode()));
+      json.withObject("/chain").remove("had_checkpoints");
+      extra = ItemExtra.decode(ItemExtra.write(json));
+    }
+    return new Move(
+        move.from(),
+        move.to(),
+        move.placedAt(),
+        move.dueAt(),
+        move.attempts(),
+        move.sourceId(),
+        move.expireAt(),
+        extra);
+  }
+}

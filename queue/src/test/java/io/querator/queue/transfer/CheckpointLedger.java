@@ -1,0 +1,98 @@
+package io.querator.queue.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.LeasedItem;
+import io.querator.queue.Outcome;
+import io.querator.queue.checkpoint.WriteResult;
+import io.querator.storage.checkpoint.CheckpointRecord;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What the workers and senders of one job in a [CheckpointHistory] have been told.
+final class CheckpointLedger {
+  /// Whether the operator redrives this job with `resume: false`.
+  final boolean restarts;
+
+  /// The delivery that may still have its lease.
+  @Nullable LeasedItem holder;
+
+  int resumes;
+
+  private final Map<Name, CheckpointRecord> acknowledged = new HashMap<>();
+
+  /// The values that have been sent since the job last started from the beginning.
+  private final Set<String> sent = new HashSet<>();
+
+  private boolean redriven;
+
+  private record Name(boolean signal, String text) {
+    static Name of(CheckpointRecord checkpoint) {
+      return new Name(checkpoint.kind().isSignal(), checkpoint.name());
+    }
+  }
+
+  CheckpointLedger(boolean restarts) {
+    this.restarts = restarts;
+  }
+
+  boolean hasCheckpoints() {
+    return !acknowledged.isEmpty();
+  }
+
+  boolean hasSignal(String name) {
+    return acknowledged.containsKey(new Name(true, name));
+  }
+
+  /// @param writer null for a signal
+  void wrote(
+      @Nullable LeasedItem writer,
+      CheckpointRecord checkpoint,
+      boolean replace,
+      Outcome<WriteResult> outcome) {
+    Name name = Name.of(checkpoint);
+    if (outcome instanceof Outcome.Unknown<WriteResult>) {
+      sent.add(checkpoint.value());
+      if (replace) {
+        acknowledged.remove(name);
+      }
+    } else if (outcome instanceof Outcome.Done<WriteResult>(WriteResult.Stored result)
+        && result.created()) {
+      if (writer != null) {
+        assertThat(writer).as("only the holder of the lease writes").isSameAs(holder);
+      }
+      sent.add(checkpoint.value());
+      CheckpointRecord earlier = acknowledged.put(name, result.checkpoint());
+      assertThat(replace || earlier == null).as("the first write wins").isTrue();
+    }
+  }
+
+  void redriven() {
+    redriven = true;
+    if (restarts) {
+      acknowledged.clear();
+      sent.clear();
+    }
+  }
+
+  void leased(LeasedItem item, List<CheckpointRecord> listed) {
+    assertThat(listed)
+        .as(
+            redriven
+                ? "a redrive never restarts a job silently"
+                : "no acknowledged step runs again")
+        .filteredOn(acknowledged::containsValue)
+        .hasSameSizeAs(acknowledged.values());
+    assertThat(listed)
+        .as("a job sees only the checkpoints of its current run")
+        .allMatch(one -> sent.contains(one.value()));
+    listed.forEach(one -> acknowledged.put(Name.of(one), one));
+    resumes += redriven && !restarts && hasCheckpoints() ? 1 : 0;
+    redriven = false;
+    holder = item;
+  }
+}

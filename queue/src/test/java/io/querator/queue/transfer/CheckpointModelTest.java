@@ -1,0 +1,78 @@
+package io.querator.queue.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.querator.storage.Seeds;
+import java.util.Collection;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/// Runs random [CheckpointHistory]s. `-Dquerator.checkpoint.histories=N` runs more of them, and
+/// `-Dseed=N` repeats one.
+final class CheckpointModelTest {
+  private static final int STEPS = 300;
+  private static final Logger log = (Logger) LoggerFactory.getLogger("io.querator.queue");
+
+  /// The histories cause thousands of faults on purpose.
+  @BeforeAll
+  static void turnLogOff() {
+    log.setLevel(Level.OFF);
+  }
+
+  @AfterAll
+  static void turnLogOn() {
+    log.setLevel(null);
+  }
+
+  @Test
+  @Tag("histories")
+  void keepsAllPromises() {
+    Seeds.histories("querator.checkpoint.histories", 50, seed -> run(seed, CheckpointDefect.NONE));
+  }
+
+  @Test
+  void includesJobsThatAreResumedTwice() {
+    assertThat(
+            LongStream.range(0, 100)
+                .boxed()
+                .flatMap(seed -> run(seed, CheckpointDefect.NONE).stream())
+                .anyMatch(job -> job.resumes > 1))
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "INDEX_LOST,no acknowledged step runs again",
+    "LEASE_LOST,only the holder of the lease writes",
+    "WAIT_LOST,no signal is lost",
+    "FLAG_LOST,a redrive never restarts a job silently",
+    "DISCARD_LOST,no checkpoint outlives its job"
+  })
+  void findsAPlantedDefect(CheckpointDefect defect, String promise) {
+    assertThat(LongStream.range(0, 100).anyMatch(seed -> violation(seed, defect).contains(promise)))
+        .isTrue();
+  }
+
+  private static String violation(long seed, CheckpointDefect defect) {
+    try {
+      run(seed, defect);
+      return "";
+    } catch (AssertionError e) {
+      return e.toString();
+    }
+  }
+
+  private static Collection<CheckpointLedger> run(long seed, CheckpointDefect defect) {
+    CheckpointHistory history = new CheckpointHistory(seed, defect);
+    history.run(STEPS);
+    return history.ledgers.values();
+  }
+}

@@ -1,0 +1,266 @@
+package io.querator.node.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.PartitionsListRequest;
+import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueItem;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueReleaseRequest;
+import io.querator.client.message.QueueSignalRequest;
+import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.message.StorageItem;
+import io.querator.node.contract.ChainCalls.Leased;
+import io.querator.storage.Parallel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Checkpoints, signals and waits through the API, on each kind of database.
+@ExtendWith(JobNodes.class)
+class CheckpointsIT {
+  @ParameterizedTest
+  @EnumSource
+  void aRedriveResumesAJobUnlessItIsToldToRestart(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    String origin = calls.produce();
+    Leased job = calls.lease();
+    calls.step(job, "charge", "17");
+    calls.signal(origin, "approval", "yes");
+
+    for (int deaths = 0; deaths < 2; deaths++) {
+      assertThat(calls.reject(job).getHasCheckpoints()).isTrue();
+      calls.redrive(request -> request);
+      job = calls.lease();
+      assertThat(calls.values(job)).containsExactly("17", "yes");
+    }
+
+    calls.reject(job);
+    calls.redrive(request -> request.setResume(false));
+    job = calls.lease();
+    assertThat(job.item().getHasCheckpoints()).isFalse();
+    assertThat(calls.step(job, "charge", "18").getCreated()).isTrue();
+    assertThat(calls.list(origin)).extracting(Checkpoint::getValue).containsExactly("18");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aJobWhoseCheckpointsHaveExpiredStaysDead(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    calls
+        .client()
+        .putQueue(QueuesPutRequest.newBuilder().setQueueName(calls.queue()).setKeep("1s").build());
+    String origin = calls.produce();
+    Leased job = calls.lease();
+    calls.step(job, "charge", "17");
+    calls.reject(job);
+    await()
+        .atMost(CheckpointCalls.PATIENCE)
+        .until(() -> calls.chains().state(calls.queue(), origin).getState().equals("gone"));
+
+    assertThat(calls.redrive(request -> request).getKept().getNotResumable()).isOne();
+
+    assertThat(calls.deadLetters()).singleElement().matches(StorageItem::getHasCheckpoints);
+    assertThatThrownBy(() -> calls.list(origin)).hasMessageContaining("does not exist");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theFirstWriteWinsAndNeedsTheLease(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    String origin = calls.produce();
+    Leased first = calls.lease();
+    String name = "'; -- \\ €/🙂";
+    assertThat(calls.values(first)).isEmpty();
+
+    Checkpoint stored =
+        calls.write(first, name, request -> request.setValue("no").setRejected(true));
+    assertThat(stored).matches(Checkpoint::getCreated).matches(Checkpoint::getRejected);
+    assertThat(calls.step(first, name, "yes")).isEqualTo(stored.toBuilder().clearCreated().build());
+    assertThat(calls.signal(origin, name, "signal").getValue()).isEqualTo("signal");
+    calls.step(first, "epoch", "1");
+    calls.write(first, "epoch", request -> request.setValue("2").setReplace(true));
+    assertThat(calls.chains().state(calls.queue(), origin).getItem().getHasCheckpoints()).isTrue();
+    calls
+        .client()
+        .release(
+            QueueReleaseRequest.newBuilder().setQueueName(calls.queue()).addIds(origin).build());
+    Leased second = calls.lease();
+
+    assertThatThrownBy(() -> calls.step(first, "late", "")).hasMessageContaining("does not exist");
+    assertThat(calls.values(second)).containsExactly("no", "signal", "2");
+    calls.chains().complete(second, "");
+    assertThat(calls.list(origin))
+        .extracting(Checkpoint::getName)
+        .containsExactly(name, name, "epoch");
+    assertThat(calls.signal(origin, name, "again").getCreated()).isFalse();
+    assertThatThrownBy(() -> calls.signal(origin, "epoch", "")).hasMessageContaining("has ended");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWaitEndsWithOneOfItsSignalsAndKeepsTheLastJoin(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    String origin = calls.produce();
+    calls.signal(origin, "early", "1");
+    calls.chains().split(calls.lease(), "1h", ChainCalls.to(calls.queue(), "part"));
+    calls.chains().complete(calls.lease(), "result");
+    calls.waitFor(calls.lease(), "1h", "early");
+    calls.waitFor(calls.lease(), "1ms");
+    calls.waitFor(calls.lease(), "1h", "yes", "no");
+
+    calls.signal(origin, "other", "2");
+    QueueItem waiting = calls.chains().state(calls.queue(), origin);
+    assertThat(waiting.getStatus()).isEqualTo("waiting_for_signal");
+    assertThat(waiting.getItem().getUntilList()).containsExactly("yes", "no");
+    calls.signal(origin, "no", "3");
+
+    Leased job = calls.lease();
+    assertThat(calls.values(job)).containsExactly("1", "2", "3");
+    assertThat(job.item().getAttempts()).isOne();
+    assertThat(job.item().getStep()).isOne();
+    assertThat(job.item().getMemo()).isEqualTo("memo");
+    assertThat(calls.chains().parts(calls.queue(), origin))
+        .extracting(QueuePart::getResult)
+        .containsExactly("result");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eitherTheSignalOrItsTimeoutWins(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    String origin = calls.produce();
+    calls.waitFor(calls.lease(), "1ms", "late");
+    Leased job = calls.lease();
+
+    calls.write(job, "late", request -> request.setTimedOut(true));
+    calls.signal(origin, "in time", "yes");
+
+    assertThat(calls.signal(origin, "late", "yes"))
+        .matches(one -> one.getTimedOut() && !one.getCreated());
+    assertThat(calls.write(job, "in time", request -> request.setTimedOut(true)))
+        .matches(one -> !one.getTimedOut() && one.getValue().equals("yes"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWaitingJobBlocksItsGroupUntilItEndsOrIsCancelled(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    var item = QueueProduceItem.newBuilder().setGroup("account");
+    String origin = calls.chains().produce(calls.queue(), item.clone().setAlias("order-17"));
+    String next = calls.chains().produce(calls.queue(), item);
+    calls.waitFor(calls.lease(), "1h", "go");
+    String ungrouped = calls.produce();
+    assertThat(calls.lease().item().getOrigin()).isEqualTo(ungrouped);
+
+    calls
+        .client()
+        .signal(
+            QueueSignalRequest.newBuilder()
+                .setQueueName(calls.queue())
+                .setAlias("order-17")
+                .setName("go")
+                .build());
+    Leased job = calls.lease();
+    assertThat(job.item().getOrigin()).isEqualTo(origin);
+    calls.waitFor(job, "1h", "never");
+    calls
+        .client()
+        .cancel(QueueCancelRequest.newBuilder().setQueueName(calls.queue()).addIds(origin).build());
+
+    assertThat(calls.lease().item().getOrigin()).isEqualTo(next);
+    assertThat(calls.chains().state(calls.queue(), origin).getItem().getHasCheckpoints()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void checkpointsAndWaitsMoveToAnotherDatabase(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    String origin = calls.produce();
+    Leased job = calls.lease();
+    List<String> values = new ArrayList<>();
+    for (int i = 0; i < 70; i++) {
+      values.add(i < 18 ? "\u0001".repeat(64 << 10) : "value " + i);
+      calls.step(job, "step " + i, values.getLast());
+    }
+    calls.waitFor(job, "1h", "go");
+
+    calls
+        .client()
+        .movePartition(
+            PartitionsMoveRequest.newBuilder()
+                .setQueueName(calls.queue())
+                .setStorage(JobNodes.SECOND_STORAGE)
+                .build());
+    var partitions = PartitionsListRequest.newBuilder().setQueueName(calls.queue()).build();
+    await()
+        .atMost(CheckpointCalls.PATIENCE)
+        .until(() ->
+            calls
+                .client()
+                .partitions(partitions)
+                .getPartitions(0)
+                .getStorage()
+                .equals(JobNodes.SECOND_STORAGE));
+    values.add(calls.signal(origin, "go", "moved").getValue());
+
+    Leased moved = calls.lease();
+    assertThat(calls.values(moved)).isEqualTo(values);
+    assertThat(calls.step(moved, "step 20", "again").getValue()).isEqualTo("value 20");
+  }
+
+  @Test
+  void signalsThatRaceWithWaitsOnOtherNodesSurviveAFailover() throws Exception {
+    try (TestCluster cluster = new TestCluster()) {
+      ChainCalls chains = JobNodes.calls(cluster);
+      var calls =
+          new CheckpointCalls(
+              chains, chains.queue(queue -> queue.setKeep("1h").setRequestedPartitions(3)));
+      int count = 24;
+      for (int i = 0; i < count; i++) {
+        chains.produce(calls.queue(), QueueProduceItem.newBuilder().setTenant("tenant " + i));
+      }
+      Parallel.map(
+          chains.lease(calls.queue(), count),
+          job -> {
+            calls.step(job, "reserve", "1");
+            var signal =
+                CompletableFuture.supplyAsync(
+                    () -> calls.signal(job.item().getOrigin(), "first", "2"),
+                    Thread::startVirtualThread);
+            calls.waitFor(job, "1h", "first");
+            return signal.join();
+          });
+      List<Leased> jobs = chains.lease(calls.queue(), count);
+      jobs.forEach(job -> calls.waitFor(job, "1h", "second"));
+
+      cluster.stop(ownerOf(calls.queue(), cluster), "KILL");
+      Parallel.map(jobs, job -> calls.signal(job.item().getOrigin(), "second", "3"));
+
+      assertThat(chains.lease(calls.queue(), count))
+          .extracting(calls::values)
+          .containsOnly(List.of("1", "2", "3"));
+    }
+  }
+
+  private static String ownerOf(String queue, TestCluster cluster) {
+    return cluster
+        .page(cluster.names().getFirst())
+        .path("partitions")
+        .valueStream()
+        .filter(one -> one.path("queue_name").asText().equals(queue))
+        .findFirst()
+        .orElseThrow()
+        .path("owner")
+        .asText();
+  }
+}
