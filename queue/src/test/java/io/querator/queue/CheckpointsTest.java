@@ -115,14 +115,14 @@ final class CheckpointsTest {
   void aWaitingJobLeavesTheCache() {
     List<ItemId> jobs = leased(20);
     callAll(jobs.stream().map(id -> write(id, "a", "1", false)));
-    long whileLeased = harness.memory.used();
+    long whileLeased = harness.memory.usedBytes();
 
     var wait = new SplitRequest(List.of(), "", 0, false, "", List.of("go"), false);
     callAll(jobs.stream().map(id -> new Command.Split(id, wait)));
-    long whileWaiting = harness.memory.used();
+    long whileWaiting = harness.memory.usedBytes();
     harness.restart();
 
-    assertThat(whileWaiting).isLessThan(whileLeased).isEqualTo(harness.memory.used());
+    assertThat(whileWaiting).isLessThan(whileLeased).isEqualTo(harness.memory.usedBytes());
   }
 
   @Test

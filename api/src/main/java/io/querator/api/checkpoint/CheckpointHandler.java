@@ -24,6 +24,7 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.checkpoint.CheckpointRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// Handles `queue.checkpoint`.
 final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Checkpoint> {
@@ -60,7 +61,9 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
     }
     PartitionSlot slot = queue.partition(id.partition());
     if (slot == null) {
-      throw CheckpointMessages.missing(request.getId());
+      throw Refusals.invalid(
+          CheckpointMessages.missing(request.getId()).text(),
+          Map.of(RefusedIds.DETAIL, request.getId()));
     }
     return partition.on(queue, slot, request, context, timeout);
   }

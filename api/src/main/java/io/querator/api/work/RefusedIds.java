@@ -22,7 +22,7 @@ import java.util.Map;
 /// @param items looks up the state of the items that are not leased
 public record RefusedIds(ItemReader items) {
   /// The key in `details` that lists the rejected ids, in request order and separated by commas.
-  static final String DETAIL = "ids";
+  public static final String DETAIL = "ids";
 
   private static final Hint MALFORMED =
       new Hint("", "an id is that of an item as queue.lease has answered it", "");

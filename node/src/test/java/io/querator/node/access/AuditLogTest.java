@@ -65,6 +65,8 @@ class AuditLogTest {
             "queue.release",
             "queue.next",
             "queue.split",
+            "queue.checkpoint",
+            "queue.checkpoints",
             "queue.parts",
             "queue.wait",
             "subscriptions.list",

@@ -51,9 +51,9 @@ class CallPermissionsTest {
           "queue.create",
           "queues.put",
           "queue.complete",
-          "queue.extend queue.release queue.next queue.split",
+          "queue.extend queue.release queue.next queue.split queue.checkpoint",
           "queue.lease",
-          "queue.parts subscriptions.put",
+          "queue.parts subscriptions.put queue.checkpoints",
           "queue.produce",
           "storage/items.import schedules.run",
           "queue.update",
@@ -73,7 +73,13 @@ class CallPermissionsTest {
 
   /// A second permission that also allows the call.
   private static final Map<Call<?, ?>, String> ALTERNATIVES =
-      Map.of(Call.QUEUE_PARTS, "queue.stats", Call.SUBSCRIPTIONS_DELETE, "queue.lease");
+      Map.of(
+          Call.QUEUE_PARTS,
+          "queue.stats",
+          Call.QUEUE_CHECKPOINTS,
+          "queue.stats",
+          Call.SUBSCRIPTIONS_DELETE,
+          "queue.lease");
 
   /// They concern the whole cluster.
   private static final Set<String> SYSTEM =

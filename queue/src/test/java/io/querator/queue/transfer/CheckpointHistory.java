@@ -31,6 +31,7 @@ import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import io.querator.storage.checkpoint.CheckpointIndex;
+import io.querator.storage.checkpoint.CheckpointRecord;
 import io.querator.storage.checkpoint.CheckpointRecord.Kind;
 import io.querator.storage.checkpoint.DiscardRecord;
 import io.querator.storage.item.ItemChain;

@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// @param keeping a queue with `keep` and a subscription
 /// @param grouped the id of a leased item of the group `g` in `keeping`
-record ChainRules(String keeping, String topic, String grouped) {
+record ChainRules(String keeping, String topic, String grouped, CheckpointRules checkpoints) {
   private static final String NUL = " is invalid; cannot contain a NUL character";
   private static final String SOON =
       " is invalid; time: invalid duration \"soon\" - expected format: 30s, 5m or 24h";
@@ -26,13 +26,17 @@ record ChainRules(String keeping, String topic, String grouped) {
         .client()
         .subscribe(Subscription.newBuilder().setQueueName(keeping).setTo(calls.queue()).build());
     String topic = calls.queue(request -> request.setTopic(true).setDeadQueue(""));
-    return new ChainRules(keeping, topic, calls.lease(keeping).item().getId());
+    return new ChainRules(
+        keeping, topic, calls.lease(keeping).item().getId(), CheckpointRules.prepare(calls));
   }
 
   /// Returns the rules of the calls that only these features have.
   List<Rules> calls(Contract contract) {
     return List.of(
         split(contract),
+        checkpoints.checkpoint(contract),
+        checkpoints.signal(contract),
+        checkpoints.list(contract),
         parts(contract),
         waitFor(contract),
         subscribe(contract),
@@ -48,6 +52,7 @@ record ChainRules(String keeping, String topic, String grouped) {
     text(rules, "memo", 4096, "{'memo':'%s'}");
     Contract.delay(rules, "timeout", "{'timeout':'%s'}")
         .refuses("timeout is invalid; cannot be less than '1s'", "{'timeout':'999ms'}")
+        .and(more -> CheckpointRules.waits(more, contract))
         .refuses(
             "parts is invalid; a part cannot be unique",
             "{" + id + ",'parts':[{'unique_key':'k'}]}",
@@ -102,7 +107,7 @@ record ChainRules(String keeping, String topic, String grouped) {
     return contract.onQueue(call, "'queue_name':'" + keeping + "'," + more);
   }
 
-  private static Rules.Builder keepsNothing(Rules.Builder rules, Contract contract) {
+  static Rules.Builder keepsNothing(Rules.Builder rules, Contract contract) {
     return rules.refuses(
         "queue keeps nothing; set keep on '" + contract.queue() + "'",
         "{'queue_name':'" + contract.queue() + "'}");

@@ -1,0 +1,103 @@
+package io.querator.node.contract;
+
+import io.querator.client.Call;
+import java.util.Collections;
+
+/// The checks of checkpoints, signals and waits, for [Contract].
+///
+/// @param queue a queue with `keep`, which has the other three items
+record CheckpointRules(String queue, String ended, String leased, String waiting) {
+  static CheckpointRules prepare(ChainCalls calls) {
+    String queue = calls.keeping();
+    String ended = calls.produce(queue, "ended");
+    calls.complete(calls.lease(queue), "");
+    calls.produce(queue, "leased");
+    return new CheckpointRules(
+        queue, ended, calls.lease(queue).item().getId(), calls.produce(queue, "waiting"));
+  }
+
+  Rules checkpoint(Contract contract) {
+    Rules.Builder rules = on(contract, Call.QUEUE_CHECKPOINT, ",'name':'a'");
+    Contract.workerTimeout(rules);
+    Contract.malformedIds(rules, "'id':'%s'");
+    nameAndValue(rules, contract)
+        .refuses(
+            "timed_out is invalid; cannot be used with value, replace or rejected",
+            "{'timed_out':true,'value':'1'}",
+            "{'timed_out':true,'replace':true}",
+            "{'timed_out':true,'rejected':true}");
+    return unknownId(rules)
+        .refuses(
+            "item(s) cannot be checkpointed; '" + waiting + "' is not marked as leased",
+            "{'id':'" + waiting + "'}")
+        .build();
+  }
+
+  Rules signal(Contract contract) {
+    Rules.Builder rules = on(contract, Call.QUEUE_SIGNAL, ",'name':'a'");
+    Contract.workerTimeout(rules);
+    nameAndValue(rules, contract)
+        .refuses(
+            "alias is invalid; give either an id or an alias",
+            "{'alias':'a','id':'" + leased + "'}")
+        .refuses(
+            "alias is invalid; must be 1 to 128 visible ASCII characters",
+            "{'alias':'a b','id':null}")
+        .refuses("alias is invalid; no item has the alias 'a'", "{'alias':'a','id':null}");
+    return unknownId(Contract.malformedIds(rules, "'id':'%s'"))
+        .refuses("item cannot be signalled; '" + ended + "' has ended", "{'id':'" + ended + "'}")
+        .build();
+  }
+
+  Rules list(Contract contract) {
+    Rules.Builder rules =
+        Contract.malformedIds(on(contract, Call.QUEUE_CHECKPOINTS, ""), "'id':'%s'")
+            .refuses(
+                "pivot is invalid; must be the next of the previous page",
+                "{'pivot':'-1'}",
+                "{'pivot':'a'}");
+    return unknownId(ChainRules.keepsNothing(rules, contract)).build();
+  }
+
+  /// The checks of `queue.split`. Each request names `timeout` and `parts`, so that it is not
+  /// merged with another request that changes these fields.
+  static Rules.Builder waits(Rules.Builder rules, Contract contract) {
+    String with = "{'timeout':null,'parts':null,%s}";
+    rules
+        .refuses("timeout is invalid; cannot be less than '1ms'", "{'timeout':'0s','sleep':true}")
+        .refuses(
+            "until and sleep cannot be used with parts, memo, gather or require_success",
+            "{'timeout':null,'parts':[{}],'until':['a']}",
+            with.formatted("'until':['a'],'memo':'m'"))
+        .refuses(
+            "sleep is invalid; it needs a timeout, and cannot be used with until",
+            with.formatted("'sleep':true"))
+        .refuses(
+            "until is invalid; cannot have more than '32' names",
+            with.formatted("'until':" + Collections.nCopies(33, "'a'")))
+        .refuses("until is invalid; a name cannot be empty", with.formatted("'until':['']"));
+    ChainRules.text(rules, "until", 256, with.formatted("'until':['%s']"));
+    return ChainRules.text(rules, "gather", 256, with.formatted("'gather':'%s'"))
+        .refuses(
+            "queue keeps nothing; set keep on '" + contract.queue() + "'",
+            with.formatted("'until':['a']"),
+            with.formatted("'gather':'a'"));
+  }
+
+  private Rules.Builder on(Contract contract, Call<?, ?> call, String more) {
+    return contract.onQueue(call, "'queue_name':'%s','id':'%s'%s".formatted(queue, leased, more));
+  }
+
+  private static Rules.Builder nameAndValue(Rules.Builder rules, Contract contract) {
+    rules.refuses("name is invalid; a name cannot be empty", "{'name':null}");
+    ChainRules.text(rules, "name", 256, "{'name':'%s'}");
+    return ChainRules.keepsNothing(
+        ChainRules.text(rules, "value", 65536, "{'value':'%s'}"), contract);
+  }
+
+  private static Rules.Builder unknownId(Rules.Builder rules) {
+    return rules.refuses(
+        "invalid storage id; '" + Contract.FOREIGN_ID + "' does not exist",
+        "{'id':'" + Contract.FOREIGN_ID + "'}");
+  }
+}
