@@ -1,5 +1,6 @@
 package io.querator.queue.turn;
 
+import io.querator.storage.StorageException;
 import io.querator.storage.Batch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.TurnToken;
@@ -125,7 +126,12 @@ public final class TurnChanges {
     taken().add(position);
     int index = indexOf(position, moves, Move::to);
     if (index < 0) {
-      items.remove(indexOf(position, items, StoredItem::position));
+      int inserted = indexOf(position, items, StoredItem::position);
+if (inserted < 0) {
+// Only a later owner can have written the row. The reload will find that out.
+throw new StorageException.Unavailable("expected to own the partition but storage has the later row " + position, null);
+}
+items.remove(inserted);
     } else {
       expectedRemovals--;
       remove(moves.remove(index).from());
