@@ -21,7 +21,7 @@ import io.querator.queue.checkpoint.WriteResult;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

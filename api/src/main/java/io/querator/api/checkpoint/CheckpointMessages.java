@@ -7,7 +7,7 @@ import io.querator.client.message.Checkpoint;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.checkpoint.WriteResult;
-import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.util.Optional;
 
 /// Converts checkpoints and the results of writes to responses.

@@ -23,7 +23,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.job.PartitionJobs;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.querator.queue.checkpoint;
 
 import io.querator.queue.ItemId;
-import io.querator.storage.checkpoint.CheckpointIndex;
-import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.CheckpointIndex;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.util.Optional;
 
 /// What a [io.querator.queue.Command.Checkpoints] asks for. `R` is the type of the result.

@@ -1,6 +1,6 @@
 package io.querator.queue.checkpoint;
 
-import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 
 /// The result of writing a checkpoint or a signal.
 public sealed interface WriteResult {

@@ -1,8 +1,8 @@
 package io.querator.queue.turn;
 
-import io.querator.storage.StorageException;
 import io.querator.storage.Batch;
 import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.StorageException;
 import io.querator.storage.TurnToken;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
@@ -127,11 +127,12 @@ public final class TurnChanges {
     int index = indexOf(position, moves, Move::to);
     if (index < 0) {
       int inserted = indexOf(position, items, StoredItem::position);
-if (inserted < 0) {
-// Only a later owner can have written the row. The reload will find that out.
-throw new StorageException.Unavailable("expected to own the partition but storage has the later row " + position, null);
-}
-items.remove(inserted);
+      if (inserted < 0) {
+        // Only a later owner can have written the row. The reload will find that out.
+        throw new StorageException.Unavailable(
+            "expected to own the partition but storage has the later row " + position, null);
+      }
+      items.remove(inserted);
     } else {
       expectedRemovals--;
       remove(moves.remove(index).from());

@@ -3,8 +3,6 @@ package io.querator.queue.transfer;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.storage.Batch;
-import io.querator.storage.checkpoint.CheckpointIndex;
-import io.querator.storage.checkpoint.DiscardRecord;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -13,6 +11,8 @@ import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
+import io.querator.storage.state.checkpoint.CheckpointIndex;
+import io.querator.storage.state.checkpoint.DiscardRecord;
 import java.util.List;
 
 /// A fault that a [CheckpointHistory] plants in its commits, to show that its checks notice.

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.checkpoint.WriteResult;
-import io.querator.storage.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

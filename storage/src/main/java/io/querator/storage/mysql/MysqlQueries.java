@@ -357,7 +357,12 @@ final class MysqlQueries implements PartitionQueries {
           ofKind.forEach(key -> sql.text(key.name()).add(","));
           sql.endList(")");
         });
-    return sql.add(")").list(connection, PartitionQueries::stateEntry);
+    return sql.add(")").list(connection, MysqlQueries::stateEntry);
+  }
+
+  private static StateEntry stateEntry(ResultSet row) throws SQLException {
+    return new StateEntry(
+        new StateKey(StateKind.of(row.getInt(1)), row.getString(2)), row.getBytes(3));
   }
 
   @Override

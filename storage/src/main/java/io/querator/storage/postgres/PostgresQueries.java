@@ -314,7 +314,12 @@ final class PostgresQueries implements PartitionQueries {
       kinds.add(key.kind().number());
       names.add(key.name());
     }
-    return Query.of(sql, kinds, names, partition).list(connection, PartitionQueries::stateEntry);
+    return Query.of(sql, kinds, names, partition).list(connection, PostgresQueries::stateEntry);
+  }
+
+  private static StateEntry stateEntry(ResultSet row) throws SQLException {
+    return new StateEntry(
+        new StateKey(StateKind.of(row.getInt(1)), row.getString(2)), row.getBytes(3));
   }
 
   @Override

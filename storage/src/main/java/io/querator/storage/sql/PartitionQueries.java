@@ -14,7 +14,6 @@ import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -56,12 +55,6 @@ public interface PartitionQueries {
       throws SQLException;
 
   List<StateEntry> state(Connection connection, Set<StateKey> keys) throws SQLException;
-
-  /// Reads a row with the columns `kind`, `key` and `value`.
-  static StateEntry stateEntry(ResultSet row) throws SQLException {
-    return new StateEntry(
-        new StateKey(StateKind.of(row.getInt(1)), row.getString(2)), row.getBytes(3));
-  }
 
   /// Deletes expired keys and superseded low-water marks.
   ///

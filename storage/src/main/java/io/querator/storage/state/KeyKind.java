@@ -30,7 +30,7 @@ public enum KeyKind implements StoredKind {
   /// See [AliasRecord].
   ALIAS('a', 0xFFFF_FFF2),
 
-  /// See [io.querator.storage.checkpoint.DiscardRecord].
+  /// See [io.querator.storage.state.checkpoint.DiscardRecord].
   DISCARDED_CHECKPOINTS('\0', 0xFFFF_FFF4),
 
   /// See [io.querator.storage.state.redrive.KeptJoinRecord].

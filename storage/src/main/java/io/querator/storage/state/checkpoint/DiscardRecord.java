@@ -1,4 +1,4 @@
-package io.querator.storage.checkpoint;
+package io.querator.storage.state.checkpoint;
 
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;

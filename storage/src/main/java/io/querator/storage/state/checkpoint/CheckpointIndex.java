@@ -1,4 +1,4 @@
-package io.querator.storage.checkpoint;
+package io.querator.storage.state.checkpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
