@@ -647,6 +647,9 @@ calls:
       once, with its payload, headers, origin and last error, and its attempts start again from zero. Items that are leased in
       the dead-letter queue, or that arrive there later, stay. The redrive waits while the target queue of its next item is
       paused for producing. A dead-letter queue has at most one redrive at a time.
+
+      `ids` can be origins or current ids. An item that returns to the queue in which it died replaces the kept record of its
+      death. An item that must be resumed but cannot be stays in the dead-letter queue, and is counted in `kept`.
     requests:
       what-would-go: {"dead_queue":"email-dead","dry_run":true}
       what-timed-out: {"dead_queue":"email-dead","error":"timeout","rate":50}

@@ -1166,6 +1166,9 @@ paths:
         once, with its payload, headers, origin and last error, and its attempts start again from zero. Items that are leased in
         the dead-letter queue, or that arrive there later, stay. The redrive waits while the target queue of its next item is
         paused for producing. A dead-letter queue has at most one redrive at a time.
+
+        `ids` can be origins or current ids. An item that returns to the queue in which it died replaces the kept record of its
+        death. An item that must be resumed but cannot be stays in the dead-letter queue, and is counted in `kept`.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -5388,7 +5391,7 @@ components:
           x-protobuf-number: 190
           x-protobuf-type: string
         ids:
-          description: Only the items that have these ids in the dead-letter queue.
+          description: Only these items, given by their origins or by their ids in the dead-letter queue.
           type: array
           items: {type: string, format: ksuid}
           maxItems: 1000
@@ -5609,7 +5612,7 @@ components:
           x-protobuf-number: 190
           x-protobuf-type: string
         ids:
-          description: The ids that the request named, sorted.
+          description: The ids that the named items had in the dead-letter queue, sorted.
           type: array
           items: {type: string}
           x-protobuf-name: ids

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
+import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.transfer.TransferTarget;
 import io.querator.queue.transfer.legacy.LegacyTransfers.Delivery;
@@ -133,6 +134,29 @@ final class ChainsTest {
     harness.advance(FlowHarness.EXPIRY);
 
     assertThat(harness.dead).hasSize(BACKLOG);
+    assertThat(harness.loop.stats().chains().outgoing()).isZero();
+  }
+
+  @Test
+  void sendsNoReportForARequiredPartThatExpiresBeforeItIsSent() {
+    unavailable.add("paused");
+    flow.produce("//parent");
+    FollowUp part =
+        new FollowUp(
+            new TransferTarget("paused", 0),
+            new PartitionKey(7),
+            LoopHarness.items("part").getFirst());
+    long timeout = 2 * Micros.of(FlowHarness.EXPIRY);
+    flow.ask(
+        new Command.Split(
+            harness.lease(1).getFirst().id(),
+            new SplitRequest(List.of(part), "", timeout, true, "", List.of(), false)));
+    letSecondsPass(2);
+
+    harness.advance(FlowHarness.EXPIRY);
+
+    assertThat(harness.dead).hasSize(1);
+    assertThat(harness.redriven).isEmpty();
     assertThat(harness.loop.stats().chains().outgoing()).isZero();
   }
 

@@ -62,6 +62,15 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
   public QueueRedriveResponse handle(QueueRedriveRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getDeadQueue(), context.access());
     checkTargets(request, queue, context.access());
+    var _ = redrive(request, context); // Refuses an invalid request before any item is looked up.
+    DeadLetterIds.Resolved resolved = new DeadLetterIds(service, queue, context).resolve(request);
+    return execute(queue, resolved.request(), context).toBuilder()
+        .addAllNotFound(resolved.notFound())
+        .build();
+  }
+
+  private QueueRedriveResponse execute(
+      ServedQueue queue, QueueRedriveRequest request, RequestContext context) {
     Redrive requested = redrive(request, context);
     if (request.getDryRun()) {
       context.access().markDryRun();

@@ -89,15 +89,14 @@ public final class RedriveArrivals {
     if (!moves.settings.keeping().keeps() && chain.events().isEmpty()) {
       return incoming.addTransferred(item);
     }
-    List<KeptDeaths.Row> records = deaths.of(job.origin());
     ItemChain after =
-        new JobHistory(withDeath(chain.resumed(), records))
+        new JobHistory(withDeath(chain.resumed(), deaths.of(job.origin())))
             .redriven(moves.now, chain.hasProgress());
     ItemHead added =
         incoming.addTransferred(
             new TransferItem(item.sourceId(), item.content().with(job.with(after))));
     if (added != null) {
-      records.forEach(kept -> replace(kept, job));
+      deaths.of(job.origin()).forEach(kept -> replace(kept, job));
       notifyFormerPartition(job);
     }
     return added;

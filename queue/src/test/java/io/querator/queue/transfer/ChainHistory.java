@@ -455,6 +455,7 @@ final class ChainHistory {
     settle(row -> !row.head().isKept() && row.head().state() != RowState.PART_RESULT);
     clock.advance(keep);
     settle(_ -> true);
+    cluster.stepAll(all()); // The key of a join can be deleted one turn after its last result.
     ledger.check();
     ledger.checkAllHaveArrived();
 

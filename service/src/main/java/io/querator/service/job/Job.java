@@ -38,7 +38,7 @@ public record Job(
   }
 
   /// Whether the row records a death, after which a redrive may have created another row.
-  boolean hasDied() {
+  public boolean hasDied() {
     return stage == Stage.DEAD || stage == Stage.DYING;
   }
 

@@ -64,11 +64,15 @@ record RedriveFilter(
 
   /// Returns whether the item arrived before the redrive's cutoff time.
   boolean isOld(ListedItem listed) {
-    return redrive.selection().isOld(listed.item());
+    // An item that the request has named existed by then, whatever the clock of its node said.
+    boolean named =
+        redrive.selection().ids() != null
+            && redrive.selection().cameBefore().equals(redrive.startedAt());
+    return named || redrive.selection().isOld(listed.item());
   }
 
   Fate of(ListedItem listed) {
-    if (!redrive.selection().matches(listed.id().toString(), listed.item())) {
+    if (!isOld(listed) || !redrive.selection().matches(listed.id().toString(), listed.item())) {
       return new Fate.Other();
     }
     if (listed.lease() != null) {
@@ -100,7 +104,9 @@ record RedriveFilter(
     }
     ItemChain.Event death = new JobHistory(job.chain()).death().orElse(null);
     if (death == null) {
-      return new Fate.Stays(Kept.ONE_EXPIRED);
+      // A job that has not died would leave its progress behind in this queue.
+      boolean isAlive = job.death().equals(ItemExtra.Death.NONE);
+      return new Fate.Stays(isAlive ? Kept.ONE_DISPLACED : Kept.ONE_EXPIRED);
     }
     PartitionSlot slot = queue.partition(new PartitionKey(death.partition()));
     if (slot == null) {

@@ -113,9 +113,9 @@ public record Redrive(
       return errorContains != null || cause != null || ids != null;
     }
 
+    /// Applies all filters except [#cameBefore].
     public boolean matches(String id, StoredItem item) {
-      return isOld(item)
-          && (ids == null || ids.contains(id))
+      return (ids == null || ids.contains(id))
           && (parent == null || isPart(item.extra().chain()))
           && (kind == null || kind.equals(item.content().kind()))
           && (reference == null || reference.equals(item.content().reference()))

@@ -22,7 +22,7 @@ public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTa
   public boolean take(Command.LegacyTakeDead command) {
     incoming.prepare(command.dead().stream().map(TransferItem::content));
     RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
-    redriven.prefetch(command.dead().stream().filter(LegacyArrivals::isRedriven));
+    redriven.prefetch(command.dead().stream().filter(this::isRedriven));
     for (TransferItem item : command.dead()) {
       if (ReceivedRecord.hashes(item.sourceId()).stream()
           .allMatch(key -> incoming.known(key) == null)) {
@@ -32,8 +32,11 @@ public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTa
     return true;
   }
 
-  /// This protocol does not say why an item is sent.
-  private static boolean isRedriven(TransferItem item) {
+  /// This protocol does not say why an item is sent. That matters only in a queue with `keep`.
+  private boolean isRedriven(TransferItem item) {
+    if (!moves.settings.keeping().keeps()) {
+      return false;
+    }
     ItemExtra extra = ItemExtra.decode(item.content().extra());
     return !extra.origin().isEmpty() && extra.death().equals(ItemExtra.Death.NONE);
   }

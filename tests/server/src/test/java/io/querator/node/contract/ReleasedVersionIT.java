@@ -311,7 +311,7 @@ final class ReleasedVersionIT {
     }
   }
 
-  private static NodeProcess alone(Path jar, TestPostgres.Database database, String... further)
+  static NodeProcess alone(Path jar, TestPostgres.Database database, String... further)
       throws IOException {
     List<String> flags =
         new ArrayList<>(
