@@ -108,6 +108,13 @@ groups:
         annotations:
           summary: Push delivery, a subscription or a transfer of queue {{ $labels.queue }} has made no progress for {{ $value | humanizeDuration }}.
           description: querator explain says why.
+      - alert: QueratorJoinBlocked
+        expr: sum by (job, namespace, queue) (queue_blocked_joins{job="querator"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Items of queue {{ $labels.queue }} wait for parts that make no progress.
+          description: querator explain says why.
       - alert: QueratorOutboxStalled
         expr: outbox_stalled_seconds{job="querator"} >= 20 or outbox_up{job="querator"} == 0
         for: 10s

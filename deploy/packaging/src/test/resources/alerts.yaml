@@ -22,6 +22,7 @@ tests:
       - {series: 'queue_retrying_items{job="querator", queue="busy"}', values: 120+0x41}
       - {series: 'queue_items_completed_total{job="querator", queue="busy"}', values: 0+1000x41}
       - {series: 'queue_stalled_seconds{job="querator", queue="a"}', values: 0+0x10 60+60x30}
+      - {series: 'queue_blocked_joins{job="querator", queue="a"}', values: 0+0x10 1+0x30}
       - {series: 'queue_leases{job="querator"}', values: 500+0x10 900+0x30}
       - {series: 'queue_leases_max{job="querator"}', values: 1000+0x41}
       - {series: 'http_handler_answers_total{job="querator", path="/v1/queue.produce", code="454"}', values: 0+0x10 9+9x30}
@@ -37,7 +38,7 @@ tests:
         expr: count by (severity) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{severity="critical"}', value: 5}
-          - {labels: '{severity="warning"}', value: 16}
+          - {labels: '{severity="warning"}', value: 17}
   # Certificates that live for six days (518400 s), or for ten years.
   - interval: 1m
     input_series:

@@ -34,7 +34,7 @@ public final class DiagnoseCalls {
       List<MemoryPool> pools) {
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
-    ExplainItemHandler item = new ExplainItemHandler(service, queues, deadlines);
+    ExplainItemHandler item = new ExplainItemHandler(service, queues, deadlines, routes);
     FailuresHandler summaries =
         new FailuresHandler(service, queues, deadlines, routes, SUMMARY_TIMEOUT);
     PushReports pushes = new PushReports(service.queues(), routes, push);
@@ -44,7 +44,7 @@ public final class DiagnoseCalls {
             queues,
             new Lineups(service, routes.onNodes(Call.QUEUE_EXPLAIN, Lineups.TIMEOUT)),
             new ShownSchedules(schedules),
-            item.routed(routes),
+            item,
             new FindItemHandler(queues, deadlines, routes),
             new PartReasons(service, new PartsHandler(queues, deadlines, routes)),
             summaries,

@@ -42,7 +42,7 @@ public record ExplainHandler(
     QueueLookup queues,
     Lineups lineups,
     ShownSchedules schedules,
-    CallHandler<QueueExplainRequest, QueueExplainResponse> item,
+    ExplainItemHandler item,
     CallHandler<StorageItemsFindRequest, QueueItem> finder,
     PartReasons parts,
     FailuresHandler failures,
@@ -101,7 +101,7 @@ public record ExplainHandler(
   /// status and waits for memory.
   QueueExplainResponse part(QueueExplainRequest request, RequestContext context) {
     if (!request.getId().isEmpty()) {
-      return item.handle(request, context);
+      return item.part().handle(request, context);
     }
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     QueueExplainResponse.Builder answer =

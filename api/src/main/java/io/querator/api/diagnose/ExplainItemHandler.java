@@ -31,23 +31,34 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Handles `queue.explain` for one item, on the owner of the item's partition.
-public record ExplainItemHandler(NodeService service, QueueLookup queues, Deadlines deadlines) {
-  public static final Duration TIMEOUT = Duration.ofSeconds(2);
+final class ExplainItemHandler implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /// Returns the handler for clients and for other nodes.
-  CallHandler<QueueExplainRequest, QueueExplainResponse> routed(Routes routes) {
-    PartitionCall<QueueExplainRequest, QueueExplainResponse> part =
+  private final NodeService service;
+  private final QueueLookup queues;
+  private final Deadlines deadlines;
+  private final PartitionCall<QueueExplainRequest, QueueExplainResponse> partition;
+
+  ExplainItemHandler(NodeService service, QueueLookup queues, Deadlines deadlines, Routes routes) {
+    this.service = service;
+    this.queues = queues;
+    this.deadlines = deadlines;
+    partition =
         routes.onPartitions(Call.QUEUE_EXPLAIN, QueueExplainRequest::getQueueName, this::explainIn);
-    return (request, context) -> {
-      if (context.caller().forwarded() != null) {
-        return part.handle(request, context);
-      }
-      ServedQueue queue = queues.find(request.getQueueName(), context.access());
-      return new JobRoutes(service)
-          .partitionOf(queue, ItemSearches.id(request.getId()), context, TIMEOUT)
-          .map(slot -> part.on(queue, slot, request, context, TIMEOUT))
-          .orElseGet(() -> answer(queue, ItemReason.gone(queue.settings().deadQueue())).build());
-    };
+  }
+
+  /// The part that the owner of the item's partition executes.
+  CallHandler<QueueExplainRequest, QueueExplainResponse> part() {
+    return partition;
+  }
+
+  @Override
+  public QueueExplainResponse handle(QueueExplainRequest request, RequestContext context) {
+    ServedQueue queue = queues.find(request.getQueueName(), context.access());
+    return new JobRoutes(service)
+        .partitionOf(queue, ItemSearches.id(request.getId()), context, TIMEOUT)
+        .map(slot -> partition.on(queue, slot, request, context, TIMEOUT))
+        .orElseGet(() -> answer(queue, ItemReason.gone(queue.settings().deadQueue())).build());
   }
 
   private QueueExplainResponse explainIn(

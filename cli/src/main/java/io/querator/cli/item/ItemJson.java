@@ -57,6 +57,7 @@ public final class ItemJson {
           "error",
           "dead_from",
           "retry_at",
+          "continues_at",
           "dead_attempts",
           "message_id",
           "first_leased_at",

@@ -71,6 +71,20 @@ class ChainMetricsTest {
         .containsExactly(1.0, 0.0, 0.0, 0.0);
   }
 
+  @Test
+  void countsTheItemsThatWaitForParts() {
+    node.produce("source", "a");
+    String id = node.lease("source", 1, "1m").body().at("/items/0/id").asText();
+
+    call(
+        "queue.split", "{'queue_name':'source','id':'" + id + "','parts':[{'queue_name':'open'}]}");
+
+    Map<String, Double> samples = Exposition.parse(metrics.text()).samples();
+    assertThat(Stream.of("scheduled", "waiting_for_parts", "waiting_for_signal", "sleeping"))
+        .map(state -> value(samples, "queue_" + state + "_items"))
+        .containsExactly(1.0, 1.0, 0.0, 0.0);
+  }
+
   private void call(String name, String json) {
     TestNode.Answer answer = node.post("/v1/" + name, json);
     assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);

@@ -26,7 +26,7 @@ record PartRow(
       return PartState.REPORTING;
     }
     if (lease != null) {
-      return PartState.LEASED;
+      return lease.cancelling() ? PartState.CANCELLING : PartState.LEASED;
     }
     if (until() == 0) {
       return PartState.WAITING;

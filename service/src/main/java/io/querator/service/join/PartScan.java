@@ -21,6 +21,7 @@ import io.querator.storage.item.RowState;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.PartReport;
+import io.querator.storage.state.redrive.RedriveNotice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -189,6 +190,9 @@ final class PartScan {
     }
     ExtraPages.reserve(rows.memory(), MemoryPool.costOf(page));
     for (StoredItem row : partition.store().items(partition.opened(), Heads.positions(page))) {
+      if (RedriveNotice.is(row.content())) {
+        continue;
+      }
       PartReport report = PartReport.decode(row.content());
       JoinAddress parent = new JoinAddress(any.queue(), any.partition(), report.join());
       if (joins.contains(parent)) {

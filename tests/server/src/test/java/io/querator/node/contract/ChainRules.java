@@ -68,6 +68,10 @@ record ChainRules(String keeping, String topic, String grouped, CheckpointRules 
     return Contract.malformedIds(rules, "'id':'%s'")
         .refuses("limit is invalid; must be 0 to 1000", "{'limit':-1}", "{'limit':1001}")
         .refuses("pivot is invalid; cannot be negative", "{'pivot':-1}")
+        .refuses("pivot is invalid; cannot be given with 'summary'", "{'pivot':1,'summary':true}")
+        .refuses(
+            "state is invalid; must be one of 'dead', 'missing', 'failed', 'retrying', 'cancelling', 'leased', 'waiting_for_parts', 'waiting_for_signal', 'sleeping', 'delayed', 'waiting', 'outgoing', 'reporting', 'unknown', 'gone', 'cancelled', 'completed'",
+            "{'state':'slow'}")
         .refuses(
             "invalid storage id; '" + Contract.FOREIGN_ID + "' does not exist",
             "{'id':'" + Contract.FOREIGN_ID + "'}")

@@ -74,6 +74,28 @@ class SeveralNodesIT {
   }
 
   @Nested
+  class OpenParts extends OpenPartsContract {
+    private final List<QueratorClient> clients =
+        Stream.of("a", "b", "c").map(node -> QueratorClient.to(cluster.node(node).uri())).toList();
+    private int next;
+
+    @Override
+    int manyParts() {
+      return 10_000;
+    }
+
+    @Override
+    ChainCalls calls() {
+      return new ChainCalls(clients.get(next++ % clients.size()));
+    }
+
+    @AfterEach
+    void closeClients() {
+      clients.forEach(QueratorClient::close);
+    }
+  }
+
+  @Nested
   class Versions extends SeveralNodesVersions {
     Versions() {
       super(SeveralNodesIT.cluster);

@@ -77,6 +77,20 @@ public final class ChainQueues extends QueueCalls {
     await().until(() -> parts(id).size() == 2);
   }
 
+  /// The released node has stored neither a count of its joins nor the queues of their parts.
+  void showOpenJoin() {
+    String id =
+        call("storage/items.search", "videos", ",'state':'waiting_for_parts'")
+            .at("/items/0/item/id")
+            .asText();
+
+    assertThat(call("queue.explain", "videos", "").path("answer").asText())
+        .contains("1 item is waiting for parts");
+    assertThat(call("queue.parts", "videos", ",'id':'%s','open':true".formatted(id)).path("items"))
+        .map(part -> texts(part, "/part", "/state"))
+        .containsExactly(List.of("2", "leased"));
+  }
+
   private void finishJoin() {
     assertThat(payloads("videos", 0)).isEmpty();
 

@@ -80,6 +80,7 @@ final class RecordedDatabasesIT {
       }
       if (release.hasChainsAndConnectors()) {
         assertAll(
+            new ChainQueues(server.api())::showOpenJoin,
             new ChainQueues(server.api())::finish,
             new ConnectorQueues(server.api())::finish,
             new OpenOutboxBatch(server.api(), database)::finish);

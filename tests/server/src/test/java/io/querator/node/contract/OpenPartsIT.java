@@ -1,0 +1,32 @@
+package io.querator.node.contract;
+
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// [OpenPartsContract] on each kind of database.
+@ExtendWith(JobNodes.class)
+class OpenPartsIT {
+  @Nested
+  class Postgres extends OpenPartsContract {
+    @Override
+    ChainCalls calls() {
+      return JobNodes.calls(JobNodes.Database.POSTGRES);
+    }
+  }
+
+  @Nested
+  class Mysql extends OpenPartsContract {
+    @Override
+    ChainCalls calls() {
+      return JobNodes.calls(JobNodes.Database.MYSQL);
+    }
+  }
+
+  @Nested
+  class Mongodb extends OpenPartsContract {
+    @Override
+    ChainCalls calls() {
+      return JobNodes.calls(JobNodes.Database.MONGODB);
+    }
+  }
+}
