@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -217,6 +218,7 @@ class AliasesIT {
   }
 
   @Test
+  @Tag("long")
   void givesNoAnswerWhileAPartitionIsUnavailable() {
     try (TestPostgresServer second = TestPostgres.ownServer()) {
       TestPostgres.Database on = second.database();

@@ -32,7 +32,7 @@ class FindItemIT {
   }
 
   private QueueItem find(TestQueue queue, String id) {
-    return server.api().ok(Call.STORAGE_ITEMS_FIND, request(queue, id));
+    return server.api().all(Call.STORAGE_ITEMS_FIND, request(queue, id));
   }
 
   private String produced(TestQueue queue, QueueProduceItem item) {
@@ -91,7 +91,7 @@ class FindItemIT {
     }
 
     QueueItem found = find(queue, id);
-    assertThat(found.getState()).isEqualTo(state);
+    assertThat(found.getState()).isEqualTo(state).isEqualTo(found.getStatus());
     assertThat(found.getItem().getPayload().toStringUtf8()).isEqualTo("a");
     assertThat(found.getItem().getOrigin()).isEqualTo(id);
     assertThat(found.getItem().getHeadersMap()).containsEntry("tenant", "7");

@@ -108,7 +108,7 @@ record LookupQueue(ChainCalls calls, String name) {
         .redrive(
             QueueRedriveRequest.newBuilder()
                 .setDeadQueue(dead.name)
-                .addIds(dead.find(id).getItem().getId())
+                .addIds(id)
                 .build());
     await()
         .atMost(Duration.ofMinutes(1))
