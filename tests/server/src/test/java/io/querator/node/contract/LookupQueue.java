@@ -105,11 +105,7 @@ record LookupQueue(ChainCalls calls, String name) {
         .until(() -> dead.find(id).hasItem());
     calls
         .client()
-        .redrive(
-            QueueRedriveRequest.newBuilder()
-                .setDeadQueue(dead.name)
-                .addIds(id)
-                .build());
+        .redrive(QueueRedriveRequest.newBuilder().setDeadQueue(dead.name).addIds(id).build());
     await()
         .atMost(Duration.ofMinutes(1))
         .ignoreExceptionsInstanceOf(QueratorException.class)
