@@ -80,6 +80,7 @@ export class Settler {
     const ids = leases.map((lease) => lease.item.id);
     try {
       const answer = await this.refiller.refill({ partition, ids, traceparent: call.traceparent, patienceMs });
+      noteCancelled(leases, answer?.cancelled);
       return answer && (answer.lost ?? []);
     } catch (error) {
       // Unlike this call, a plain complete can be repeated without leasing items twice. It reports a lasting error.
@@ -93,19 +94,19 @@ export class Settler {
     const deadline = Math.max(performance.now() + TRY_MS_MIN, ...leases.map((lease) => lease.deadline));
     try {
       const answer = await this.connection.repeat(call, deadline, leases[0]!.patienceMs);
-      noteCancelled(leases, answer.details);
+      noteCancelled(leases, answer.details?.cancelled?.split(","));
       return answer.details?.ids?.split(",") ?? [];
     } catch (error) {
       if (!(error instanceof QueratorError) || !error.message.startsWith("item(s) cannot be split")) throw error;
-      noteCancelled(leases, error.details);
+      noteCancelled(leases, error.details.cancelled?.split(","));
       return [leases[0]!.item.id];
     }
   }
 }
 
 /** A job can be cancelled after the worker has last asked about it. */
-function noteCancelled(leases: Lease[], details: Readonly<Record<string, string>> = {}): void {
-  const ids = new Set(details.cancelled?.split(","));
+function noteCancelled(leases: Lease[], cancelled: string[] | undefined): void {
+  const ids = new Set(cancelled);
   for (const lease of leases) if (ids.has(lease.item.id)) lease.cancelMessage ??= "";
 }
 
