@@ -163,6 +163,13 @@ def test_a_late_signal_learns_that_the_timeout_won(world):
     assert job.signal("late", 1).timed_out
 
 
+def test_the_earliest_of_several_signals_wins(world):
+    job = world(lambda item: item.wait_for("go") and Done(item.wait_for_any(["a", "b", "c"])))
+    for name in ("b", "c", "a", "go"):
+        job.signal(name, name.upper())
+    assert job.result() == ["b", "B"]
+
+
 def test_waits_and_steps_can_start_together(world):
     async def handle(item):
         async def remind():

@@ -3,6 +3,7 @@
 import asyncio
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import pytest
 from support import Tap, until
@@ -95,8 +96,9 @@ def test_a_job_that_is_cancelled_just_before_it_ends_stays_cancelled(client, que
         if ending == "wait":
             item.wait_for("never")
         if ending == "step":
-            item.once("first", int)
-            effects.append("second")
+            with suppress(Cancelled):
+                item.once("first", lambda: item.sleep(600))
+            item.once("second", lambda: effects.append("second"))
 
     client.put_queue(queue, keep=600)
     effects = []

@@ -1,7 +1,6 @@
 """The checkpoints of one job, as a node stores them, for the test helpers."""
 
 from concurrent.futures import Future
-from datetime import datetime, timezone
 
 from ._attempt import Key
 from ._connection import Json
@@ -33,9 +32,6 @@ class FakeCheckpoints:
         self.stored[key] = {
             "name": name,
             "value": value,
-            "at": datetime.fromtimestamp(
-                len(self.stored), timezone.utc
-            ).isoformat(),  # Only the order counts.
             "signal": key[1],
             "rejected": fields.get("rejected", False),
             "timed_out": timed_out,

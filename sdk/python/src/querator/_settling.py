@@ -73,7 +73,8 @@ class Settler:
             answer = await self._connection.repeat(call, deadline, batch[0].lease.patience)
             details = answer.get("details", {})
         except QueratorError as error:
-            if not str(error).startswith("item(s) cannot be split"):
+            is_lost = "ids" in error.details or str(error).startswith("item(s) cannot be split")
+            if lane.verb != "split" or not is_lost:
                 raise
             details = {**error.details, "ids": batch[0].lease.item.id}
         gone, cancelled = (set(details.get(name, "").split(",")) for name in ("ids", "cancelled"))

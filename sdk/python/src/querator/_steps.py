@@ -166,10 +166,12 @@ class Steps:
 
     async def _first_signal(self, names: Sequence[str], timeout: Duration | None) -> str | None:
         """Returns the name of the earliest signal, or `None` after the timeout. Otherwise the job waits."""
-        stored = [each for name in names if (each := self._stored(name, signal=True))]
-        if sent := [each for each in stored if not each.get("timed_out")]:
-            return str(min(sent, key=lambda each: parse_time(each["at"]))["name"])
-        if not (missing := [name for name in dict.fromkeys(names) if not self._stored(name, signal=True)]):
+        stored = {name: self._stored(name, signal=True) for name in names}
+        if sent := [(name, True) for name, each in stored.items() if each and not each.get("timed_out")]:
+            if len(sent) > 1:  # A node lists the signals in the order of their arrival.
+                sent.sort(key=list(self._attempt.checkpoints).index)
+            return sent[0][0]
+        if not (missing := [name for name, each in stored.items() if not each]):
             return None
         step = f"deadline:{','.join(names)}"
         deadline = math.inf if timeout is None else await self._deadline(step, timeout)
