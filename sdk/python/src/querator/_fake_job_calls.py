@@ -39,6 +39,8 @@ class FakeJobCalls:
 
     def _open_part(self, part: FakeJob) -> Json:
         place = {"part": part.fields["part"], "queue_name": part.queue, "state": self._jobs.status(part)}
+        if part.state == "dead":
+            place["dead_queue"] = self._jobs.dead_queue(part.queue)
         return _storage_item(part) | place
 
     def _existing(self, queue: str, fields: Json) -> FakeJob:

@@ -73,6 +73,8 @@ class OpenPart:
     attempts: int
     progress: str
     error: str
+    dead_queue: str
+    """For a dead part of a split with `require_success`, the dead-letter queue to redrive it from."""
 
 
 def new_alias() -> str:
@@ -168,4 +170,5 @@ def _read_open_part(fields: Json) -> OpenPart:
         attempts=fields.get("attempts", 0),
         progress=fields.get("progress", ""),
         error=fields.get("error", ""),
+        dead_queue=fields.get("dead_queue", ""),
     )
