@@ -158,7 +158,6 @@ final class FakeJobs {
   private void sendParts(FakeJob job, Item<?> item, QueueSplitRequest request) {
     job.item =
         job.item.toBuilder()
-            .setAttempts(1)
             .setStep(item.step() + 1)
             .setMemo(request.getMemo())
             .setGather(request.getGather())
@@ -204,7 +203,7 @@ final class FakeJobs {
   synchronized void wake(FakeJob job) {
     int completed =
         (int) job.endedParts.values().stream().filter(part -> part.getReason().isEmpty()).count();
-    QueueLeaseItem.Builder item = job.item.toBuilder();
+    QueueLeaseItem.Builder item = job.item.toBuilder().setAttempts(1);
     item.getPartsBuilder().setCompleted(completed).setFailed(job.endedParts.size() - completed);
     job.openParts.clear();
     requeue(job, item, "");

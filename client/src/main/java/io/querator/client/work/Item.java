@@ -335,7 +335,7 @@ public final class Item<T> {
     return signal.isPresent() ? signal.get().value(type) : fallback;
   }
 
-  /// Waits for the first of several signals. All later attempts get the same signal.
+  /// Waits for the first of up to 32 signals. All later attempts get the same signal.
   public Signal waitForAny(List<String> names) {
     return source
         .waits

@@ -11,7 +11,7 @@ public final class SplitOptions {
   /// Waits until every part has completed or failed, for at most the queue's expire timeout.
   public static final SplitOptions DEFAULTS = new SplitOptions(QueueSplitRequest.newBuilder());
 
-  static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 
   private final QueueSplitRequest request;
 

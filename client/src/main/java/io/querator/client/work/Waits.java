@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// returns the stored outcome, or ends the attempt with a split. Thread-safe.
 final class Waits {
   private static final Duration WAIT_MAX = Duration.ofDays(36_500);
+  private static final int SIGNALS_MAX = 32;
 
   private final JobStore store;
   private final Steps steps;
@@ -53,9 +54,7 @@ final class Waits {
 
   /// Returns the first of several signals, or empty if the wait has timed out.
   Optional<Item.Signal> firstSignal(List<String> names, @Nullable Duration timeout) {
-    if (names.isEmpty()) {
-      throw new IllegalArgumentException("name at least one signal to wait for");
-    }
+    Ranges.check("the number of signals", names.size(), 1, SIGNALS_MAX);
     Key first = Key.ofStep(stepName("first:", names));
     steps.claim(first, Use.ONCE);
     String winner =
@@ -126,11 +125,7 @@ final class Waits {
 
   /// A wait that is longer than a node allows is repeated when the job is delivered again.
   private Steps.Unwind suspend(QueueSplitRequest.Builder request, Duration left) {
-    long millis =
-        Ranges.clamp(
-            left.plusNanos(999_999).toMillis(),
-            SplitOptions.TIMEOUT_MIN.toMillis(),
-            Limits.DELAY_MAX.toMillis());
+    long millis = Ranges.clamp(left.plusNanos(999_999).toMillis(), 1, Limits.DELAY_MAX.toMillis());
     return suspend(List.of(), request.setTimeout(GoDuration.format(Duration.ofMillis(millis))));
   }
 

@@ -47,11 +47,23 @@ final class Driver implements AutoCloseable {
     }
 
     Driver worker(int concurrency, Duration grace) throws IOException, InterruptedException {
+      return start("work", concurrency, grace);
+    }
+
+    Driver taskProducer() throws IOException, InterruptedException {
+      return new Driver(this, "enqueue", "1");
+    }
+
+    Driver taskWorker() throws IOException, InterruptedException {
+      return start("tasks", 4, Duration.ofSeconds(25));
+    }
+
+    private Driver start(String mode, int concurrency, Duration grace)
+        throws IOException, InterruptedException {
       STARTING.acquire();
       try {
         Driver worker =
-            new Driver(
-                this, "work", Integer.toString(concurrency), Long.toString(grace.toMillis()));
+            new Driver(this, mode, Integer.toString(concurrency), Long.toString(grace.toMillis()));
         worker.awaitLines("ready");
         return worker;
       } finally {
@@ -92,6 +104,18 @@ final class Driver implements AutoCloseable {
         .toList();
   }
 
+  /// Returns the rest of each line that starts with the words in `prefix`.
+  List<String> after(String prefix) {
+    return lines().stream()
+        .filter(line -> line.startsWith(prefix + " "))
+        .map(line -> line.substring(prefix.length() + 1))
+        .toList();
+  }
+
+  String log() {
+    return contentOf(log.toFile());
+  }
+
   void awaitLines(String... lines) {
     await().until(this::toString, _ -> !process.isAlive() || lines().containsAll(List.of(lines)));
     assertThat(lines()).as(this::toString).contains(lines);
@@ -99,7 +123,11 @@ final class Driver implements AutoCloseable {
 
   /// Has a producer send it.
   void send(Job job) throws IOException {
-    process.outputWriter().append(job.json()).append('\n').flush();
+    send(job.json());
+  }
+
+  void send(String line) throws IOException {
+    process.outputWriter().append(line).append('\n').flush();
   }
 
   /// Tells a producer that there is no more, and waits for its end.

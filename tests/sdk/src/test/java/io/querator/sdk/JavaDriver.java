@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The driver of the Java client, as the module's README describes it.
+/// The driver of the Java client, as SCENARIOS.md describes it.
 final class JavaDriver {
   private final Map<String, Integer> seen = new ConcurrentHashMap<>();
 
   private JavaDriver() {}
 
-  static void main(String[] arguments) throws InterruptedException {
+  static void main(String[] arguments) throws Exception {
     URI[] nodes = Stream.of(arguments[1].split(",", -1)).map(URI::create).toArray(URI[]::new);
     String queue = arguments[2];
     int concurrency = Integer.parseInt(arguments[3]);
@@ -37,6 +37,11 @@ final class JavaDriver {
         QueratorClient client = QueratorClient.to(nodes)) {
       if (arguments[0].equals("produce")) {
         produce(client, queue, concurrency);
+      } else if (arguments[0].equals("enqueue")) {
+        new JavaTaskDriver(client, queue).enqueue();
+      } else if (arguments[0].equals("tasks")) {
+        new JavaTaskDriver(client, queue)
+            .work(concurrency, Duration.ofMillis(Long.parseLong(arguments[4])));
       } else {
         Worker worker =
             Worker.builder(client, queue)
@@ -90,23 +95,33 @@ final class JavaDriver {
     }
   }
 
-  private void handle(Item<Job> item) throws InterruptedException {
+  private void handle(Item<Job> item) throws Exception {
     Job job = item.payload();
     IO.println("start " + job.name() + " " + item.attempts());
-    if (seen.merge(job.name(), 1, Integer::sum) <= job.times()) {
-      act(job);
+    int deliveries = seen.merge(job.name(), 1, Integer::sum);
+    if (job.action().equals("script")) {
+      new ScriptedHandler(item, deliveries).run();
+    } else if (deliveries <= job.times()) {
+      act(item);
     }
     IO.println("done " + job.name());
   }
 
-  private static void act(Job job) throws InterruptedException {
+  private static void act(Item<Job> item) throws InterruptedException {
+    Job job = item.payload();
     switch (job.action()) {
       case "return" -> {}
-      case "sleep" -> sleep(job);
-      case "block" ->
-          new CompletableFuture<Job>()
-              .completeOnTimeout(job, job.ms(), TimeUnit.MILLISECONDS)
-              .join();
+      case "result" -> item.setResult(job.ms());
+      case "sleep" -> sleep(item, Duration.ofMillis(job.ms()));
+      case "block" -> block(job);
+      case "linger" -> {
+        try {
+          sleep(item, Job.FOR_EVER);
+        } finally {
+          block(job);
+          IO.println("lingered " + job.name());
+        }
+      }
       case "fail" -> throw new IllegalStateException("failed " + job.name());
       case "later" -> throw new RetryLater(Duration.ofMillis(job.ms()));
       case "giveback" -> throw new GiveBack(Duration.ofMillis(job.ms()));
@@ -115,12 +130,20 @@ final class JavaDriver {
     }
   }
 
-  private static void sleep(Job job) throws InterruptedException {
+  private static void block(Job job) {
+    new CompletableFuture<Job>().completeOnTimeout(job, job.ms(), TimeUnit.MILLISECONDS).join();
+  }
+
+  static void sleep(Item<Job> item, Duration time) throws InterruptedException {
+    Job job = item.payload();
     try {
       // This is the job itself: work of a given length that an interrupt ends.
-      Thread.sleep(job.ms());
+      Thread.sleep(time);
     } catch (InterruptedException e) {
       IO.println("cancelled " + job.name());
+      item.cancelMessage()
+          .filter(message -> !message.isEmpty())
+          .ifPresent(message -> IO.println("message " + job.name() + " " + message));
       throw e;
     }
   }

@@ -69,6 +69,22 @@ final class JavaVersionsIT {
     runReadme(Jdk.JAVA_17);
   }
 
+  @Test
+  void theGuideRunsOnJava17() throws Exception {
+    String guide = Files.readString(Path.of("../../docs/guides/java.md"));
+    String program = guide.split("```java\n", -1)[1].split("```", -1)[0];
+    Path source =
+        Files.writeString(
+            directory.resolve("Shop.java"),
+            program.replace("http://localhost:2319", node.uri().toString()));
+    File log = log("java-guide");
+
+    int status = awaitEnd(start(Jdk.JAVA_17, log, source.toString()));
+
+    assertThat(log).content().contains("Invoice[cents=1700]");
+    assertThat(status).isZero();
+  }
+
   @Tag("long")
   @ParameterizedTest
   @EnumSource(names = {"JAVA_21", "JAVA_25"})

@@ -88,6 +88,10 @@ final class Nodes implements AutoCloseable {
     return command.toString();
   }
 
+  QueratorClient client() {
+    return client;
+  }
+
   Cluster cluster() {
     return cluster;
   }

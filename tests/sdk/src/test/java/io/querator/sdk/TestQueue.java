@@ -17,8 +17,11 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueuesInfoRequest;
+import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsListRequest;
+import io.querator.client.work.NewItem;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +67,30 @@ final class TestQueue {
             .setCountRetries(true)
             .build());
     return dead;
+  }
+
+  /// Turns on `keep`, with a dead-letter queue and retries without a delay.
+  TestQueue keeping(int attempts) {
+    client.putQueue(
+        QueuesPutRequest.newBuilder()
+            .setQueueName(name)
+            .setKeep("1h")
+            .setDeadQueue(name + "-dead")
+            .setMaxAttempts(attempts)
+            .setCountRetries(true)
+            .build());
+    return this;
+  }
+
+  Submitted submit(Job job) {
+    return submit(NewItem.json(job));
+  }
+
+  Submitted submit(NewItem item) {
+    Reply reply =
+        client.produceWithIds(
+            QueueProduceRequest.newBuilder().setQueueName(name).addItems(item.message()).build());
+    return new Submitted(client, name, reply.getIds(0));
   }
 
   void groupBatch(int items) {

@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.querator.client.QueratorClient;
 import io.querator.client.push.WebhookSecret;
+import io.querator.client.task.Job;
 import io.querator.node.command.User.Ended;
 import io.querator.node.command.User.Running;
 import io.querator.node.contract.SharedServer;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -190,6 +193,28 @@ final class WorkIT {
       await().atMost(User.PATIENCE).until(() -> child.info().command().isEmpty());
       assertThat(user.items(queue, "attempts")).containsExactly("0");
     }
+  }
+
+  @Test
+  void stopsTheProgramOfACancelledJob(TestServer server) throws Exception {
+    user.ok("queues edit --lease-timeout 1h", queue);
+    user.ok("produce", queue, "a");
+    String id = user.items(queue, "id").getFirst();
+    Path pid = folder.resolve("pid");
+    FutureTask<Ended> worker =
+        new FutureTask<>(
+            () -> user.ok(work + "-n 1 -- sh -c", "echo $$ > \"$0\"; exec sleep 300", pid));
+    Thread.startVirtualThread(worker);
+    await().atMost(User.PATIENCE).until(() -> pid.toFile().length() > 0);
+
+    try (QueratorClient client = QueratorClient.to(server.uri())) {
+      Job.withId(client, queue, id, Void.class).cancel("not needed");
+    }
+
+    assertThat(worker.get().each("result")).containsExactly("cancelled");
+    assertThat(worker.get().each("error")).containsExactly("not needed");
+    assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))).isEmpty();
+    assertThat(user.items(queue, "id")).isEmpty();
   }
 
   @Test

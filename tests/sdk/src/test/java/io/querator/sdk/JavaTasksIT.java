@@ -1,0 +1,128 @@
+package io.querator.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.client.QueratorClient;
+import io.querator.client.message.QueuePart;
+import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.task.Job;
+import io.querator.client.task.JobState;
+import io.querator.client.task.Task;
+import io.querator.client.task.TaskQueue;
+import io.querator.client.task.Tasks;
+import io.querator.client.work.NewItem;
+import io.querator.client.work.Reject;
+import io.querator.client.work.SplitOptions;
+import io.querator.client.work.Worker;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Java's tasks and job handles with real nodes.
+@Order(2)
+@ExtendWith(Nodes.Shared.class)
+final class JavaTasksIT {
+  record Input(int number) {}
+
+  private final TaskQueue queue =
+      TaskQueue.named("tasks-" + UUID.randomUUID()).keep(Duration.ofHours(1));
+  private final Task<Input, Integer> echo = queue.task("echo", Input.class, Integer.class);
+  private final QueratorClient client;
+  @AutoClose private final Tasks tasks;
+
+  JavaTasksIT(Nodes nodes) {
+    client = nodes.client();
+    tasks = new Tasks(client);
+  }
+
+  @Test
+  void waitsForAnAliasThatArrivesLaterAndReschedulesItsJob() throws Exception {
+    Task<Input, Integer> yearly =
+        echo.maxAttempts(3).cron("0 0 1 1 *", ZoneId.of("Europe/Berlin"), new Input(0));
+    try (Worker _ =
+        tasks.worker().handle(yearly, item -> item.payload().number()).build().start()) {
+      Job<Integer> job = tasks.jobByAlias(echo, "late");
+      FutureTask<Integer> result = new FutureTask<>(() -> job.result(Patience.LIMIT));
+      Thread.startVirtualThread(result);
+      assertThat(job.status().state()).isEqualTo(JobState.GONE);
+
+      String id =
+          tasks
+              .enqueue(
+                  echo.using(item -> item.alias("late").delay(Duration.ofHours(1))), new Input(7))
+              .id();
+
+      assertThat(job.id()).isEqualTo(id);
+      assertThat(job.reschedule(Duration.ZERO)).isTrue();
+      assertThat(result.get()).isEqualTo(7);
+      assertThat(job.cancel().state()).isEqualTo(JobState.COMPLETED);
+    }
+  }
+
+  @Test
+  void listsADeadPartAndFinishesAfterItsRedrive() throws Exception {
+    Task<Input, String> all = queue.task("all", Input.class, String.class);
+    List<NewItem> parts = List.of(echo.item(new Input(1)), echo.item(new Input(2)));
+    AtomicBoolean fixed = new AtomicBoolean();
+    Job<String> job = tasks.enqueue(all, new Input(0));
+    Worker worker =
+        tasks
+            .worker()
+            .handle(
+                all,
+                item ->
+                    item.gather(
+                        "parts",
+                        parts,
+                        SplitOptions.DEFAULTS.requireSuccess(),
+                        String.class,
+                        ended -> echo.results(ended).toString()))
+            .handle(
+                echo,
+                item -> {
+                  if (item.payload().number() == 2 && !fixed.get()) {
+                    throw new Reject("a bug");
+                  }
+                  return item.payload().number();
+                })
+            .build()
+            .start();
+
+    try (worker) {
+      QueuePart dead =
+          Patience.await()
+              .until(
+                  () -> job.openParts().getItemsList(),
+                  open -> open.size() == 1 && open.getFirst().getError().equals("a bug"))
+              .getFirst();
+      fixed.set(true);
+      new Submitted(client, dead.getQueueName(), dead.getOrigin())
+          .redrive(QueueRedriveRequest.newBuilder());
+
+      assertThat(job.result(Patience.LIMIT)).isEqualTo("[1, 2]");
+    }
+  }
+
+  @Test
+  void replacesOnlyJobsOfTheSameTaskInAQueueWithoutKeep() {
+    TaskQueue plain = TaskQueue.named(queue.name());
+    Task<Input, Void> charge = plain.task("charge", Input.class).using(item -> item.group("g"));
+    Task<Input, Void> reindex =
+        plain.task("reindex", Input.class).using(item -> item.group("g").replace());
+
+    List<Job<Void>> jobs =
+        Stream.of(charge, reindex, reindex).map(task -> tasks.enqueue(task, new Input(1))).toList();
+
+    assertThat(jobs)
+        .map(job -> job.status().state())
+        .containsExactly(JobState.WAITING, JobState.GONE, JobState.WAITING);
+  }
+}

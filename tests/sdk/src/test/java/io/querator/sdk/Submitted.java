@@ -1,0 +1,24 @@
+package io.querator.sdk;
+
+import io.querator.client.QueratorClient;
+import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.StorageItem;
+import io.querator.client.task.Job;
+import io.querator.client.task.JobState;
+
+/// A job that a scenario has produced into a queue that is [keeping][TestQueue#keeping].
+record Submitted(QueratorClient client, String queue, String id) {
+  Job<Object> handle() {
+    return Job.withId(client, queue, id, Object.class);
+  }
+
+  StorageItem awaitState(JobState state) {
+    return Patience.await().until(handle()::status, status -> status.state() == state).item();
+  }
+
+  /// Waits until the job has died, and redrives it.
+  void redrive(QueueRedriveRequest.Builder options) {
+    awaitState(JobState.DEAD);
+    client.redrive(options.setDeadQueue(queue + "-dead").addIds(id).build());
+  }
+}
