@@ -24,6 +24,12 @@ import java.util.Set;
 /// The calls of a worker, with their spans. Each blocks, and throws [QueratorException] if it
 /// fails.
 record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
+  /// The ids of the items whose outcomes a node has not applied.
+  ///
+  /// @param gone the items that were no longer leased
+  /// @param cancelled those among them that had been cancelled
+  record Missed(Set<String> gone, Set<String> cancelled) {}
+
   QueueLeaseResponse lease(Polls.Order order, Duration timeout) {
     QueueLeaseRequest request =
         QueueLeaseRequest.newBuilder()
@@ -85,8 +91,7 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
   }
 
   /// @param batch items whose outcomes are all of the same kind
-  /// @return the ids of the items that were no longer leased
-  Set<String> settle(Batch batch) {
+  Missed settle(Batch batch) {
     Ending ending = batch.items().get(0).decided();
     Reply reply =
         switch (ending.kind()) {
@@ -95,7 +100,11 @@ record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
           case RELEASED -> release(batch, ending.delayText());
           case LOST -> throw new IllegalStateException("nothing is sent for a lost lease");
         };
-    return Set.copyOf(List.of(reply.getDetailsOrDefault("ids", "").split(",", -1)));
+    return new Missed(ids(reply, "ids"), ids(reply, "cancelled"));
+  }
+
+  private static Set<String> ids(Reply reply, String detail) {
+    return Set.copyOf(List.of(reply.getDetailsOrDefault(detail, "").split(",", -1)));
   }
 
   private Reply complete(Batch batch) {

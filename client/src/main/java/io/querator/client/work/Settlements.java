@@ -123,7 +123,7 @@ final class Settlements {
     } else {
       mailbox.call(
           () -> lane.calls().settle(batch),
-          gone -> answered(lane, batch, gone),
+          missed -> answered(lane, batch, missed),
           e -> failed(lane, batch, e));
     }
   }
@@ -132,7 +132,11 @@ final class Settlements {
     mailbox.call(
         () -> lane.calls().next(batch, order),
         answer -> {
-          answered(lane, batch, Set.copyOf(answer.getLostList()));
+          answered(
+              lane,
+              batch,
+              new QueueCalls.Missed(
+                  Set.copyOf(answer.getLostList()), Set.copyOf(answer.getCancelledList())));
           polls.delivered(order, answer);
         },
         failure -> {
@@ -142,8 +146,8 @@ final class Settlements {
         });
   }
 
-  /// @param gone ids that were not leased any more
-  private void answered(Lane lane, Batch batch, Set<String> gone) {
+  private void answered(Lane lane, Batch batch, QueueCalls.Missed missed) {
+    Set<String> gone = missed.gone();
     if (lane.kind() == Ending.Kind.COMPLETED && hand.prefetch().allowsGathering()) {
       closedUntil.put(lane, mailbox.after(GATHER));
     } else {
@@ -153,6 +157,11 @@ final class Settlements {
       if (gone.contains(held.item.id())) {
         // Another client may have returned the item to the queue, along with its group.
         hand.followers().dropBehind(held);
+      }
+      if (missed.cancelled().contains(held.item.id())) {
+        held.item.setCancelMessage("");
+        hand.settle(held, Ending.RELEASED);
+        continue;
       }
       // If the item is gone before its lease ends, a call whose response was lost has settled it.
       if (gone.contains(held.item.id()) && held.leaseEndsAt <= mailbox.now()) {

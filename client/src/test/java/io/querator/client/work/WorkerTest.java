@@ -520,6 +520,16 @@ final class WorkerTest {
   }
 
   @Test
+  void doesNotCountACancelledJobAsCompleted() throws Exception {
+    Worker worker = startWith(worker(), items("1h", "a"));
+
+    node.take(Call.QUEUE_COMPLETE)
+        .answer(Reply.newBuilder().putDetails("ids", "a").putDetails("cancelled", "a").build());
+
+    assertThat(worker.await()).isEqualTo(new Summary(0, 0, 1, 0, 0));
+  }
+
+  @Test
   void startsNoStepAfterACheckpointFindsTheLeaseLost() throws Exception {
     Handler<String> handler =
         item -> {

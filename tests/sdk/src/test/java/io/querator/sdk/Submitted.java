@@ -1,5 +1,7 @@
 package io.querator.sdk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.StorageItem;
@@ -19,6 +21,10 @@ record Submitted(QueratorClient client, String queue, String id) {
   /// Waits until the job has died, and redrives it.
   void redrive(QueueRedriveRequest.Builder options) {
     awaitState(JobState.DEAD);
-    client.redrive(options.setDeadQueue(queue + "-dead").addIds(id).build());
+    assertThat(
+            client
+                .redrive(options.setDeadQueue(queue + "-dead").addIds(id).build())
+                .getNotFoundList())
+        .isEmpty();
   }
 }
