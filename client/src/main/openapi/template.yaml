@@ -467,7 +467,8 @@ calls:
       - 400 queue.cancel cannot be used; a node of the cluster is too old
       - 400 ids is invalid; give either 'ids' or 'alias'
       - 400 alias is invalid; must be 1 to 128 visible ASCII characters
-      - 400 queue keeps nothing; set keep on '<q>'
+      - 400 alias is invalid; set keep on '<q>'
+      - 454 request timeout; there are too many items to search for one that has moved, ask storage/items.find for its present id
       - 400 ids is invalid; max_items is 1000 but received <n>
       - 400 reason is invalid; cannot be greater than '1024' bytes
       - 400 reason is invalid; cannot contain a NUL character

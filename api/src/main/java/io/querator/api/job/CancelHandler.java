@@ -39,7 +39,7 @@ import java.util.TreeSet;
 /// job that has moved in between is located again.
 public record CancelHandler(NodeService service)
     implements CallHandler<QueueCancelRequest, QueueCancelResponse> {
-  private static final int REASON_BYTES_MAX = 1_024;
+  public static final int REASON_BYTES_MAX = 1_024;
   private static final String GONE = "gone";
 
   @Override

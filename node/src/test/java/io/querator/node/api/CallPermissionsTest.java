@@ -76,6 +76,8 @@ class CallPermissionsTest {
       Map.of(
           Call.QUEUE_PARTS,
           "queue.stats",
+          Call.QUEUE_CANCEL,
+          "queue.clear",
           Call.QUEUE_CHECKPOINTS,
           "queue.stats",
           Call.SUBSCRIPTIONS_DELETE,

@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.querator.api.job.CancelHandler;
 import io.querator.api.push.PushChecks;
 import io.querator.api.queue.QueueFlows;
 import io.querator.api.work.LeaseHandler;
@@ -23,6 +24,7 @@ import io.querator.client.message.QueratorProto;
 import io.querator.client.message.Reply;
 import io.querator.client.push.PushUrl;
 import io.querator.node.api.Documented;
+import io.querator.storage.state.cancel.Cancellation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -264,6 +266,8 @@ class OpenApiTest {
                 Map.entry("Subscription.to", Limits.QUEUE_NAME_BYTES_MAX),
                 Map.entry("Subscription.name", Limits.QUEUE_NAME_BYTES_MAX),
                 Map.entry("QueuePartsRequest.limit", 1_000),
+                Map.entry("QueueCancelRequest.ids", Cancellation.IDS_MAX),
+                Map.entry("QueueCancelRequest.reason", CancelHandler.REASON_BYTES_MAX),
                 Map.entry("Push.url", PushUrl.BYTES_MAX),
                 Map.entry("Push.prefixes", PushChecks.PREFIXES_MAX),
                 Map.entry("Push.secrets", PushChecks.SECRETS_MAX),

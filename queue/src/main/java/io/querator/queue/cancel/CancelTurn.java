@@ -8,10 +8,12 @@ import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RemovalCommands;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.cancel.CancelMark;
 import io.querator.storage.state.cancel.CancelScope;
@@ -96,6 +98,11 @@ public final class CancelTurn {
       ItemId id, @Nullable ItemHead row, ItemExtra extra, String reason) {
     if (row == null || !id.partition().equals(memory.key()) || !id.names(row)) {
       return CancelResult.State.MOVED;
+    }
+    if (Position.number(row.position()) > memory.lastNumber()) {
+      // The reload will find out that this owner has been replaced.
+      throw new StorageException.Unavailable(
+          "item " + id + " was written by a newer owner of partition " + memory.key(), null);
     }
     if (memory.leases.holds(row.position())) {
       return CancelResult.State.CANCELLING;

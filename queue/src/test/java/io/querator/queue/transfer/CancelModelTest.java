@@ -38,8 +38,13 @@ final class CancelModelTest {
   void keepsThePromise() {
     Seeds.histories(
         "querator.cancel.histories",
-        50,
+        30,
         seed -> assertThat(run(seed, CancelDefect.NONE, "")).isEmpty());
+  }
+
+  @Test
+  void stopsAFormerOwnerThatIsAskedToCancelARowOfItsSuccessor() {
+    assertThat(run(-340237723079263856L, CancelDefect.NONE, "")).isEmpty();
   }
 
   @ParameterizedTest

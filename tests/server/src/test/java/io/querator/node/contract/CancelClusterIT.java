@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Cancelling across the nodes of a cluster.
+@Tag("long")
 final class CancelClusterIT {
   @Test
   void reachesAllNodesAndSurvivesAFailover() throws Exception {

@@ -50,6 +50,7 @@ record Contract(
             retry(),
             extend(),
             release(),
+            cancel(),
             next(),
             pause(),
             resume(),
@@ -311,6 +312,20 @@ record Contract(
         .refuses(range.formatted("24h0m1s"), "{'lease_timeout':'24h1s'}");
     SqsFieldRules.exactLease(rules, "'exact':true,");
     ChainRules.text(rules, "progress", 256, "{'progress':'%s'}");
+    rules.refuses(
+        "check_only is invalid; cannot be given with 'exact' or 'follow'",
+        "{'check_only':true,'follow':true}");
+    return malformedIds(rules, "'ids':['%s']").build();
+  }
+
+  private Rules cancel() {
+    Rules.Builder rules = onQueue(Call.QUEUE_CANCEL, "'ids':['" + "0".repeat(27) + "']");
+    ChainRules.text(rules, "reason", 1024, "{'reason':'%s'}")
+        .refuses("ids is invalid; give either 'ids' or 'alias'", "{'ids':[]}")
+        .refuses(
+            "ids is invalid; max_items is 1000 but received 1001",
+            "{'ids':[" + listOf(1001, "'bad'") + "]}");
+    workerTimeout(rules);
     return malformedIds(rules, "'ids':['%s']").build();
   }
 

@@ -316,6 +316,7 @@ class ContractIT {
           "name is invalid; an item cannot have more than '10000' checkpoints and signals",
           "value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes",
           "queue.checkpoint cannot be used; a node of the cluster is too old",
+          "queue.cancel cannot be used; a node of the cluster is too old",
           "queue.signal cannot be used; a node of the cluster is too old",
           "queue.checkpoints cannot be used; a node of the cluster is too old",
           "since is invalid; not within the years 1 to 9999",
