@@ -107,8 +107,7 @@ public final class OverloadRun {
       for (Action action : readers.actions()) {
         reading.add(crowd.repeat(action, READER_PAUSE, dice));
       }
-      reading.add(
-          crowd.repeat(new Action("run a saga", new Sagas(api, crowd)::run), READER_PAUSE, dice));
+
       overload(producers);
 
       progress.accept("draining");
@@ -155,6 +154,7 @@ public final class OverloadRun {
                 jobs.latency().p99Millis()));
     if (fits) {
       producers.wave().forEach(action -> producing.add(crowd.start(action, dice)));
+      producing.add(crowd.start(new Action("run a saga", new Sagas(api, crowd)::run), dice));
     }
   }
 

@@ -3,7 +3,9 @@ package io.querator.node.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.client.Call;
 import io.querator.client.QueratorClient;
+import io.querator.client.message.QueueReloadRequest;
 import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -14,8 +16,9 @@ import org.junit.jupiter.api.Test;
 
 /// Measures a node's heap with a million jobs that each have a checkpoint and wait for a signal.
 ///
-/// One job is created through the API. SQL then copies its row and its checkpoint records while the
-/// node is stopped. `CheckpointsTest` checks that a job which starts to wait leaves the cache.
+/// One job is created through the API. SQL then copies its row and its checkpoint records before
+/// the node loads the partition again. `CheckpointsTest` checks that a job which starts to wait
+/// leaves the cache.
 @Tag("measurement")
 class MillionWaitingIT {
   private static final String COPY =
@@ -44,7 +47,15 @@ class MillionWaitingIT {
 
       server.restart(() -> copy(server, origin, 1, 20_000));
       long few = heapWith(20_000, server, queue);
-      server.restart(() -> copy(server, origin, 20_000, 1_000_000));
+      // A reload avoids a second restart, after which this JVM would still have a stopped node's
+      // buffers.
+      copy(server, origin, 20_000, 1_000_000);
+      assertThat(
+              server
+                  .api()
+                  .send(Call.QUEUE_RELOAD, QueueReloadRequest.newBuilder().setQueueName(queue))
+                  .ok())
+          .isTrue();
       long many = heapWith(1_000_000, server, queue);
 
       assertThat(many - few).as("the growth of the heap in bytes").isLessThan(8_000_000);
