@@ -317,6 +317,7 @@ class ContractIT {
           "value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes",
           "queue.checkpoint cannot be used; a node of the cluster is too old",
           "queue.cancel cannot be used; a node of the cluster is too old",
+          "<field> cannot be used; a node of the cluster is too old",
           "queue.signal cannot be used; a node of the cluster is too old",
           "queue.checkpoints cannot be used; a node of the cluster is too old",
           "since is invalid; not within the years 1 to 9999",
