@@ -1,5 +1,9 @@
 package io.querator.queue.memory;
 
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.TransferStart;
+import io.querator.storage.state.JobFormatMark;
+import java.util.Set;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.cron.CronSchedules;
 import io.querator.queue.flow.GroupHeadMarker;
@@ -67,10 +71,7 @@ public final class MemoryLoader {
     List<StoredLease> stored = rows(() -> store.leases(opened));
     OptionalLong seal = Seal.among(stored);
     if (seal.isEmpty()) {
-      if (opened.mayHaveState() && !store.state(opened, StateKind.JOB_FORMAT, "", 1).isEmpty()) {
-        memory.markJobFormat();
-        memory.checkpoints.load(store, opened);
-      }
+      
       List<StoredLease> leases = new ArrayList<>(stored);
       leases.removeIf(memory.layout::load);
       leases.removeIf(memory.limit.versionRecord::load);
@@ -83,9 +84,7 @@ public final class MemoryLoader {
       }
       leases(leases.stream().filter(lease -> !GroupHeadMarker.is(lease)).toList());
       groupHeads(leases);
-      memory.chains.load(store);
-      memory.transfers.load(store, memory);
-      memory.cancels.load(store);
+      state();
       releases();
       for (PriorityBacklog backlog : memory.backlogs.all()) {
         window(backlog);
@@ -99,7 +98,14 @@ public final class MemoryLoader {
     return seal;
   }
 
-  /// Runs the query `read`, unless the partition is known to be empty.
+  /// Loads the state records. The two marks that say which kinds can exist share one query.
+private void state() { if (!opened.mayHaveState()) { return; }
+TransferStart start = null;
+for (StateEntry mark : store.state(opened, Set.of(JobFormatMark.KEY, TransferStart.KEY))) {
+if (mark.key().equals(TransferStart.KEY)) { start = TransferStart.decode(mark); } else { memory.markJobFormat(); memory.checkpoints.load(store, opened); } }
+memory.chains.load(store); memory.transfers.load(store, memory, start); memory.cancels.load(store); }
+
+/// Runs the query `read`, unless the partition is known to be empty.
   private <T> List<T> rows(Supplier<List<T>> read) {
     return opened.empty() ? List.of() : read.get();
   }

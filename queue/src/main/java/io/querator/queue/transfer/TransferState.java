@@ -40,16 +40,9 @@ public final class TransferState {
   /// By the position of a cron run's row, the requests that wait for the result of that run.
   final Map<Long, CompletableFuture<CronRun.Ended>> awaitedRuns = new HashMap<>();
 
-  /// Reads the stored state, blocking. The rows of the lanes must be read first, so that even an
-  /// owner that has been replaced knows the [TransferStart] of every row that it has seen.
-  public void load(PartitionStore store, PartitionMemory memory) {
-    Opened opened = memory.opened();
-    if (!opened.mayHaveState()) {
-      return;
-    }
-    for (StateEntry entry : readAll(store, opened, StateKind.TRANSFER_START)) {
-      start = TransferStart.decode(entry);
-    }
+  /// Reads the stored state, blocking. `storedStart` must be read after the lanes, so that even an
+/// owner that has been replaced knows the [TransferStart] of every row that it has seen.
+  public void load(PartitionStore store, PartitionMemory memory, @Nullable TransferStart storedStart) { Opened opened = memory.opened(); start = storedStart;
     if (start != null || memory.chains.isInUse()) {
       for (StateEntry entry : readAll(store, opened, StateKind.TRANSFER_BATCH)) {
         loadBatch(TransferBatch.decode(entry), store, memory);

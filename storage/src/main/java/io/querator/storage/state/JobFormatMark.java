@@ -5,7 +5,7 @@ import io.querator.storage.encoding.StoredJson;
 /// Marks a partition that has stored something which version 0.3.0 would misread, such as a
 /// cancellation or a checkpoint. The batch that writes this record locks that version out.
 public record JobFormatMark() {
-  static final StateKey KEY = new StateKey(StateKind.JOB_FORMAT, "mark");
+  public static final StateKey KEY = new StateKey(StateKind.JOB_FORMAT, "mark");
 
   public StateEntry encode() {
     return new StateEntry(KEY, StoredJson.write(this));

@@ -5,7 +5,7 @@ import io.querator.storage.encoding.StoredJson;
 /// The first row that a partition transfers in a numbered batch. Earlier rows keep the protocol of
 /// version 0.2.0, because that protocol may already have delivered them.
 public record TransferStart(long position) {
-  private static final StateKey KEY = new StateKey(StateKind.TRANSFER_START, "start");
+  public static final StateKey KEY = new StateKey(StateKind.TRANSFER_START, "start");
 
   public StateEntry encode() {
     return new StateEntry(KEY, StoredJson.write(this));
