@@ -56,7 +56,7 @@ public final class ChainMemory {
   /// Reads the stored state. Blocks.
   public void load(PartitionStore store) {
     Opened opened = memory.opened();
-    if ( !memory.backlogs.hasSubqueues()) {
+    if (!memory.backlogs.hasSubqueues()) {
       return;
     }
     for (StateEntry entry : store.state(opened, StateKind.CHAIN_SUMMARY, "", 1)) {

@@ -1,9 +1,5 @@
 package io.querator.queue.memory;
 
-import io.querator.storage.state.StateEntry;
-import io.querator.storage.state.TransferStart;
-import io.querator.storage.state.JobFormatMark;
-import java.util.Set;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.cron.CronSchedules;
 import io.querator.queue.flow.GroupHeadMarker;
@@ -19,19 +15,22 @@ import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.RowState;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.ReleaseRecord;
 import io.querator.storage.state.SqsNames;
-import io.querator.storage.state.StateKind;
+import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StoredLease;
+import io.querator.storage.state.TransferStart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -71,7 +70,7 @@ public final class MemoryLoader {
     List<StoredLease> stored = rows(() -> store.leases(opened));
     OptionalLong seal = Seal.among(stored);
     if (seal.isEmpty()) {
-      
+
       List<StoredLease> leases = new ArrayList<>(stored);
       leases.removeIf(memory.layout::load);
       leases.removeIf(memory.limit.versionRecord::load);
@@ -99,13 +98,25 @@ public final class MemoryLoader {
   }
 
   /// Loads the state records. The two marks that say which kinds can exist share one query.
-private void state() { if (!opened.mayHaveState()) { return; }
-TransferStart start = null;
-for (StateEntry mark : store.state(opened, Set.of(JobFormatMark.KEY, TransferStart.KEY))) {
-if (mark.key().equals(TransferStart.KEY)) { start = TransferStart.decode(mark); } else { memory.markJobFormat(); memory.checkpoints.load(store, opened); } }
-memory.chains.load(store); memory.transfers.load(store, memory, start); memory.cancels.load(store); }
+  private void state() {
+    if (!opened.mayHaveState()) {
+      return;
+    }
+    TransferStart start = null;
+    for (StateEntry mark : store.state(opened, Set.of(JobFormatMark.KEY, TransferStart.KEY))) {
+      if (mark.key().equals(TransferStart.KEY)) {
+        start = TransferStart.decode(mark);
+      } else {
+        memory.markJobFormat();
+        memory.checkpoints.load(store, opened);
+      }
+    }
+    memory.chains.load(store);
+    memory.transfers.load(store, memory, start);
+    memory.cancels.load(store);
+  }
 
-/// Runs the query `read`, unless the partition is known to be empty.
+  /// Runs the query `read`, unless the partition is known to be empty.
   private <T> List<T> rows(Supplier<List<T>> read) {
     return opened.empty() ? List.of() : read.get();
   }

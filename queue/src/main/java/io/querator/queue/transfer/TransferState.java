@@ -41,8 +41,11 @@ public final class TransferState {
   final Map<Long, CompletableFuture<CronRun.Ended>> awaitedRuns = new HashMap<>();
 
   /// Reads the stored state, blocking. `storedStart` must be read after the lanes, so that even an
-/// owner that has been replaced knows the [TransferStart] of every row that it has seen.
-  public void load(PartitionStore store, PartitionMemory memory, @Nullable TransferStart storedStart) { Opened opened = memory.opened(); start = storedStart;
+  /// owner that has been replaced knows the [TransferStart] of every row that it has seen.
+  public void load(
+      PartitionStore store, PartitionMemory memory, @Nullable TransferStart storedStart) {
+    Opened opened = memory.opened();
+    start = storedStart;
     if (start != null || memory.chains.isInUse()) {
       for (StateEntry entry : readAll(store, opened, StateKind.TRANSFER_BATCH)) {
         loadBatch(TransferBatch.decode(entry), store, memory);

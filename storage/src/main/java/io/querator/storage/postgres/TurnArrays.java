@@ -64,7 +64,8 @@ final class TurnArrays {
     var attempts = new ArrayParameter(Element.INT4, size);
     var sourceId = new ArrayParameter(Element.TEXT, size);
     var expireAt = new ArrayParameter(Element.TIMESTAMPTZ, size);
-    var noted = new ArrayParameter(Element.BYTEA, size);
+    var once = new ArrayParameter(Element.TEXT, size);
+    var latest = new ArrayParameter(Element.TEXT, size);
     var releases = new ArrayParameter(Element.INT4, size);
     for (Move move : moves) {
       from.add(move.from());
@@ -83,15 +84,17 @@ final class TurnArrays {
         expireAt.add(Times.binary(move.expireAt()));
       }
       if (move.noted() == null) {
-        noted.addNull();
+        once.addNull();
+        latest.addNull();
         releases.add(0);
       } else {
-        noted.add(move.noted().addTo(null));
+        once.add(move.noted().once().toString());
+        latest.add(move.noted().latest().toString());
         releases.add(move.noted().releases());
       }
     }
     parameters.add(from).add(from).add(to).add(placedAt).add(dueAt).add(attempts).add(sourceId);
-    parameters.add(expireAt).add(noted).add(releases);
+    parameters.add(expireAt).add(once).add(latest).add(releases);
   }
 
   private static void addDue(ArrayParameter array, long dueAt) {
