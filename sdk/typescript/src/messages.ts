@@ -913,6 +913,7 @@ export interface StorageItem {
   has_checkpoints?: boolean;
   gather?: string;
   continues_at?: string;
+  status?: string;
 }
 
 export interface Quota {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /// The picocli settings that all commands share. Programs outside [Tools], such as the chaos tests
@@ -26,6 +27,17 @@ public final class Arguments {
       return command;
     } catch (ParameterException e) {
       throw new UsageException(WrongArguments.problem(e));
+    }
+  }
+
+  /// Checks that the user has written `--` before a program. Otherwise the `-v` of `grep -v x`
+  /// would have been parsed as an option of the command.
+  ///
+  /// @param usage the words before `--`, for the message
+  public static void checkProgram(CommandSpec command, List<String> program, String usage) {
+    List<String> typed = command.commandLine().getParseResult().originalArgs();
+    if (!typed.subList(typed.indexOf("--") + 1, typed.size()).equals(program)) {
+      throw new UsageException("write -- before the program: " + usage + " -- COMMAND");
     }
   }
 

@@ -28,7 +28,7 @@ final class DemoCommand extends ShellCommand {
   private static final String TOUR =
       """
 
-      The demo runs. Open %s/
+      The demo runs. Open %1$s/
 
         Overview   every job in crm.sync fails: follow "See the errors" to its causes,
                    and retry the item that has failed most often
@@ -38,8 +38,17 @@ final class DemoCommand extends ShellCommand {
         Queues     payments.capture or images.resize: why does my worker get nothing?
                    sellers.import: which tenant is next, and why do the others wait?
                    webhooks.deliver: whose endpoint is failing, and why?
+                   videos.publish: one video is stuck on a dead part, which you can retry,
+                   and another waits for the signal "approval"
         Cluster    n3 is killed now, and comes back
         Access     API keys and their permissions
+
+      You can also repair that video from another terminal:
+
+        export QUERATOR_ENDPOINT=%1$s
+        querator explain videos.publish --alias spring-sale
+        querator repair videos.publish --alias spring-sale --retry-parts
+        querator wait videos.publish --alias spring-sale
 
       Ctrl-C ends it.
       """;

@@ -20,6 +20,9 @@ public final class ExitStatus {
   /// No node responded, or the failure is temporary.
   public static final int TRY_AGAIN = 5;
 
+  /// A program under `querator work` rejects its item. This is `EX_DATAERR` of sysexits.h.
+  public static final int REJECTED = 65;
+
   /// A second Ctrl-C ended the process immediately.
   public static final int FORCED = 130;
 
@@ -27,4 +30,12 @@ public final class ExitStatus {
   public static final int PIPE_CLOSED = 141;
 
   private ExitStatus() {}
+
+  /// Returns the status of a command that was to change `all` items, and has changed `done`.
+  public static int of(long done, long all) {
+    if (done >= all) {
+      return OK;
+    }
+    return done == 0 ? FAILED : PARTLY;
+  }
 }

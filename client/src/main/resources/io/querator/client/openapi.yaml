@@ -8903,6 +8903,12 @@ components:
           x-protobuf-name: continuesAt
           x-protobuf-number: 320
           x-protobuf-type: google.protobuf.Timestamp
+        status:
+          description: '`waiting_for_parts`, `waiting_for_signal`, `sleeping`, `cancelling` or `cancelled` if the item is in such a state.'
+          type: string
+          x-protobuf-name: status
+          x-protobuf-number: 321
+          x-protobuf-type: string
     Quota:
       description: The limits of a namespace; 0 means no limit. Calls that exceed a limit are rejected. Nodes exchange their usage once a second, so a limit can be exceeded by one second's traffic.
       type: object

@@ -15,7 +15,7 @@ public final class CommandTraining {
   private static final List<String> COMMANDS =
       List.of(
           "queues put a --lease-timeout 1m",
-          "queues edit a --max-attempts 5",
+          "queues edit a --max-attempts 5 --keep 1h",
           "queues",
           "queues info a",
           "produce a x -H a=b",
@@ -34,6 +34,13 @@ public final class CommandTraining {
           "push secret",
           "push rm a",
           "subscriptions ls a",
+          "produce a x --alias j",
+          "signal a --alias j go",
+          "checkpoints a --alias j",
+          "parts a --alias j",
+          "repair a --alias j",
+          "reschedule a --alias j --delay 1h",
+          "cancel a --alias j",
           "history a",
           "doctor",
           "keys",

@@ -94,6 +94,7 @@ public record ExplainHandler(
           .getFiguresBuilder()
           .setFailures(failures.of(queue, condition.stats(), FAILURES, context));
     }
+    CommandAdvice.write(answer);
     return answer.build();
   }
 
@@ -157,6 +158,7 @@ public record ExplainHandler(
     }
     read(request, context).ifPresent(answer::setItem);
     parts.write(answer, context);
+    CommandAdvice.write(answer);
     JobReasons.ofRedrive(answer.getItem().getItem(), Micros.of(service.clock().instant()))
         .ifPresent(answer::addReasons);
     return answer.build();

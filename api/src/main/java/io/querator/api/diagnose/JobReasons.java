@@ -107,7 +107,7 @@ final class JobReasons {
         Suspension.SIGNAL.text(),
         signals.size(),
         "It waits for the signal %s%s, for at most %s more.".formatted(names, more, left),
-        "Send the signal with queue.signal, or cancel the item.");
+        "Send the signal with its value, or cancel the item.");
   }
 
   /// Mentions the item's last redrive, if it had one.

@@ -97,7 +97,7 @@ record PushReasons(PushTarget target, @Nullable PushStatus status, QueueConditio
             "%s rests for %s after %s: %s"
                 .formatted(
                     name, Reasons.time(endpoint.getRestSeconds()), failures, endpoint.getError()),
-            "Its items wait without using attempts, and follow as soon as a trial request is answered. To send the trial now, run 'querator resume' for the queue.")
+            "Its items wait without using attempts, and follow as soon as a trial request is answered. To send the trial now, run 'querator queues resume' for the queue.")
         : Reasons.reason(
             "endpoint_failing",
             endpoint.getFailures(),

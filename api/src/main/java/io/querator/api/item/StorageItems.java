@@ -21,6 +21,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.redrive.JobHistory;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -98,6 +99,7 @@ public final class StorageItems {
     if (lease != null) {
       item.setProgress(lease.progress());
     }
+    status(listed).ifPresent(item::setStatus);
     if (listed.suspension() == Suspension.SIGNAL) {
       item.addAllUntil(requireNonNull(listed.item().extra().chain().lastWait()).signals());
     }
@@ -117,5 +119,16 @@ public final class StorageItems {
     return requireNonNull(chain.ending()).isCompleted()
         ? kept.placedAt()
         : new JobHistory(chain).next(kept.placedAt());
+  }
+
+  /// Returns the item's state if it is one that clients before version 0.4.0 do not know.
+  public static Optional<String> status(ListedItem item) {
+    if (ItemChain.Ending.CANCELLED.equals(item.item().extra().chain().ending())) {
+      return Optional.of("cancelled");
+    }
+    if (item.lease() != null && item.lease().cancelling()) {
+      return Optional.of("cancelling");
+    }
+    return Optional.ofNullable(item.suspension()).map(Suspension::text);
   }
 }

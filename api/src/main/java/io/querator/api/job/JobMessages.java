@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.api.item.StorageItems;
 import io.querator.client.message.QueueItem;
-import io.querator.queue.suspend.Suspension;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
@@ -28,15 +27,7 @@ public final class JobMessages {
 
   /// Like the state, with the cases that older clients do not know.
   public static String status(ListedItem item) {
-    ItemChain chain = item.item().extra().chain();
-    if (ItemChain.Ending.CANCELLED.equals(chain.ending())) {
-      return "cancelled";
-    }
-    if (item.lease() != null && item.lease().cancelling()) {
-      return "cancelling";
-    }
-    Suspension suspension = item.suspension();
-    return suspension == null ? state(item) : suspension.text();
+    return StorageItems.status(item).orElseGet(() -> state(item));
   }
 
   /// A kept record has no payload if the item went to the dead-letter queue.

@@ -10,7 +10,9 @@ import io.querator.client.ApiKey;
 import io.querator.client.QueratorClient;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -19,6 +21,8 @@ import picocli.CommandLine.ScopeType;
 
 /// A command that calls nodes. Options override environment variables, which override the context.
 public abstract class NodeCommand extends ShellCommand {
+  private static final String WORK_URL = "QUERATOR_WORK_URL";
+  private static final String WORK_CONTEXT = "QUERATOR_WORK_CONTEXT";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
   private static final Duration TIMEOUT_MAX = Duration.ofMinutes(10);
@@ -86,6 +90,30 @@ public abstract class NodeCommand extends ShellCommand {
     return connection().client();
   }
 
+  /// Returns the variables that pass this connection on to the programs of a worker. They name the
+  /// context that has the key, so that a saved key does not appear in a program's environment.
+  protected final Map<String, String> workerVariables() {
+    Context used = connection().context();
+    boolean usesCurrent =
+        contextName == null && givenUrl().isEmpty() && shell.variable(NodeKey.VARIABLE).isEmpty();
+    Map<String, String> variables = new HashMap<>(TlsOptions.workerVariables(used.tls()));
+    variables.put(WORK_URL, used.urlText());
+    variables.put(
+        WORK_CONTEXT,
+        usesCurrent ? new Contexts(shell).current() : requireNonNullElse(contextName, ""));
+    return variables;
+  }
+
+  /// Connects as the [#workerVariables] say, unless an option selects a node. Must be called before
+  /// the first use of the connection.
+  protected final void useWorkerConnection() {
+    if (url == null && contextName == null) {
+      url = shell.variable(WORK_URL).orElse(null);
+      contextName = shell.variable(WORK_CONTEXT).orElse(null);
+      tls.useWorkerFiles(shell);
+    }
+  }
+
   private Context context() {
     Context chosen = chosen();
     Optional<ApiKey> saved = Optional.ofNullable(chosen.key());
@@ -104,15 +132,18 @@ public abstract class NodeCommand extends ShellCommand {
       Context named = new Contexts(shell).get(contextName);
       return url == null ? named : new Context(Context.urls(url), named.key(), named.tls());
     }
-    Optional<String> given =
-        Optional.ofNullable(url)
-            .or(() -> shell.variable("QUERATOR_ENDPOINT"))
-            .or(() -> shell.variable("QUERATOR_URL"));
+    Optional<String> given = givenUrl();
     if (given.isPresent()) {
       return new Context(Context.urls(given.get()), null, Context.NO_FILES);
     }
     Contexts contexts = new Contexts(shell);
     return contexts.get(contexts.current());
+  }
+
+  private Optional<String> givenUrl() {
+    return Optional.ofNullable(url)
+        .or(() -> shell.variable("QUERATOR_ENDPOINT"))
+        .or(() -> shell.variable("QUERATOR_URL"));
   }
 
   /// Empty unless all URLs have the same local key, so that it is never sent to a remote node.

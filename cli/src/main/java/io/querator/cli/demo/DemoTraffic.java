@@ -65,6 +65,7 @@ public final class DemoTraffic implements AutoCloseable {
       use(queue);
     }
     run(webhooks.begin(client, pace, random.split()));
+    new DemoVideos(client, pace).begin().forEach(this::run);
     DemoSellers.schedules().forEach(client::putSchedule);
     client.movePartition(
         PartitionsMoveRequest.newBuilder()

@@ -75,6 +75,9 @@ final class Batches {
       throw new UsageException(PRIORITIES);
     }
     ItemFlowOptions.check(item);
+    if (!item.getAlias().isEmpty()) {
+      AliasOption.checked(item.getAlias());
+    }
     StringBuilder headers = new StringBuilder();
     item.getHeadersMap()
         .forEach((name, value) -> {

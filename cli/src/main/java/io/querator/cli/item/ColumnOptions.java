@@ -17,14 +17,14 @@ import picocli.CommandLine.Option;
 final class ColumnOptions {
   private static final String PAYLOAD = "payload";
   private static final List<String> FIELDS =
-      List.of(PAYLOAD, "tenant", "group", "reference", "kind", "priority", "unique-key");
+      List.of(PAYLOAD, "tenant", "group", "reference", "kind", "priority", "unique-key", "alias");
 
   @Option(
       names = "--column",
       paramLabel = "FIELD=NAME",
       description =
           "take a field from a CSV column or a JSON key: tenant, group, reference, kind, priority,"
-              + " unique-key or payload; can be repeated")
+              + " unique-key, alias or payload; can be repeated")
   private List<String> arguments = new ArrayList<>();
 
   private @Nullable Map<String, String> parsed;
@@ -87,6 +87,7 @@ final class ColumnOptions {
       case "tenant" -> item.setTenant(value.strip());
       case "group" -> item.setGroup(value.strip());
       case "reference" -> item.setReference(value.strip());
+      case "alias" -> item.setAlias(value.strip());
       case "kind" -> item.setKind(value.strip());
       case "priority" -> item.setPriority(priority(value.strip()));
       case "unique-key" -> item.setUniqueKey(value.strip());

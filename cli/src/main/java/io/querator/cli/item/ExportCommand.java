@@ -15,11 +15,12 @@ import picocli.CommandLine.Mixin;
     description = {
       "write all items of a queue to stdout, one JSON object per line",
       "%nThe items stay in the queue. The export is not a snapshot, so pause the queue "
-          + "first if it is in use."
+          + "first if it is in use. It refuses jobs that have checkpoints."
     },
     footer = {"%nExample:", "  querator export emails > emails.ndjson"})
 public final class ExportCommand extends NodeCommand {
   @Mixin private final ItemSelection selection = new ItemSelection();
+  @Mixin private final ExportedCheckpoints checkpoints = new ExportedCheckpoints();
 
   public ExportCommand(Shell shell) {
     super(shell);
@@ -32,8 +33,10 @@ public final class ExportCommand extends NodeCommand {
 
   @Override
   public Integer call() {
-    Listing<QueueItem> listing = new Listing<>(output(), ItemSelection.COLUMNS, ItemJson::of);
-    selection.export(client(), listing, output()::note);
+    checkpoints.check();
+    Listing<QueueItem> listing =
+        new Listing<>(output(), selection.columns(output().format()), ItemJson::of);
+    selection.export(client(), listing, checkpoints, output()::note);
     listing.end();
     return ExitStatus.OK;
   }

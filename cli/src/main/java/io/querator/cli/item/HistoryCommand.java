@@ -15,6 +15,7 @@ import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /// `querator history`.
 @Command(
     name = "history",
-    description = "list the completed and dead items that a queue keeps",
+    description = "list the completed, dead and cancelled items that a queue keeps",
     footer = {"%nExample:", "  querator history invoices --reference order-17 --since 7d"})
 public final class HistoryCommand extends NodeCommand {
   private static final List<Column<StorageItem>> COLUMNS =
@@ -36,8 +37,28 @@ public final class HistoryCommand extends NodeCommand {
           Column.text("REFERENCE", StorageItem::getReference),
           Column.text("ERROR", item -> Words.firstLine(item.getError())));
 
+  enum State {
+    COMPLETED,
+    DEAD,
+    CANCELLED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   @Parameters(index = "0", paramLabel = "QUEUE")
   private String queue = "";
+
+  @Option(
+      names = "--state",
+      paramLabel = "STATE",
+      description = "completed, dead or cancelled; default: all")
+  private @Nullable State state;
+
+  @Option(names = "--alias", paramLabel = "NAME", description = "only items with this alias")
+  private @Nullable String alias;
 
   @Option(
       names = "--kind",
@@ -72,7 +93,8 @@ public final class HistoryCommand extends NodeCommand {
     long most =
         NumberArgument.within("--limit", limit, 0, Integer.MAX_VALUE) == 0 ? Long.MAX_VALUE : limit;
     Listing<StorageItem> listing =
-        new Listing<>(output(), COLUMNS, item -> Json.of(item).put("state", state(item)));
+        new Listing<>(
+            output(), COLUMNS, item -> Json.of(item).put("state", state(item).toString()));
     StorageItemsSearchRequest.Builder search =
         StorageItemsSearchRequest.newBuilder()
             .setQueueName(queue)
@@ -84,9 +106,11 @@ public final class HistoryCommand extends NodeCommand {
     do {
       StorageItemsSearchResponse page = client().searchItems(search.build());
       long room = most - listing.rows();
-      listing.add(page.getItemsList().stream().map(FoundItem::getItem).limit(room).toList());
+      List<StorageItem> items =
+          page.getItemsList().stream().map(FoundItem::getItem).filter(this::matches).toList();
+      listing.add(items.stream().limit(room).toList());
       search.setFrom(page.getNext());
-      more = !page.getNext().isEmpty() || page.getItemsCount() > room;
+      more = !page.getNext().isEmpty() || items.size() > room;
     } while (more && listing.rows() < most);
     listing.end("there are no such items");
     if (more) {
@@ -95,7 +119,16 @@ public final class HistoryCommand extends NodeCommand {
     return ExitStatus.OK;
   }
 
-  private static String state(StorageItem item) {
-    return item.getDeadReason().isEmpty() ? "completed" : "dead";
+  private boolean matches(StorageItem item) {
+    return (state == null || state == state(item))
+        && (alias == null || alias.equals(item.getAlias()));
+  }
+
+  private static State state(StorageItem item) {
+    return switch (item.getDeadReason()) {
+      case "" -> State.COMPLETED;
+      case "cancelled" -> State.CANCELLED;
+      default -> State.DEAD;
+    };
   }
 }

@@ -9,6 +9,7 @@ import io.querator.client.message.StorageItemsListRequest;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Reads the items of one partition in the order of their ids, page by page.
 final class ItemCursor {
@@ -91,6 +92,12 @@ final class ItemCursor {
         .ifPresent(
             largest -> limit = Math.clamp(PAGE_BYTES / largest, 1, Limits.LIST_LIMIT_DEFAULT));
     return passed(page);
+  }
+
+  /// Returns the items up to the end of the list, and reads each page when it is needed.
+  Stream<QueueItem> remaining() {
+    return Stream.iterate(this, cursor -> !cursor.atEnd, cursor -> cursor)
+        .flatMap(cursor -> cursor.next().stream());
   }
 
   /// Skips to the end. The API only lists forwards, so this bisects the range of ids instead of

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import io.querator.cli.shell.Json;
 import io.querator.cli.text.DurationArgument;
+import io.querator.cli.text.TimeArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
@@ -20,10 +20,7 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.StorageItem;
 import java.io.IOException;
 import java.io.Reader;
-import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +44,7 @@ public final class ItemJson {
           "source_id",
           "partition",
           "state",
+          "status",
           "is_leased",
           "lease_deadline",
           "expire_deadline",
@@ -92,6 +90,7 @@ public final class ItemJson {
             .put("state", found.getState())
             .put("partition", found.getPartition());
     json.setAll(Json.of(item).remove(List.of("payload", "is_leased")));
+    json.put("status", item.getStatus().isEmpty() ? found.getState() : item.getStatus());
     if (!item.getIsLeased()) {
       json.remove("lease_deadline");
     }
@@ -157,7 +156,7 @@ public final class ItemJson {
                       DurationArgument.parse(text(field)),
                       Duration.ZERO,
                       Limits.DELAY_MAX)));
-      case "enqueue_at" -> item.setEnqueueAt(time(text(field)));
+      case "enqueue_at" -> item.setEnqueueAt(TimeArgument.parse("enqueue_at", text(field)));
       case "priority" -> {
         if (!field.getValue().canConvertToExactIntegral() || !field.getValue().canConvertToInt()) {
           throw new UsageException(Batches.PRIORITIES);
@@ -235,21 +234,6 @@ public final class ItemJson {
               .decode(text.replaceAll("[\r\n]", "").replace('-', '+').replace('_', '/')));
     } catch (IllegalArgumentException e) {
       throw new UsageException("bytes must be base64; text goes into utf8");
-    }
-  }
-
-  private static Timestamp time(String text) {
-    try {
-      Instant time = OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
-      return Timestamp.newBuilder()
-          .setSeconds(time.getEpochSecond())
-          .setNanos(time.getNano())
-          .build();
-    } catch (DateTimeException e) {
-      throw new UsageException(
-          "enqueue_at must be a time with its zone, such as 2030-01-31T10:00:00Z, not '"
-              + text
-              + "'");
     }
   }
 }

@@ -17,6 +17,12 @@ public final class ItemOptions {
   private String reference = "";
 
   @Option(
+      names = "--alias",
+      paramLabel = "NAME",
+      description = "a name that other commands accept in place of the id; the queue needs --keep")
+  private @Nullable String alias;
+
+  @Option(
       names = "--encoding",
       paramLabel = "TEXT",
       description = "the type of the payload, such as application/json")
@@ -52,6 +58,7 @@ public final class ItemOptions {
             .setBytes(payload)
             .setKind(kind)
             .setReference(reference)
+            .setAlias(alias == null ? "" : AliasOption.checked(alias))
             .setEncoding(encoding)
             .setTenant(tenant)
             .setGroup(group);

@@ -2,13 +2,12 @@ package io.querator.cli.item;
 
 import static java.util.Objects.requireNonNullElse;
 
-import com.google.protobuf.ByteString;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Listing;
-import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.PartitionInfo;
@@ -25,6 +24,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,23 +32,16 @@ import picocli.CommandLine.Parameters;
 
 /// Which items of a queue `items` and `export` print.
 final class ItemSelection {
-  static final List<Column<QueueItem>> COLUMNS =
-      List.of(
-          Column.fixed("ID", found -> found.getItem().getId()),
-          Column.fixed(
-              "STATE", found -> found.getItem().hasRetryAt() ? "retrying" : found.getState()),
-          Column.number("ATTEMPTS", found -> attempts(found.getItem())),
-          Column.number("CREATED", found -> Words.time(found.getItem().getCreatedAt())),
-          Column.text("KIND", found -> found.getItem().getKind()),
-          Column.text("PAYLOAD", found -> text(found.getItem().getPayload())),
-          Column.text("ERROR", found -> Words.firstLine(found.getItem().getError())));
-
   enum State {
     WAITING,
     LEASED,
     SCHEDULED,
     RETRYING,
-    DEAD;
+    DEAD,
+    WAITING_FOR_PARTS,
+    WAITING_FOR_SIGNAL,
+    SLEEPING,
+    CANCELLING;
 
     @Override
     public String toString() {
@@ -63,8 +56,9 @@ final class ItemSelection {
       names = "--state",
       paramLabel = "STATE",
       description =
-          "waiting, leased, scheduled, retrying, or dead for the queue's items in its dead-letter "
-              + "queue; default: all except dead")
+          "waiting, leased, scheduled, retrying, waiting_for_parts, waiting_for_signal, sleeping,"
+              + " cancelling, or dead for the queue's items in its dead-letter queue; default: all"
+              + " except dead. querator history lists completed and cancelled items")
   private @Nullable State state;
 
   @Option(names = "--kind", paramLabel = "TEXT", description = "only items of this kind")
@@ -76,9 +70,16 @@ final class ItemSelection {
       description = "only items with this reference")
   private @Nullable String reference;
 
+  @Option(names = "--alias", paramLabel = "NAME", description = "only items with this alias")
+  private @Nullable String alias;
+
   @Mixin private final GroupFilter filter = new GroupFilter();
 
   @Mixin private final ErrorFilter errors = new ErrorFilter();
+
+  List<Column<QueueItem>> columns(Format format) {
+    return ItemColumns.of(format != Format.TSV || state == State.WAITING_FOR_PARTS);
+  }
 
   /// Prints the items with the most attempts, highest first. The nodes do the sorting.
   ///
@@ -102,7 +103,8 @@ final class ItemSelection {
     for (State one :
         state == null ? List.of(State.SCHEDULED, State.WAITING, State.LEASED) : List.of(state)) {
       StorageItemsSearchResponse answer =
-          client.searchItems(search.setState(one.toString()).build());
+          client.searchItems(
+              search.setState((one == State.CANCELLING ? State.LEASED : one).toString()).build());
       answer.getItemsList().forEach(item -> found.add(item.getItem()));
       complete &= !answer.getIncomplete();
     }
@@ -128,7 +130,14 @@ final class ItemSelection {
   }
 
   /// Prints all items, and those of a group in the group's order.
-  void export(QueratorClient client, Listing<QueueItem> listing, Consumer<String> notes) {
+  void export(
+      QueratorClient client,
+      Listing<QueueItem> listing,
+      ExportedCheckpoints checkpoints,
+      Consumer<String> notes) {
+    if (!QueueList.info(client, queue).getKeep().isEmpty()) {
+      checkpoints.refuseEarly(() -> all(client));
+    }
     ExportedJoins joins = new ExportedJoins();
     print(
         client,
@@ -137,11 +146,25 @@ final class ItemSelection {
         cursor -> {
           GroupFronts fronts = new GroupFronts(cursor.restarted().only(filter), notes);
           return page -> {
-            page.stream().filter(this::matches).map(QueueItem::getItem).forEach(joins::count);
-            return fronts.ordered(page);
+            // A dead-letter queue can have such jobs without having keep.
+            if (page.stream().anyMatch(found -> !found.getItem().getDeadFrom().isEmpty())) {
+              checkpoints.refuseEarly(() -> all(client));
+            }
+            List<QueueItem> items =
+                fronts.ordered(page).stream()
+                    .filter(this::matches)
+                    .filter(checkpoints::includes)
+                    .toList();
+            items.stream().map(QueueItem::getItem).forEach(joins::count);
+            return items;
           };
         });
     joins.report(notes);
+    checkpoints.report(notes);
+  }
+
+  private Stream<QueueItem> all(QueratorClient client) {
+    return cursors(client).stream().flatMap(ItemCursor::remaining).filter(this::matches);
   }
 
   private boolean print(
@@ -182,7 +205,7 @@ final class ItemSelection {
     List<ItemCursor> cursors = new ArrayList<>();
     for (PartitionInfo partition : source.getPartitionsList()) {
       // scheduled items first: one that becomes ready meanwhile is then seen twice, not missed
-      if (state != State.WAITING && state != State.LEASED) {
+      if (state != State.WAITING && state != State.LEASED && state != State.CANCELLING) {
         cursors.add(new ItemCursor(client, source.getQueueName(), partition.getPartition(), true));
       }
       if (queued) {
@@ -198,11 +221,6 @@ final class ItemSelection {
     return counts.getRetrying() > counts.getScheduled() - QueueList.delayed(counts);
   }
 
-  /// For a dead-lettered item, returns its attempts in the source queue.
-  private static int attempts(StorageItem item) {
-    return item.getDeadAttempts() > 0 ? item.getDeadAttempts() : item.getAttempts();
-  }
-
   private boolean matches(QueueItem found) {
     StorageItem item = found.getItem();
     boolean inState =
@@ -210,17 +228,13 @@ final class ItemSelection {
             ? item.getDeadFrom().isEmpty() || item.getDeadFrom().equals(queue)
             : state == null
                 || state.toString().equals(found.getState())
+                || state.toString().equals(item.getStatus())
                 || (state == State.RETRYING && item.hasRetryAt());
     return inState
         && filter.matches(item)
         && errors.matches(item.getError())
+        && (alias == null || alias.equals(item.getAlias()))
         && (kind == null || kind.equals(item.getKind()))
         && (reference == null || reference.equals(item.getReference()));
-  }
-
-  private static String text(ByteString payload) {
-    return payload.isValidUtf8()
-        ? payload.toStringUtf8()
-        : "(" + Words.count(payload.size(), "byte") + ")";
   }
 }

@@ -64,7 +64,7 @@ public final class ItemsCommand extends NodeCommand {
   }
 
   private List<Column<QueueItem>> columns() {
-    List<Column<QueueItem>> columns = new ArrayList<>(ItemSelection.COLUMNS);
+    List<Column<QueueItem>> columns = new ArrayList<>(selection.columns(output().format()));
     if (attributes) {
       columns.add(Column.fixed("MESSAGE ID", found -> found.getItem().getMessageId()));
       columns.add(

@@ -16,6 +16,7 @@ import io.querator.cli.shell.Shell;
 import io.querator.cli.text.UsageException;
 import io.querator.client.GoDuration;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.client.work.Results;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -172,7 +173,7 @@ public final class ProduceCommand extends NodeCommand {
     } else if (!await) {
       batches.report(output());
     }
-    awaited.forEach(id -> WaitCommand.printResult(client(), queue, id, null, output()));
+    awaited.forEach(id -> WaitCommand.printResult(new Results(client(), queue), id, output()));
   }
 
   private QueueProduceItem item(InputRecord record, Input input) {

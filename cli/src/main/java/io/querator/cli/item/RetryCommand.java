@@ -49,6 +49,8 @@ public final class RetryCommand extends NodeCommand {
       description = "the current or first ids of retrying or delayed items")
   private List<String> ids = new ArrayList<>();
 
+  @Mixin private final AliasOption alias = new AliasOption();
+
   @Option(names = "--all", description = "all retrying items")
   private boolean all;
 
@@ -64,15 +66,15 @@ public final class RetryCommand extends NodeCommand {
   @Override
   public Integer call() {
     boolean filtered = errors.text().isPresent();
-    if (ids.isEmpty() != (all || filtered)) {
+    boolean named = !ids.isEmpty() || alias.isGiven();
+    if (named == (all || filtered)) {
       throw new UsageException("give either the ids of items, or --all, --error or --cause");
     }
-    if (ids.isEmpty()) {
+    if (!named) {
       selectRetrying();
     } else {
       ItemLookup lookup = new ItemLookup(client(), queue);
-      for (String id : ids) {
-        QueueItem found = lookup.require(id);
+      for (QueueItem found : lookup.require(alias.resolveAll(ids, lookup))) {
         select(found.getPartition(), found.getItem().getId());
       }
     }
@@ -91,7 +93,7 @@ public final class RetryCommand extends NodeCommand {
       output()
           .note("skipped " + Words.count(skipped, "item") + " that had no back-off or delay left");
     }
-    return skipped > 0 && !ids.isEmpty() ? ExitStatus.PARTLY : ExitStatus.OK;
+    return skipped > 0 && named ? ExitStatus.PARTLY : ExitStatus.OK;
   }
 
   /// All items are selected before any is run. Otherwise items that fail again would be found

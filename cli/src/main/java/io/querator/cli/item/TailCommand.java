@@ -3,6 +3,7 @@ package io.querator.cli.item;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.queue.QueueList;
+import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.DurationArgument;
@@ -62,7 +63,8 @@ public final class TailCommand extends NodeCommand {
     DurationArgument.within("--interval", interval, Duration.ofMillis(10), Duration.ofHours(1));
     Future<Void> stopped = shell.signals().get();
     Listing<QueueItem> listing =
-        new Listing<>(output(), ItemSelection.COLUMNS, ItemJson::of).add(lastItems());
+        new Listing<>(output(), ItemColumns.of(output().format() != Format.TSV), ItemJson::of)
+            .add(lastItems());
     while (!noFollow && !Shell.endsWithin(stopped, interval)) {
       for (ItemCursor cursor : cursors()) {
         cursor.lookAgain();

@@ -1,17 +1,20 @@
 package io.querator.cli.item;
 
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;
-import io.querator.client.QueratorClient;
 import io.querator.client.work.Results;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,7 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "wait",
     description = {
       "wait until an item has ended, and print its result",
-      "%nThe queue needs --keep. Progress goes to stderr. The exit status is 1 if the item is dead or gone."
+      "%nThe queue needs --keep. Progress goes to stderr. The exit status is 1 if the item is dead, cancelled or gone."
+          + " With --alias, the command also waits for the item to be produced."
     },
     footer = {"%nExample:", "  querator wait reports \"$ID\" --max-wait 10m"})
 public final class WaitCommand extends NodeCommand {
@@ -29,8 +33,14 @@ public final class WaitCommand extends NodeCommand {
   @Parameters(index = "0", paramLabel = "QUEUE")
   private String queue = "";
 
-  @Parameters(index = "1", paramLabel = "ID", description = "the id that the produce has printed")
-  private String id = "";
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "the id that the produce has printed")
+  private @Nullable String id;
+
+  @Mixin private final AliasOption alias = new AliasOption();
 
   @Option(
       names = "--max-wait",
@@ -44,21 +54,32 @@ public final class WaitCommand extends NodeCommand {
 
   @Override
   public Integer call() {
-    printResult(client(), queue, id, maxWait, output());
+    alias.check(id != null);
+    Results results = new Results(client(), queue);
+    Duration limit = requireNonNullElse(maxWait, NO_LIMIT);
+    if (id == null) {
+      print(
+          Json.object().put("alias", alias.text()),
+          await(results.byAlias(), alias.text(), limit, output()),
+          output());
+    } else {
+      print(Json.object().put("id", id), await(results, id, limit, output()), output());
+    }
     return ExitStatus.OK;
   }
 
-  static void printResult(
-      QueratorClient client, String queue, String id, @Nullable Duration maxWait, Output output) {
+  /// Waits without a limit.
+  static void printResult(Results results, String id, Output output) {
+    print(Json.object().put("id", id), await(results, id, NO_LIMIT, output), output);
+  }
+
+  private static void print(ObjectNode item, String result, Output output) {
+    output.report(result, item.put("result", result));
+  }
+
+  private static String await(Results results, String name, Duration limit, Output output) {
     try {
-      String result =
-          new Results(client, queue)
-              .awaitText(id, maxWait == null ? NO_LIMIT : maxWait, output::note);
-      if (output.isJson()) {
-        output.json(Json.object().put("id", id).put("result", result));
-      } else {
-        result.lines().forEach(output::line);
-      }
+      return results.awaitText(name, limit, output::note);
     } catch (Results.DeadException | Results.GoneException e) {
       throw new CommandFailure(ExitStatus.FAILED, String.valueOf(e.getMessage()));
     } catch (TimeoutException e) {

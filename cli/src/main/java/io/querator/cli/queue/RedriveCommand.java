@@ -5,7 +5,6 @@ import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.item.ErrorFilter;
 import io.querator.cli.item.ItemLookup;
 import io.querator.cli.shell.Column;
-import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
@@ -20,14 +19,12 @@ import io.querator.client.message.QueueRedriveResponse;
 import io.querator.client.message.Redrive;
 import io.querator.client.message.RedriveCount;
 import io.querator.client.message.RedriveKept;
-import io.querator.client.message.RedrivesListRequest;
 import io.querator.client.message.RedrivesStopRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,6 +37,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "move dead-lettered items back to their source queues",
       "%nThe nodes do the work, so the redrive continues if you stop this command."
+          + " For one job or its parts, see querator repair."
     },
     footer = {
       "%nExamples:",
@@ -48,7 +46,6 @@ import picocli.CommandLine.Parameters;
       "  querator redrive emails-dead 38j2WTwJsQKcKBGiDlBIgMHJnMb"
     })
 public final class RedriveCommand extends NodeCommand {
-  private static final Duration POLL = Duration.ofMillis(200);
 
   @Parameters(index = "0", paramLabel = "DEAD_QUEUE")
   private String deadQueue = "";
@@ -74,6 +71,12 @@ public final class RedriveCommand extends NodeCommand {
       description = "only items with this reference")
   private @Nullable String reference;
 
+  @Option(
+      names = "--parent",
+      paramLabel = "ID",
+      description = "only the parts of the job with this origin")
+  private @Nullable String parent;
+
   @Mixin private final ErrorFilter errors = new ErrorFilter();
 
   @Option(
@@ -96,6 +99,18 @@ public final class RedriveCommand extends NodeCommand {
       description = "the maximum number of items per second; default: no limit")
   private int rate;
 
+  @Option(
+      names = "--resume",
+      description =
+          "continue each job at the step at which it died; this is the default for jobs with checkpoints")
+  private boolean resume;
+
+  @Option(
+      names = "--restart",
+      description =
+          "discard each job's checkpoints and signals, so that its finished steps run again")
+  private boolean restart;
+
   @Option(names = "--dry-run", description = "move nothing; count the items by kind and cause")
   private boolean dryRun;
 
@@ -117,14 +132,22 @@ public final class RedriveCommand extends NodeCommand {
     if (Collections.frequency(List.of(dryRun, status, stop), true) > 1) {
       throw new UsageException("give only one of --dry-run, --status and --stop");
     }
+    if (resume && restart) {
+      throw new UsageException("give only one of --resume and --restart");
+    }
+    if ("".equals(parent)) {
+      // An unset shell variable must not select all items.
+      throw new UsageException("--parent must not be empty");
+    }
     if (stop) {
       client().stopRedrive(RedrivesStopRequest.newBuilder().setDeadQueue(deadQueue).build());
     }
     if (stop || status) {
-      print(last());
+      print(redrives().last());
       return ExitStatus.OK;
     }
     QueueRedriveResponse answer = client().redrive(request());
+    answer.getNotFoundList().forEach(id -> output().note(deadQueue + " has no item " + id));
     if (dryRun) {
       printCounts(answer);
       if (answer.getTotal() == 0 && !answer.hasKept() && !answer.getIncomplete()) {
@@ -132,7 +155,10 @@ public final class RedriveCommand extends NodeCommand {
       }
       return ExitStatus.OK;
     }
-    Redrive redrive = noWait ? answer.getRedrive() : follow(answer.getRedrive());
+    Redrive redrive =
+        noWait
+            ? answer.getRedrive()
+            : redrives().follow(answer.getRedrive(), shell.signals().get());
     print(redrive);
     boolean nothing =
         redrive.hasEndedAt()
@@ -157,6 +183,10 @@ public final class RedriveCommand extends NodeCommand {
             .setByCause(dryRun && !exact && !output().isJson());
     Optional.ofNullable(kind).ifPresent(request::setKind);
     Optional.ofNullable(reference).ifPresent(request::setReference);
+    Optional.ofNullable(parent).ifPresent(request::setParent);
+    if (resume || restart) {
+      request.setResume(resume);
+    }
     if (exact) {
       request.setError(errors.exactText());
     } else {
@@ -170,11 +200,11 @@ public final class RedriveCommand extends NodeCommand {
   }
 
   private void addIds(QueueRedriveRequest.Builder request) {
-    ItemLookup lookup = new ItemLookup(client(), deadQueue);
-    ids.stream()
-        .map(id -> lookup.require(id).getItem().getId())
-        .distinct()
-        .forEach(request::addIds);
+    new ItemLookup(client(), deadQueue)
+        .require(ids).stream()
+            .map(found -> found.getItem().getId())
+            .distinct()
+            .forEach(request::addIds);
   }
 
   /// Says that the filters matched no item, and shows the causes that the dead items do have.
@@ -212,23 +242,8 @@ public final class RedriveCommand extends NodeCommand {
     return true;
   }
 
-  private Redrive follow(Redrive begun) throws InterruptedException {
-    Future<Void> stopped = shell.signals().get();
-    Redrive redrive = begun;
-    while (!redrive.hasEndedAt() && !Shell.endsWithin(stopped, POLL)) {
-      redrive = last();
-    }
-    return redrive;
-  }
-
-  private Redrive last() {
-    return client()
-        .redrives(RedrivesListRequest.newBuilder().setDeadQueue(deadQueue).build())
-        .getItemsList()
-        .stream()
-        .findFirst()
-        .orElseThrow(
-            () -> new CommandFailure(ExitStatus.FAILED, deadQueue + " has had no redrive"));
+  private Redrives redrives() {
+    return new Redrives(client(), deadQueue);
   }
 
   private void print(Redrive redrive) {
@@ -267,8 +282,6 @@ public final class RedriveCommand extends NodeCommand {
   }
 
   private void noteKept(RedriveKept kept) {
-    if (!kept.getNote().isEmpty()) {
-      output().note(kept.getNote());
-    }
+    redrives().explain(kept).forEach(output()::note);
   }
 }

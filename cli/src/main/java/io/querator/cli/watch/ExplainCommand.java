@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.item.AliasOption;
 import io.querator.cli.item.AttributeTexts;
 import io.querator.cli.item.ItemJson;
+import io.querator.cli.item.ItemLookup;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.CommandFailure;
 import io.querator.cli.shell.Json;
@@ -17,6 +19,7 @@ import io.querator.client.message.QueueOverview;
 import io.querator.client.message.StorageItem;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `querator explain`.
@@ -37,12 +40,17 @@ public final class ExplainCommand extends NodeCommand {
       description = "the id of an item in that queue")
   private String id = "";
 
+  @Mixin private final AliasOption alias = new AliasOption();
+
   public ExplainCommand(Shell shell) {
     super(shell);
   }
 
   @Override
   public Integer call() {
+    if (alias.isGiven()) {
+      id = alias.resolve(id.isEmpty() ? null : id, new ItemLookup(client(), subject));
+    }
     boolean mayBeId = id.isEmpty() && subject.matches("[0-9A-Za-z]{" + Limits.ITEM_ID_LENGTH + "}");
     QueueExplainResponse answer = mayBeId ? search() : ask(subject, id);
     if (output().isJson()) {

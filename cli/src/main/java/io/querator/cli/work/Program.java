@@ -31,8 +31,6 @@ import java.util.stream.Stream;
 /// Runs a process for each item.
 final class Program implements Job {
   /// As in sysexits.h.
-  private static final int EX_DATAERR = 65;
-
   private static final int EX_TEMPFAIL = 75;
 
   /// The exit statuses after SIGHUP, SIGINT and SIGTERM.
@@ -51,15 +49,23 @@ final class Program implements Job {
   private static final int VARIABLE_CHARS_MAX = 16 * 1024;
 
   private final List<String> command;
+  private final Map<String, String> connection;
   private final StdoutOptions stdout;
   private final Output output;
   private final Future<Void> stopped;
   private final Spawner spawner = Spawner.open();
 
+  /// @param connection the variables with which `querator checkpoint` reaches the worker's nodes
   /// @throws UsageException if there is no such program
-  Program(List<String> command, StdoutOptions stdout, Output output, Future<Void> stopped) {
+  Program(
+      List<String> command,
+      Map<String, String> connection,
+      StdoutOptions stdout,
+      Output output,
+      Future<Void> stopped) {
     this.command = new ArrayList<>(command);
     this.command.set(0, find(command.getFirst()).toString());
+    this.connection = Map.copyOf(connection);
     this.stdout = stdout;
     this.output = output;
     this.stopped = stopped;
@@ -131,15 +137,22 @@ final class Program implements Job {
 
   private static Map<String, String> workflowFacts(Item<?> item) {
     return Map.of(
-        "item-step", Integer.toString(item.step()),
-        "item-memo", item.memoText(),
-        "item-parent", item.parent(),
-        "item-part", item.part().isPresent() ? Integer.toString(item.part().getAsInt()) : "",
-        "item-parts-ok", Boolean.toString(item.parts().ok()));
+        "item-alias",
+        item.alias(),
+        "item-step",
+        Integer.toString(item.step()),
+        "item-memo",
+        item.memoText(),
+        "item-parent",
+        item.parent(),
+        "item-part",
+        item.part().isPresent() ? Integer.toString(item.part().getAsInt()) : "",
+        "item-parts-ok",
+        Boolean.toString(item.parts().ok()));
   }
 
   private Map<String, String> environment(Item<?> item) {
-    Map<String, String> environment = new HashMap<>();
+    Map<String, String> environment = new HashMap<>(connection);
     Map<String, String> variables = new HashMap<>(ItemFacts.of(item));
     item.headers().forEach((name, value) -> variables.put("header-" + name, value));
     variables.putAll(workflowFacts(item));
@@ -169,7 +182,7 @@ final class Program implements Job {
     }
     String error = "exit status " + status + (stderr.isEmpty() ? "" : ": " + stderr);
     return switch (status) {
-      case EX_DATAERR -> new Verdict.Dead(error);
+      case ExitStatus.REJECTED -> new Verdict.Dead(error);
       case EX_TEMPFAIL -> new Verdict.Later(error, null);
       // Ctrl-C and systemd also signal the programs, which is not the item's fault.
       default ->

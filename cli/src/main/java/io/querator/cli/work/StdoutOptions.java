@@ -6,8 +6,8 @@ import io.querator.cli.text.DurationArgument;
 import io.querator.cli.text.UsageException;
 import io.querator.client.work.Item;
 import io.querator.client.work.NewItem;
+import io.querator.client.work.SplitOptions;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,13 +34,22 @@ final class StdoutOptions {
   private @Nullable String split;
 
   @Option(
+      names = "--require-success",
+      description =
+          "keep a split waiting while a part is dead, so that querator repair can retry it")
+  private boolean requireSuccess;
+
+  @Option(
       names = "--answer",
       description =
-          "read stdout as a JSON object with result and then, or with split, memo and timeout")
+          "read stdout as a JSON object with result and then, or with split, memo, timeout and require_success")
   private boolean answer;
 
   /// @throws UsageException if two options need the same output
   void check() {
+    if (requireSuccess && split == null && !answer) {
+      throw new UsageException("--require-success needs --split or --answer");
+    }
     if ((result && then != null) || (answer && (result || then != null || split != null))) {
       throw new UsageException(
           "give only one of --result, --then and --answer; --split goes with --result or --then");
@@ -56,7 +65,7 @@ final class StdoutOptions {
     if (answer) {
       applyAnswer(stdout, item);
     } else if (split != null && item.step() == 0) {
-      item.split(lines(stdout, split));
+      item.split(lines(stdout, split), splitOptions(Json.object()));
     } else if (then != null) {
       item.then(lines(stdout, then));
     } else {
@@ -72,7 +81,7 @@ final class StdoutOptions {
         .toList();
   }
 
-  private static void applyAnswer(String stdout, Item<?> item) {
+  private void applyAnswer(String stdout, Item<?> item) {
     JsonNode json;
     try {
       json = Json.parse(stdout.isBlank() ? "{}" : stdout);
@@ -80,20 +89,32 @@ final class StdoutOptions {
       throw new UsageException("it is not JSON");
     }
     List<String> known =
-        json.has("split") ? List.of("split", "memo", "timeout") : List.of("result", "then");
+        json.has("split")
+            ? List.of("split", "memo", "timeout", "require_success")
+            : List.of("result", "then");
     if (!json.isObject()
         || !json.properties().stream().map(Map.Entry::getKey).allMatch(known::contains)) {
       throw new UsageException(
-          "it must be an object with result and then, or with split, memo and timeout");
+          "it must be an object with result and then, or with split, memo and timeout, and optionally require_success");
     }
     if (json.has("split")) {
-      Duration timeout =
-          json.hasNonNull("timeout") ? DurationArgument.parse(text(json.path("timeout"))) : null;
-      item.splitWithText(items(json.path("split")), text(json.path("memo")), timeout);
+      item.split(items(json.path("split")), splitOptions(json));
     } else {
       item.setResultText(text(json.path("result")));
       item.then(items(json.path("then")));
     }
+  }
+
+  private SplitOptions splitOptions(JsonNode json) {
+    SplitOptions options = SplitOptions.DEFAULTS.memoText(text(json.path("memo")));
+    if (json.hasNonNull("timeout")) {
+      options = options.timeout(DurationArgument.parse(text(json.path("timeout"))));
+    }
+    JsonNode required = json.path("require_success");
+    if (json.hasNonNull("require_success") && !required.isBoolean()) {
+      throw new UsageException("require_success must be true or false");
+    }
+    return required.asBoolean(requireSuccess) ? options.requireSuccess() : options;
   }
 
   private static List<NewItem> items(JsonNode list) {
@@ -120,12 +141,13 @@ final class StdoutOptions {
       case "queue_name" -> item.queue(value);
       case "kind" -> item.kind(value);
       case "reference" -> item.reference(value);
+      case "alias" -> item.alias(value);
       case "tenant" -> item.tenant(value);
       case "group" -> item.group(value);
       case "delay" -> item.delay(DurationArgument.parse(value));
       default ->
           throw new UsageException(
-              "an item has utf8, queue_name, kind, reference, tenant, group and delay, but not "
+              "an item has utf8, queue_name, kind, reference, alias, tenant, group and delay, but not "
                   + name);
     };
   }

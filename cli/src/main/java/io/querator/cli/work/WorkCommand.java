@@ -2,8 +2,8 @@ package io.querator.cli.work;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.cli.Arguments;
 import io.querator.cli.shell.Shell;
-import io.querator.cli.text.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "  65     move it to the dead-letter queue",
       "  75     retry it later, see --retry-after",
       "  other  retry it with back-off",
-      "The end of its stderr becomes the item's error. The program gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ATTEMPTS, _KIND, _REFERENCE, _ENCODING, _TENANT, _GROUP, _QUEUE, _STEP, _MEMO, _PARENT, _PART and _PARTS_OK, and QUERATOR_HEADER_<NAME>."
+      "The end of its stderr becomes the item's error. The program gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ALIAS, _ATTEMPTS, _KIND, _REFERENCE, _ENCODING, _TENANT, _GROUP, _QUEUE, _STEP, _MEMO, _PARENT, _PART and _PARTS_OK, and QUERATOR_HEADER_<NAME>. It can save its progress with querator checkpoint."
     },
     footer = {"%nExample:", "  querator work thumbnails -j 8 -- ./resize.sh"})
 public final class WorkCommand extends WorkerCommand {
@@ -45,12 +45,8 @@ public final class WorkCommand extends WorkerCommand {
 
   @Override
   Job job(Future<Void> stopped) {
-    // Without --, the -v of `grep -v x` would be parsed as an option of this command.
-    List<String> typed = requireNonNull(spec).commandLine().getParseResult().originalArgs();
-    if (!typed.subList(typed.indexOf("--") + 1, typed.size()).equals(command)) {
-      throw new UsageException("write -- before the program: querator work QUEUE -- COMMAND");
-    }
+    Arguments.checkProgram(requireNonNull(spec), command, "querator work QUEUE");
     stdout.check();
-    return new Program(command, stdout, output(), stopped);
+    return new Program(command, workerVariables(), stdout, output(), stopped);
   }
 }

@@ -34,6 +34,9 @@ final class WorkLog {
 
   private boolean tooManyFailing;
 
+  /// The worker releases a cancelled job, and counts it among the released items.
+  private long cancelledReleases;
+
   WorkLog(Output output, boolean verbose) {
     this.output = output;
     this.verbose = verbose;
@@ -55,6 +58,9 @@ final class WorkLog {
       failing.add(item.origin());
     } else {
       tooManyFailing = true;
+    }
+    if (cancelled && ending.kind() == Ending.Kind.RELEASED) {
+      cancelledReleases++;
     }
     String error = item.cancelMessage().orElse(ending.error());
     String result = cancelled ? "cancelled" : ending.kind().name().toLowerCase(Locale.ROOT);
@@ -92,8 +98,9 @@ final class WorkLog {
             + " retried, "
             + summary.rejected()
             + " rejected, "
-            + summary.released()
+            + (summary.released() - cancelledReleases)
             + " released"
+            + (cancelledReleases == 0 ? "" : ", " + cancelledReleases + " cancelled")
             + (summary.lost() == 0 ? "" : ", " + Words.count(summary.lost(), "lease") + " lost"));
   }
 }

@@ -39,7 +39,9 @@ public final class Results {
           "item "
               + id
               + (reason.equals(CANCELLED) ? " was cancelled" : " has died (" + reason + ")")
-              + (error.isEmpty() ? "" : ": " + error));
+              + (error.isEmpty() || (reason.equals(CANCELLED) && error.equals(CANCELLED))
+                  ? ""
+                  : ": " + error));
       this.reason = reason;
       this.error = error;
     }
@@ -140,7 +142,9 @@ public final class Results {
       }
 
       if (left.isNegative()) {
-        throw new TimeoutException("item " + id + " is still " + answer.getState());
+        boolean plain = answer.getStatus().isEmpty() || answer.getState().equals("split");
+        throw new TimeoutException(
+            "item " + id + " is still " + (plain ? answer.getState() : answer.getStatus()));
       }
       Duration wait =
           left.compareTo(CALL_MAX) > 0 ? CALL_MAX : left.compareTo(CALL_MIN) < 0 ? CALL_MIN : left;

@@ -34,7 +34,8 @@ record Variables(Given.Layer given, List<String> unknown) {
           PREFIX + "CONTEXT");
 
   /// The node also ignores the variables that `querator work` sets, and those of tests.
-  private static final Pattern OTHER_FAMILIES = Pattern.compile(PREFIX + "(ITEM|HEADER|TEST)_.*");
+  private static final Pattern OTHER_FAMILIES =
+      Pattern.compile(PREFIX + "(ITEM|HEADER|WORK|TEST)_.*");
 
   private static final Pattern DATABASE_URL =
       Pattern.compile(

@@ -13,6 +13,7 @@ import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueOverview;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
+import io.querator.node.command.DemoRepair;
 import io.querator.node.contract.DemoTour;
 import io.querator.storage.embedded.TestPrograms;
 import java.io.BufferedReader;
@@ -125,6 +126,7 @@ final class ClusterCommandIT {
       assertThat(client.keys(APIKeysListRequest.getDefaultInstance()).getItemsList()).isNotEmpty();
     }
     assumingThat(DemoTour.isPossible(), () -> DemoTour.walk(URI.create(address.group())));
+    DemoRepair.walk(URI.create(address.group()), directory);
     demo.toHandle().destroy(); // which leaves its output open
 
     assertThat(output(demo)).contains("stopping all of it");

@@ -116,6 +116,11 @@ record User(Map<String, String> environment) {
     return run(line, more).with(0);
   }
 
+  /// Repeats a command until its stdout contains a text, and returns that stdout.
+  String awaitOut(String text, String line) {
+    return await().atMost(PATIENCE).until(() -> ok(line).out(), out -> out.contains(text));
+  }
+
   /// A field of each item of a queue.
   List<String> items(String queue, String field) {
     return ok("export -o json", queue).each(field);

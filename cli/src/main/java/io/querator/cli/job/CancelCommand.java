@@ -1,0 +1,102 @@
+package io.querator.cli.job;
+
+import io.querator.cli.ExitStatus;
+import io.querator.cli.connection.NodeCommand;
+import io.querator.cli.item.AliasOption;
+import io.querator.cli.shell.Column;
+import io.querator.cli.shell.Json;
+import io.querator.cli.shell.Listing;
+import io.querator.cli.shell.Shell;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCancelResponse;
+import io.querator.client.message.QueueCancelledItem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `querator cancel`.
+@Command(
+    name = "cancel",
+    description = {
+      "cancel waiting or running jobs, together with their parts",
+      "%nIt prints the state of each job. A running job is cancelling until its worker has stopped."
+          + " If jobs are unknown or had already ended, the exit status is 3, or 1 if none was cancelled."
+    },
+    footer = {
+      "%nExamples:",
+      "  querator cancel reports \"$ID\" --reason 'wrong month'",
+      "  querator cancel refunds --alias refund-17"
+    })
+public final class CancelCommand extends NodeCommand {
+  private static final List<Column<QueueCancelledItem>> COLUMNS =
+      List.of(
+          Column.fixed("ID", QueueCancelledItem::getId),
+          Column.fixed("STATE", QueueCancelledItem::getState));
+
+  @Parameters(index = "0", paramLabel = "QUEUE")
+  private String queue = "";
+
+  @Parameters(index = "1..*", paramLabel = "ID", description = "the ids that produce has printed")
+  private List<String> ids = new ArrayList<>();
+
+  @Mixin private final AliasOption alias = new AliasOption();
+
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "a message for the worker and for the job's history")
+  private String reason = "";
+
+  private final Set<String> skippedQueues = new TreeSet<>();
+  private int cancelled;
+
+  public CancelCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  public Integer call() {
+    alias.check(!ids.isEmpty());
+    Listing<QueueCancelledItem> listing = new Listing<>(output(), COLUMNS, Json::of);
+    if (alias.isGiven()) {
+      cancel(List.of(), listing);
+    } else {
+      IdBatches.send(ids, batch -> cancel(batch, listing));
+    }
+    listing.end();
+    if (!skippedQueues.isEmpty()) {
+      output()
+          .note(
+              "parts may keep running, because the key lacks queue.cancel for "
+                  + String.join(", ", skippedQueues));
+      return ExitStatus.PARTLY;
+    }
+    return ExitStatus.of(cancelled, listing.rows());
+  }
+
+  private void cancel(List<String> batch, Listing<QueueCancelledItem> listing) {
+    QueueCancelRequest request =
+        QueueCancelRequest.newBuilder()
+            .setQueueName(queue)
+            .addAllIds(batch)
+            .setAlias(alias.text())
+            .setReason(reason)
+            .build();
+    QueueCancelResponse response = client().cancel(request);
+    listing.add(response.getItemsList());
+    skippedQueues.addAll(response.getSkippedQueuesList());
+    for (QueueCancelledItem job : response.getItemsList()) {
+      String name = "item " + (alias.isGiven() ? "with the alias " + alias.text() : job.getId());
+      switch (job.getState()) {
+        case "cancelled", "cancelling" -> cancelled++;
+        case "gone" -> output().note(queue + " has no " + name);
+        default -> output().note("the " + name + " had already ended as " + job.getState());
+      }
+    }
+  }
+}
