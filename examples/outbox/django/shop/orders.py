@@ -1,8 +1,9 @@
 from django.db import transaction
 
 from querator import outbox_row
+from querator.django.models import Outbox
 
-from .models import Order, Outbox
+from .models import Order
 
 
 class CardDeclinedError(Exception):

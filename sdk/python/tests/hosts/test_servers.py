@@ -39,6 +39,14 @@ def serving(command, folder, **environment):
             yield server, http
 
 
+@pytest.fixture
+def default_queue(client):
+    """The Django example creates this queue when it enqueues its first task."""
+    yield "default"
+    for name in ("default", "default-dead"):
+        client.delete_queue(name, force=True)
+
+
 def test_the_package_is_an_installed_copy():
     assert Path(querator.__file__).is_relative_to(sys.prefix)
 
@@ -54,26 +62,27 @@ def test_the_package_is_an_installed_copy():
         f"{UWSGI} --threads 4",
     ],
 )
-def test_the_django_example(url, client, queue, tmp_path, command):
+def test_the_django_example(url, client, default_queue, tmp_path, command):
     def sign_up(number):
         return http.post("/members", data={"email": f"m{number}@example.com"}).raise_for_status().json()["id"]
 
     def is_welcomed(member):
         return http.get(f"/members/{member}").raise_for_status().json()["welcomed"]
 
-    environment = {"QUERATOR_URL": url, "SIGNUP_QUEUE": queue, "PYTHONPATH": str(COPY / "django-signup")}
+    environment = {"QUERATOR_URL": url, "PYTHONPATH": str(COPY / "django-signup")}
     # Django itself needs this if it is loaded before gunicorn's workers patch the standard library.
     (tmp_path / "patch.py").write_text("from gevent import monkey\nmonkey.patch_all()\n")
     python = (sys.executable, "-m")
     migrate = ("django", "migrate", "--run-syncdb", "--settings", "signup.settings")
+    work = ("django", "querator_worker", "--settings", "signup.settings")
     with running(*python, *migrate, cwd=tmp_path, **environment) as migration:
         output_of(migration)
     with serving(command, tmp_path, **environment) as (_, http), ThreadPoolExecutor(4) as pool:
         members = list(pool.map(sign_up, range(12)))
-        assert len(stored(client, queue)) == 12
+        assert len(stored(client, default_queue)) == 12
         assert not any(map(is_welcomed, members))
-        with running(*python, "querator", "signup.worker:worker", cwd=tmp_path, **environment) as worker:
-            until(lambda: not stored(client, queue))
+        with running(*python, *work, cwd=tmp_path, **environment) as worker:
+            until(lambda: not stored(client, default_queue))
             worker.terminate()
             assert output_of(worker).count("Subject: Welcome") == 12
         assert all(map(is_welcomed, members))

@@ -46,6 +46,13 @@ final class ChecksIT {
   }
 
   @Test
+  void theDjangoBackendPassesItsTypeCheckAndTests(@TempDir Path directory) throws Exception {
+    Toolchain.assumePythonForDjango();
+
+    Toolchain.PYTHON.check("django", Map.of("QUERATOR_COMMAND", Nodes.command(directory)));
+  }
+
+  @Test
   void theJavaClientStartsALocalNodeOrSaysWhyNot(@TempDir Path directory) throws Exception {
     try (LocalNode node = LocalNode.start(Nodes.command(directory));
         QueratorClient client = QueratorClient.to(node.uri())) {

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class PythonHostsIT {
   @Test
   void theInstalledPackageWorksInApplicationServers(@TempDir Path directory) throws Exception {
+    Toolchain.assumePythonForDjango();
+
     try (LocalNode node = LocalNode.start(Nodes.command(directory))) {
       Toolchain.PYTHON.check("hosts", Map.of("QUERATOR_TEST_URL", node.uri().toString()));
     }

@@ -50,6 +50,14 @@ enum Toolchain {
     assumeTrue(present, "needs " + needs);
   }
 
+  /// Skips the test unless there is a Python for Django 6. In CI, `.ci/install` provides it.
+  static void assumePythonForDjango() {
+    assumeTrue(
+        System.getenv("QUERATOR_TEST_PYTHON_BIN") != null
+            || succeeds("python3", "-c", "import sys; sys.exit(sys.version_info < (3, 12))"),
+        "needs Python 3.12, on the PATH or in QUERATOR_TEST_PYTHON_BIN");
+  }
+
   /// A file of the SDK, once that is installed. Skips the test if the language is missing.
   synchronized String file(String name) throws IOException, InterruptedException {
     assumePresent();

@@ -1,0 +1,160 @@
+"""The backend for `django.tasks`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import UTC, datetime, timedelta
+from functools import cached_property
+from typing import Any, ParamSpec, TypeVar
+
+from django.core import checks
+from django.core.exceptions import ImproperlyConfigured
+from django.tasks import DEFAULT_TASK_QUEUE_NAME, Task, TaskResult, TaskResultStatus
+from django.tasks.backends.base import BaseTaskBackend
+from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
+from django.tasks.signals import task_enqueued
+
+from .._client import Client
+from .._connection import Json
+from .._durations import Duration
+from .._errors import QueratorError
+from .._handlers import Middleware
+from .._items import NewItem
+from .._outbox import write_row
+from .._worker import Worker
+from . import _registry
+from ._handler import TaskHandler
+from ._ids import job_of, new_id, short_name
+from ._lookup import Found, find_in_outbox, find_in_queue
+from ._middleware import close_old_connections
+from ._options import Options
+from ._records import Call, History, as_enqueued, aware, now, task_result
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+# The lowest Django priority of Querator's priorities 1 to 4.
+_PRIORITY_BOUNDS = (50, 1, 0, -49)
+
+
+class QueratorBackend(BaseTaskBackend):
+    """Stores Django tasks in Querator. `manage.py querator_worker` runs them.
+
+    A job's queue is the task's `queue_name`, its `kind` is the `module_path`, and its alias is the id of
+    the `TaskResult`.
+    """
+
+    supports_defer = True
+    supports_async_task = True
+    supports_get_result = True
+    supports_priority = True
+
+    @cached_property
+    def _options(self) -> Options:
+        """They are read on first use, so that `check` can report a mistake."""
+        return Options(self.alias, self.options)
+
+    @property
+    def client(self) -> Client:
+        """The client, for what Django has no API for: `client.cancel(queue, alias=result.id)`."""
+        return self._options.client
+
+    def validate_task(self, task: Task[..., Any]) -> None:
+        super().validate_task(_with_time(task, now()))
+        if not self.queues and short_name(task.queue_name) != task.queue_name:
+            raise InvalidTask(
+                f"The queue {task.queue_name!r} must be listed in QUEUES, or have a name of up to 35 ASCII "
+                "letters, digits, dots, hyphens and underscores."
+            )
+        _registry.register(task)
+
+    def enqueue(self, task: Task[P, R], args: list[Any], kwargs: dict[str, Any]) -> TaskResult[P, R]:
+        self.validate_task(task)
+        if task.backend != self.alias:
+            task = task.using(backend=self.alias)
+        enqueued_at = now()
+        task = _with_time(task, enqueued_at)
+        run_after = aware(task.run_after) if task.run_after else None
+        call = Call(args, kwargs, int(task.priority), run_after, enqueued_at)
+        priority = 1 + sum(task.priority < bound for bound in _PRIORITY_BOUNDS) if task.priority else None
+        result = task_result(task, new_id(task.queue_name), TaskResultStatus.READY, call, History())
+        call.args, call.kwargs = result.args, result.kwargs  # Django has converted these to JSON types.
+        item = NewItem(call, kind=task.module_path, alias=result.id, priority=priority, delay=run_after)
+        self._store(task.queue_name, item)
+        task_enqueued.send(type(self), task_result=result)
+        return result
+
+    def get_result(self, result_id: str) -> TaskResult[..., Any]:
+        job = job_of(str(result_id), self.queues)
+        if job is None or (found := self._find(job)) is None:
+            raise TaskResultDoesNotExist(result_id)
+        if _registry.find(found.kind) is None:
+            _registry.discover(self._options.imports)
+        if (task := _registry.find(found.kind)) is None:
+            raise TaskResultDoesNotExist(f"{result_id} belongs to {found.kind!r}, which is not a known task")
+        return task_result(
+            as_enqueued(task, self.alias, job["queue_name"], found.call),
+            result_id,
+            found.status,
+            found.call,
+            found.history,
+            finished_at=found.finished_at,
+            return_value=found.return_value,
+        )
+
+    def check(self, **kwargs: Any) -> list[checks.CheckMessage]:
+        try:
+            return list(self._options.check())
+        except ImproperlyConfigured as error:
+            return [checks.Error(str(error), id="querator.E001")]
+
+    def worker(
+        self,
+        *queues: str,
+        concurrency: int = 10,
+        grace: Duration = 25,
+        max_runtime: Duration | None = None,
+        middleware: Sequence[Middleware] = (),
+    ) -> Worker:
+        """Returns a `Worker` for these queues, or for all `QUEUES`. It declares them when it starts."""
+        if self.queues and (unknown := sorted(set(queues) - self.queues)):
+            raise ValueError(
+                f"the backend {self.alias!r} has the queues {sorted(self.queues)}, not {unknown}"
+            )
+        _registry.discover(self._options.imports)
+        names = queues or sorted(self.queues) or [DEFAULT_TASK_QUEUE_NAME]
+        worker = Worker(
+            names,
+            TaskHandler(self, self._options.max_attempts).handle,
+            client=self.client,
+            concurrency=concurrency,
+            grace=grace,
+            max_runtime=max_runtime,
+            middleware=[close_old_connections, *middleware],
+        )
+        worker._plan.declarations.extend(map(self._options.declaration, names))
+        return worker
+
+    def _store(self, queue: str, item: NewItem) -> None:
+        if database := self._options.outbox:
+            from .models import Outbox  # Django may load the backend before the apps are ready.
+
+            Outbox.objects.using(database).create(**write_row(queue, item, strict=True))
+            return
+        try:
+            self.client.produce_all(queue, [item])
+        except QueratorError as error:
+            self.client._run_calls(self._options.declaration(queue).create_if_missing, error)
+            self.client.produce_all(queue, [item])
+
+    def _find(self, job: Json) -> Found | None:
+        """A node deletes an outbox row only after it has stored the job, so this order misses no job."""
+        database, alias = self._options.outbox, job.get("alias")
+        found = find_in_outbox(database, job["queue_name"], alias) if database and alias else None
+        return found or find_in_queue(self.client, job)
+
+
+def _with_time(task: Task[P, R], start: datetime) -> Task[P, R]:
+    """Django documents that `run_after` can be a `timedelta`, but its validation fails for one."""
+    delay: object = task.run_after
+    return task.using(run_after=start.astimezone(UTC) + delay) if isinstance(delay, timedelta) else task

@@ -1,0 +1,114 @@
+"""Runs the jobs of a worker as Django tasks."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import os
+import socket
+from typing import Any
+
+from asgiref.sync import async_to_sync
+from django.tasks import TaskContext, TaskResult, TaskResultStatus
+from django.tasks.backends.base import BaseTaskBackend
+from django.tasks.signals import task_finished, task_started
+from django.utils.json import normalize_json
+
+from .._handlers import decoding
+from .._items import Item
+from .._log import warn_of
+from .._outputs import Done
+from .._values import write_value
+from .._verdicts import GiveBack, Reject, error_text, verdict_of
+from . import _registry
+from ._ids import id_of
+from ._records import HISTORY_NAME, History, as_enqueued, now, read_call, task_result
+
+_UNKNOWN_TASK_DELAY_SECONDS = 10
+_CANCEL_POLL_SECONDS = 0.1
+
+
+class TaskHandler:
+    """The worker's threads share it. An async task also has a thread, on which its queries run."""
+
+    def __init__(self, backend: BaseTaskBackend, max_attempts: int) -> None:
+        self._alias = backend.alias
+        self._sender = type(backend)
+        self._max_attempts = max_attempts
+        self._worker_id = f"{socket.gethostname()[:50]}-{os.getpid()}"
+
+    def handle(self, item: Item[bytes]) -> Done:
+        if (task := _registry.find(item.kind)) is None:
+            message = "no Django task has this name; the job is given back; is its module missing in IMPORTS?"
+            warn_of(item, message, kind=item.kind)
+            raise GiveBack(_UNKNOWN_TASK_DELAY_SECONDS)
+        with decoding():
+            call = read_call(item.data)
+        task = as_enqueued(task, self._alias, item.queue, call)
+        result_id = id_of(item.queue, item.origin, item.alias)
+        history = item.saved(HISTORY_NAME, History(), returns=History)
+        history.start(self._worker_id)
+        item.save(HISTORY_NAME, history)
+
+        def result(status: TaskResultStatus, **ending: Any) -> TaskResult[..., Any]:
+            return task_result(task, result_id, status, call, history, **ending)
+
+        running = result(TaskResultStatus.RUNNING)
+        task_started.send_robust(self._sender, task_result=running)
+        try:
+            value = _run(running, item)
+        except BaseException as error:
+            # Receivers are called inside `except`, because Django's own receiver logs `sys.exc_info()`.
+            if _is_interrupted(item, error):
+                self._finished(result(TaskResultStatus.READY))
+                raise
+            history.fail(error, item.data)
+            item.save(HISTORY_NAME, history)
+            if self._is_retried(item, error):
+                self._finished(result(TaskResultStatus.READY))
+                raise
+            self._finished(result(TaskResultStatus.FAILED, finished_at=now()))
+            raise Reject(error_text(verdict_of(error))) from error
+        self._finished(result(TaskResultStatus.SUCCESSFUL, finished_at=now(), return_value=value))
+        return Done(value)
+
+    def _is_retried(self, item: Item[bytes], error: BaseException) -> bool:
+        verdict = verdict_of(error)
+        is_requested = verdict.delay is not None
+        return verdict.action == "retry" and (is_requested or item.attempts < self._max_attempts)
+
+    def _finished(self, result: TaskResult[..., Any]) -> None:
+        task_finished.send_robust(self._sender, task_result=result)
+
+
+def _is_interrupted(item: Item[bytes], error: BaseException) -> bool:
+    """Whether the attempt has ended by a cancel, a lost lease, a wait or `GiveBack`, and has not failed."""
+    return bool(item.cancelled or item._attempt.ending) or verdict_of(error).action == "release"
+
+
+def _run(result: TaskResult[..., Any], item: Item[bytes]) -> object:
+    args = [TaskContext(task_result=result), *result.args] if result.task.takes_context else result.args
+
+    async def run_until_cancelled() -> object:
+        watcher = asyncio.create_task(_forward_cancel(item, asyncio.current_task()))
+        try:
+            return await result.task.acall(*args, **result.kwargs)
+        finally:
+            watcher.cancel()
+
+    if inspect.iscoroutinefunction(result.task.func):
+        returned = async_to_sync(run_until_cancelled)()
+    else:
+        returned = result.task.call(*args, **result.kwargs)
+    # These would end the attempt anyway, but only after `task_finished` had reported a success.
+    item.raise_if_cancelled()
+    item._attempt.require_open()
+    write_value("result", value := normalize_json(returned))
+    return value
+
+
+async def _forward_cancel(item: Item[bytes], task: asyncio.Task[Any] | None) -> None:
+    while not item.cancelled:
+        await asyncio.sleep(_CANCEL_POLL_SECONDS)
+    if task:
+        task.cancel(item.cancelled)

@@ -1,0 +1,117 @@
+"""The `OPTIONS` of a backend, and their system checks."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from django.apps import apps
+from django.core import checks
+from django.core.exceptions import ImproperlyConfigured
+from django.db import DEFAULT_DB_ALIAS, connections
+
+from .._client import Client
+from .._connection import Json, MakeCall
+from .._declaring import Declaration
+from .._durations import parse
+from .._errors import QueratorError
+from .._settings import Settings
+from .._tasks import Tasks
+
+_CLIENT_OPTIONS = ("URL", "API_KEY", "TIMEOUT", "TLS")
+_OPTIONS = (*_CLIENT_OPTIONS, "OUTBOX", "MAX_ATTEMPTS", "QUEUE_SETTINGS", "IMPORTS")
+_DEFAULT_KEEP = "168h"
+_DEFAULT_DELIVERIES = 10
+
+# Django makes a backend for each thread and each async request. They share one pool of connections.
+_clients: dict[Settings, Client] = {}
+
+
+class Options:
+    """Raises `ImproperlyConfigured` for invalid options. It contacts neither a node nor a database."""
+
+    def __init__(self, alias: str, given: Mapping[str, Any]) -> None:
+        try:
+            if unknown := [name for name in given if name not in _OPTIONS]:
+                raise ValueError(f"{unknown[0]!r} is not one of the options {', '.join(_OPTIONS)}")
+            client = Client(**{name.lower(): given[name] for name in _CLIENT_OPTIONS if name in given})
+            self.client = _clients.setdefault(client._settings, client)
+            self.outbox = _database(given.get("OUTBOX"))
+            self.imports = _modules(given.get("IMPORTS", ()))
+            self.max_attempts = _attempts(given.get("MAX_ATTEMPTS", 1))
+            self._queue_settings = _queue_settings(given.get("QUEUE_SETTINGS", {}), self.max_attempts)
+        except (AttributeError, TypeError, ValueError) as error:
+            raise ImproperlyConfigured(f"TASKS[{alias!r}]['OPTIONS'] is invalid: {error}") from error
+
+    def declaration(self, queue: str) -> Declaration:
+        return _QueueDeclaration(queue, self._queue_settings, attempts=self.max_attempts)
+
+    def check(self) -> Iterator[checks.CheckMessage]:
+        if not apps.is_installed("querator.django"):
+            hint = "Add 'querator.django' to INSTALLED_APPS."
+            if self.outbox:
+                yield checks.Error("OUTBOX needs the outbox model.", hint=hint, id="querator.E002")
+            else:
+                yield checks.Warning("The command querator_worker is missing.", hint=hint, id="querator.W001")
+        if self.outbox and connections[self.outbox].vendor not in ("postgresql", "mysql"):
+            yield checks.Warning(
+                f"No node can read an outbox in the database {self.outbox!r}, so its tasks will not run.",
+                hint="Use PostgreSQL, MySQL or MariaDB, or remove the option OUTBOX.",
+                id="querator.W002",
+            )
+
+
+@dataclass
+class _QueueDeclaration(Declaration):
+    """Adds the settings that the backend needs, without lowering those that an operator has chosen."""
+
+    attempts: int = 1
+
+    async def create_if_missing(self, call: MakeCall, refusal: QueratorError) -> None:
+        await self._for({"max_attempts": _DEFAULT_DELIVERIES}).create_if_missing(call, refusal)
+
+    async def apply(self, call: MakeCall) -> None:
+        with self._if_allowed("declare the queue"):
+            try:
+                queue = await call("queues.info", {"queue_name": self.queue})
+            except QueratorError as error:
+                await self.create_if_missing(call, error)
+            else:
+                await self._for(queue).apply(call)
+
+    def _for(self, queue: Json) -> Declaration:
+        needed: Json = {} if parse(queue.get("keep") or "0s") else {"keep": _DEFAULT_KEEP}
+        if 0 < queue.get("max_attempts", 0) < self.attempts:
+            needed["max_attempts"] = self.attempts
+        return Declaration(self.queue, needed | self.settings)
+
+
+def _database(outbox: object) -> str | None:
+    if outbox is None or isinstance(outbox, bool):
+        return DEFAULT_DB_ALIAS if outbox else None
+    if not isinstance(outbox, str) or outbox not in connections:
+        raise ValueError(f"OUTBOX must be True or one of the databases {list(connections)}, not {outbox!r}")
+    return outbox
+
+
+def _modules(imports: object) -> tuple[str, ...]:
+    if not isinstance(imports, list | tuple) or not all(isinstance(each, str) for each in imports):
+        raise ValueError(f"IMPORTS must be a list of module names, not {imports!r}")
+    return tuple(imports)
+
+
+def _attempts(attempts: object) -> int:
+    if type(attempts) is not int or attempts < 1:
+        raise ValueError(f"MAX_ATTEMPTS must be a whole number from 1, not {attempts!r}")
+    return attempts
+
+
+def _queue_settings(given: Mapping[str, Any], attempts: int) -> Json:
+    try:
+        settings = Tasks("any", client=None, **given)._declaration.settings
+    except TypeError as error:
+        raise ValueError(f"QUEUE_SETTINGS takes the queue settings of querator.Tasks; {error}") from error
+    if not parse(settings.get("keep", _DEFAULT_KEEP)):
+        raise ValueError("keep in QUEUE_SETTINGS must be above 0, because results need it")
+    if 0 < settings.get("max_attempts", 0) < attempts:
+        raise ValueError("MAX_ATTEMPTS must not exceed max_attempts in QUEUE_SETTINGS")
+    return settings

@@ -1,0 +1,42 @@
+"""The tables of the transactional outbox."""
+
+from django.db import models
+
+
+class Outbox(models.Model):
+    """A job that is enqueued if its transaction commits: `Outbox.objects.create(**outbox_row(...))`.
+
+    The column `created_at` is left out, because a delay is measured against the database's clock.
+    """
+
+    id = models.BigAutoField(primary_key=True)
+    queue = models.TextField()
+    kind = models.TextField(null=True)
+    payload = models.TextField(null=True)
+    options = models.TextField(null=True)
+    error = models.TextField(null=True)
+    """Why a node has refused the row."""
+
+    class Meta:
+        db_table = "querator_outbox"
+        default_permissions = ()
+
+
+class _NoRows(models.Manager["OutboxState"]):
+    """Keeps the nodes' state out of `dumpdata`."""
+
+    def get_queryset(self) -> "models.QuerySet[OutboxState]":
+        return super().get_queryset().none()
+
+
+class OutboxState(models.Model):
+    """This table belongs to the nodes. It has a model so that `flush` empties it when it resets the ids."""
+
+    number = models.BigIntegerField(primary_key=True)
+    parts = models.TextField()
+
+    objects = _NoRows()
+
+    class Meta:
+        db_table = "querator_outbox_state"
+        default_permissions = ()
