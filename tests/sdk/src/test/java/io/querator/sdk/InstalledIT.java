@@ -39,7 +39,7 @@ final class InstalledIT {
   }
 
   @Test
-  void theReadmesRunAfterPipAndNpmInstall() throws Exception {
+  void theReadmesRunWithTheInstalledPackages() throws Exception {
     assumeTrue(Sdk.PYTHON.isPresent() && Sdk.TYPESCRIPT.isPresent(), "needs Python and Node.js");
 
     Script.run(
