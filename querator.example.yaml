@@ -29,6 +29,10 @@ listen: localhost:2319
 # The directory for the embedded database and for this node's Raft log.
 data: ./data
 
+# A YAML file with queues, topics, subscriptions, schedules and push settings, which the node applies before it reports
+# that it is ready. A mistake in the file stops the node from starting. See docs/guides/apply.md.
+apply:
+
 # How long a starting node tries to reach its databases before it exits. /health/ready fails during that time.
 # Range: 1s to 1h.
 start-timeout: 5m

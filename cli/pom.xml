@@ -33,6 +33,10 @@
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
     <!-- Latencies of the bench. -->
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -238,7 +238,7 @@
             <phase>prepare-package</phase>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>querator-cli,querator-client,querator-storage,picocli,fastcsv,protobuf-java,HdrHistogram,jspecify,
+              <includeArtifactIds>querator-cli,querator-client,querator-storage,picocli,fastcsv,snakeyaml-engine,protobuf-java,HdrHistogram,jspecify,
                 jackson-annotations,jackson-core,jackson-databind,opentelemetry-api,opentelemetry-common,opentelemetry-context,
                 slf4j-api,slf4j-jdk-platform-logging,jul-to-slf4j,logback-classic,logback-core</includeArtifactIds>
               <prefix>lib</prefix>

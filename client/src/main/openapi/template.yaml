@@ -982,6 +982,20 @@ calls:
       - 400 queue does not exist; no such queue named '<n>'
       - 400 queues.put cannot be used; a node of the cluster is too old
       - 400 dead_queue is invalid; '<d>' belongs to another namespace
+  /v1/queues.plan:
+    tag: queues
+    summary: Reports what a series of put calls would change, and changes nothing.
+    description: |
+      Checks each request of queues.put, subscriptions.put, schedules.put and push.put as if the earlier ones had been executed.
+      Each put needs `queue.create` for its queue, and the permissions of its own call. If one is missing, the whole call gets
+      403, and the detail `field` names the put, as in `puts[2]`. `querator apply` uses this call.
+    requests:
+      a-queue-with-a-schedule: {"puts":[{"queue":{"queue_name":"email-queue","max_attempts":5}},{"schedule":{"queue_name":"email-queue","name":"digest","every":"1h"}}]}
+    result: What each put would do.
+    responses:
+      two-changes: {"changes":[{"result":"updated","differences":["max_attempts: 10 -> 5"]},{"result":"created"}]}
+    errors:
+      - 400 puts is invalid; give 1 to 50000 puts, each with one of queue, subscription, schedule and push
   /v1/queues.create:
     tag: queues
     summary: Creates a queue.

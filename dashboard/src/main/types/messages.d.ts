@@ -1349,3 +1349,25 @@ export interface QueueCheckpointsResponse {
   items?: Checkpoint[];
   next?: string;
 }
+
+export interface QueuesPlanRequest {
+  puts?: PlannedPut[];
+}
+
+export interface PlannedPut {
+  queue?: QueuesPutRequest;
+  subscription?: Subscription;
+  schedule?: Schedule;
+  push?: Push;
+}
+
+export interface QueuesPlanResponse {
+  changes?: PlannedChange[];
+}
+
+export interface PlannedChange {
+  result: string;
+  differences?: string[];
+  new_dead_queue?: string;
+  error?: Reply;
+}

@@ -38,6 +38,14 @@ public final class Api {
     this.policy = policy;
   }
 
+  /// Returns an entry point for the node's own calls while it still refuses those of clients.
+  public Api whileStarting() {
+    return new Api(
+        handlers,
+        features,
+        new Policy(() -> {}, policy.callsMax(), policy.metrics(), policy.audit()));
+  }
+
   /// Executes a call on the current thread, which may block until the request's timeout.
   ///
   /// @param context used for this call only

@@ -11,7 +11,7 @@ public final class ChangingCalls {
   /// Matches the calls that only read.
   private static final Pattern READS =
       Pattern.compile(
-          ".*\\.(list|stats|info|overview|explain|failures|find|search|me|wait|parts|checkpoints)");
+          ".*\\.(list|stats|info|overview|explain|failures|find|search|me|wait|parts|checkpoints|plan)");
 
   /// The calls of producers and workers, which are too frequent to log.
   private static final Set<Call<?, ?>> WORK =

@@ -300,7 +300,7 @@ public final class FeatureGate {
   }
 
   /// @throws ReplyException if a node is too old for the request
-  <Q extends Message> void check(Call<Q, ?> call, Q request) {
+  public <Q extends Message> void check(Call<Q, ?> call, Q request) {
     if (supported.test(Release.CURRENT)) {
       return;
     }

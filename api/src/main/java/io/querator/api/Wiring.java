@@ -9,6 +9,7 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.item.ItemCalls;
 import io.querator.api.job.CancelHandler;
 import io.querator.api.outbox.OutboxReports;
+import io.querator.api.plan.PlanHandler;
 import io.querator.api.push.LocalPush;
 import io.querator.api.push.PushHandlers;
 import io.querator.api.queue.QueueCalls;
@@ -39,6 +40,7 @@ public final class Wiring {
       List<MemoryPool> pools,
       CallFilter filter) {
     CallHandlers.Builder calls = CallHandlers.builder(filter);
+    PlanHandler.Builder plans = new PlanHandler.Builder();
     Routes routes = new Routes(service, forwarding);
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
@@ -47,16 +49,18 @@ public final class Wiring {
     OutboxReports reports = new OutboxReports(service.member().node(), routes, outboxes);
 
     WorkCalls.register(calls, service, routes, access, quotas);
-    QueueCalls.register(calls, service, routes, access, quotas);
+    QueueCalls.register(calls, plans, service, routes, access, quotas);
     ItemCalls.register(calls, service, routes, quotas);
     CheckpointCalls.register(calls, service, routes);
     calls.on(Call.QUEUE_CANCEL, new CancelHandler(service));
     DeadLetterCalls.register(calls, service, routes);
     DiagnoseCalls.register(calls, service, routes, schedules, reports, push, pools);
     AdminCalls.register(calls, service, access);
-    schedules.register(calls);
+    schedules.register(calls, plans);
     reports.register(calls);
-    new PushHandlers(service.definitions(), queues, deadlines, push.allowed()).register(calls);
+    new PushHandlers(service.definitions(), queues, deadlines, push.allowed())
+        .register(calls, plans);
+    calls.on(Call.QUEUES_PLAN, plans.build(service, quotas));
     return calls.build();
   }
 }

@@ -2,6 +2,8 @@ package io.querator.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.querator.cli.apply.ApplyCommand;
+import io.querator.cli.apply.DefinitionsCommand;
 import io.querator.cli.connection.ContextCommand;
 import io.querator.cli.item.ExportCommand;
 import io.querator.cli.item.HistoryCommand;
@@ -70,6 +72,8 @@ public final class Tools {
   public Tools(Shell shell, Supplier<String> version) {
     this.shell = shell;
     commands.put("queues", () -> new QueuesCommand(shell));
+    commands.put("apply", () -> new ApplyCommand(shell));
+    commands.put("definitions", () -> new DefinitionsCommand(shell));
     commands.put("produce", () -> new ProduceCommand(shell));
     commands.put("work", () -> new WorkCommand(shell));
     commands.put("forward", () -> new ForwardCommand(shell));

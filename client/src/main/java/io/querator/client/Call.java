@@ -66,6 +66,8 @@ import io.querator.client.message.QueuesListRequest;
 import io.querator.client.message.QueuesListResponse;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
+import io.querator.client.message.QueuesPlanRequest;
+import io.querator.client.message.QueuesPlanResponse;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
 import io.querator.client.message.RedrivesListRequest;
@@ -381,6 +383,15 @@ public record Call<Q extends Message, A extends Message>(
           Limits.UPDATE_BODY,
           Repetition.HARMLESS);
 
+  public static final Call<QueuesPlanRequest, QueuesPlanResponse> QUEUES_PLAN =
+      new Call<>(
+          "/v1/queues.plan",
+          Permission.QUEUE_CREATE,
+          QueuesPlanRequest.getDefaultInstance(),
+          QueuesPlanResponse.getDefaultInstance(),
+          Limits.PLAN_BODY,
+          Repetition.HARMLESS);
+
   public static final Call<QueueInfo, Reply> QUEUES_CREATE =
       command("/v1/queues.create", Permission.QUEUE_CREATE, QueueInfo.getDefaultInstance());
 
@@ -683,6 +694,7 @@ public record Call<Q extends Message, A extends Message>(
           QUEUE_EXPLAIN,
           QUEUE_FAILURES,
           QUEUES_PUT,
+          QUEUES_PLAN,
           QUEUES_CREATE,
           QUEUES_UPDATE,
           QUEUES_LIST,

@@ -139,6 +139,9 @@ public final class Limits {
   /// Has room for the largest value, even if JSON escapes each of its characters.
   public static final BodyLimit CHECKPOINT_BODY = BodyLimit.binary(512_000);
 
+  /// For `queues.plan`.
+  public static final BodyLimit PLAN_BODY = BodyLimit.decimal(4_000_000);
+
   /// The priority that is leased first.
   public static final int PRIORITY_FIRST = 1;
 

@@ -68,6 +68,8 @@ import io.querator.client.message.QueuesListRequest;
 import io.querator.client.message.QueuesListResponse;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
+import io.querator.client.message.QueuesPlanRequest;
+import io.querator.client.message.QueuesPlanResponse;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
 import io.querator.client.message.RedrivesListRequest;
@@ -463,6 +465,11 @@ public final class QueratorClient implements AutoCloseable {
       }
       return new PutQueueFallback(this).put(request);
     }
+  }
+
+  /// Reports what a series of put calls would change, and changes nothing.
+  public QueuesPlanResponse plan(QueuesPlanRequest request) {
+    return call(Call.QUEUES_PLAN, request);
   }
 
   /// Creates a queue. If a response is lost, the client repeats the call, and the repeat may fail

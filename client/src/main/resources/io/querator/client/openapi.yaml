@@ -1964,6 +1964,51 @@ paths:
         - 400 queue does not exist; no such queue named '<n>'
         - 400 queues.put cannot be used; a node of the cluster is too old
         - 400 dead_queue is invalid; '<d>' belongs to another namespace
+  /v1/queues.plan:
+    post:
+      tags: [queues]
+      operationId: queuesPlan
+      summary: Reports what a series of put calls would change, and changes nothing.
+      description: |
+        Checks each request of queues.put, subscriptions.put, schedules.put and push.put as if the earlier ones had been executed.
+        Each put needs `queue.create` for its queue, and the permissions of its own call. If one is missing, the whole call gets
+        403, and the detail `field` names the put, as in `puts[2]`. `querator apply` uses this call.
+      x-body-max-bytes: 4000000
+      x-body-max-text: 4.0MB
+      parameters:
+        - $ref: '#/components/parameters/Accept'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueuesPlanRequest'}
+            examples:
+              a-queue-with-a-schedule:
+                value: {"puts": [{"queue": {"queue_name": "email-queue", "max_attempts": 5}}, {"schedule": {"queue_name": "email-queue", "name": "digest", "every": "1h"}}]}
+          application/protobuf:
+            schema: {$ref: '#/components/schemas/Protobuf'}
+            x-protobuf-message: querator.QueuesPlanRequest
+      responses:
+        '200':
+          description: What each put would do.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueuesPlanResponse'}
+              examples:
+                two-changes:
+                  value: {"changes": [{"result": "updated", "differences": ["max_attempts: 10 -> 5"]}, {"result": "created"}]}
+            application/protobuf:
+              schema: {$ref: '#/components/schemas/Protobuf'}
+              x-protobuf-message: querator.QueuesPlanResponse
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '453': {$ref: '#/components/responses/Failed'}
+        '454': {$ref: '#/components/responses/Retry'}
+        '455': {$ref: '#/components/responses/NotUnderstood'}
+        '500': {$ref: '#/components/responses/InternalError'}
+      x-messages:
+        - 400 puts is invalid; give 1 to 50000 puts, each with one of queue, subscription, schedule and push
   /v1/queues.create:
     post:
       tags: [queues]
@@ -10769,6 +10814,91 @@ components:
           x-protobuf-name: next
           x-protobuf-number: 2
           x-protobuf-type: string
+    QueuesPlanRequest:
+      type: object
+      x-protobuf-message: querator.QueuesPlanRequest
+      additionalProperties: false
+      properties:
+        puts:
+          description: Up to 50,000 puts, in the order in which they would be made. The schedules of one queue must be adjacent.
+          type: array
+          items: {$ref: '#/components/schemas/PlannedPut'}
+          x-protobuf-name: puts
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.PlannedPut
+    PlannedPut:
+      description: The request of one put call. Set exactly one field.
+      type: object
+      x-protobuf-message: querator.PlannedPut
+      additionalProperties: false
+      properties:
+        queue:
+          description: For `queues.put`.
+          $ref: '#/components/schemas/QueuesPutRequest'
+          x-protobuf-name: queue
+          x-protobuf-number: 1
+          x-protobuf-type: querator.QueuesPutRequest
+        subscription:
+          description: For `subscriptions.put`.
+          $ref: '#/components/schemas/Subscription'
+          x-protobuf-name: subscription
+          x-protobuf-number: 2
+          x-protobuf-type: querator.Subscription
+        schedule:
+          description: For `schedules.put`.
+          $ref: '#/components/schemas/Schedule'
+          x-protobuf-name: schedule
+          x-protobuf-number: 3
+          x-protobuf-type: querator.Schedule
+        push:
+          description: For `push.put`. If nothing changes, `...` can stand for a stored path, query or header value.
+          $ref: '#/components/schemas/Push'
+          x-protobuf-name: push
+          x-protobuf-number: 4
+          x-protobuf-type: querator.Push
+    QueuesPlanResponse:
+      type: object
+      x-protobuf-message: querator.QueuesPlanResponse
+      additionalProperties: false
+      properties:
+        changes:
+          description: One entry for each put, in order.
+          type: array
+          items: {$ref: '#/components/schemas/PlannedChange'}
+          x-protobuf-name: changes
+          x-protobuf-number: 1
+          x-protobuf-type: repeated querator.PlannedChange
+    PlannedChange:
+      description: What one put would do.
+      type: object
+      x-protobuf-message: querator.PlannedChange
+      additionalProperties: false
+      properties:
+        result:
+          description: '`created`, `updated`, `unchanged`, `refused`, or `skipped` if the put of a queue that it needs was refused.'
+          type: string
+          x-protobuf-name: result
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        differences:
+          description: 'For `updated`, lines for people, such as `max_attempts: 10 -> 5`. They show no secrets, and need `queue.stats`.'
+          type: array
+          items: {type: string}
+          x-protobuf-name: differences
+          x-protobuf-number: 2
+          x-protobuf-type: repeated string
+        new_dead_queue:
+          description: The dead-letter queue that the put would also create.
+          type: string
+          x-protobuf-name: newDeadQueue
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        error:
+          description: For `refused`, the error that the put would return.
+          $ref: '#/components/schemas/Reply'
+          x-protobuf-name: error
+          x-protobuf-number: 4
+          x-protobuf-type: querator.Reply
     Protobuf:
       type: string
       format: binary

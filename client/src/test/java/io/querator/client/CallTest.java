@@ -54,6 +54,7 @@ class CallTest {
             "/v1/queue.explain",
             "/v1/queue.failures",
             "/v1/queues.put",
+            "/v1/queues.plan",
             "/v1/queues.create",
             "/v1/queues.update",
             "/v1/queues.list",
@@ -108,6 +109,7 @@ class CallTest {
     "/v1/queues.update,512000,500.0KiB",
     "/v1/queue.checkpoint,512000,500.0KiB",
     "/v1/queue.signal,512000,500.0KiB",
+    "/v1/queues.plan,4000000,4.0MB",
     "/v1/queue.lease,256000,250.0KiB",
     "/v1/queue.stats,256000,250.0KiB"
   })

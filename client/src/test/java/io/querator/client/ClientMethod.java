@@ -26,6 +26,8 @@ import io.querator.client.message.OutboxesListResponse;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsListResponse;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.PlannedChange;
+import io.querator.client.message.PlannedPut;
 import io.querator.client.message.Push;
 import io.querator.client.message.PushDeleteRequest;
 import io.querator.client.message.QueueCancelRequest;
@@ -70,6 +72,8 @@ import io.querator.client.message.QueuesListRequest;
 import io.querator.client.message.QueuesListResponse;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesOverviewResponse;
+import io.querator.client.message.QueuesPlanRequest;
+import io.querator.client.message.QueuesPlanResponse;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
 import io.querator.client.message.Redrive;
@@ -347,6 +351,11 @@ record ClientMethod<Q extends Message>(
             QueuesPutRequest.newBuilder().setQueueName("q").build(),
             QueuesPutResponse.newBuilder().setResult("created").build(),
             QueratorClient::putQueue),
+        new ClientMethod<>(
+            Call.QUEUES_PLAN,
+            QueuesPlanRequest.newBuilder().addPuts(PlannedPut.getDefaultInstance()).build(),
+            QueuesPlanResponse.newBuilder().addChanges(PlannedChange.getDefaultInstance()).build(),
+            QueratorClient::plan),
         command(Call.QUEUES_CREATE, info, QueratorClient::createQueue),
         command(Call.QUEUES_UPDATE, info, QueratorClient::updateQueue),
         new ClientMethod<>(

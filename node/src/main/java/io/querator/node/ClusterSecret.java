@@ -1,7 +1,7 @@
 package io.querator.node;
 
+import io.querator.cli.yaml.FileText;
 import io.querator.node.config.ClusterSettings;
-import io.querator.node.config.FileText;
 import io.querator.node.config.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

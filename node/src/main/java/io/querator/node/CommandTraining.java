@@ -18,6 +18,8 @@ public final class CommandTraining {
           "queues edit a --max-attempts 5 --keep 1h",
           "queues",
           "queues info a",
+          "definitions a",
+          "apply -",
           "produce a x -H a=b",
           "produce a",
           "import a",
@@ -61,7 +63,11 @@ public final class CommandTraining {
       for (String command : COMMANDS) {
         List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
         words.addAll(1, List.of("-o", format, "--url", arguments[0]));
-        System.setIn(new ByteArrayInputStream("{\"utf8\": \"x\"}\n".getBytes(UTF_8)));
+        String input =
+            command.startsWith("apply")
+                ? "queues: {a: {max_attempts: 6}}\n"
+                : "{\"utf8\": \"x\"}\n";
+        System.setIn(new ByteArrayInputStream(input.getBytes(UTF_8)));
         run(words);
       }
     }

@@ -1,7 +1,7 @@
 package io.querator.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.querator.node.config.FileText;
+import io.querator.cli.yaml.FileText;
 import io.querator.node.config.NodeSettings;
 import io.querator.node.config.Secret;
 import io.querator.node.config.StorageSettings;

@@ -45,6 +45,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -131,6 +132,8 @@ public final class Node implements AutoCloseable {
     starter = Thread.currentThread();
     try {
       stop.check();
+      Optional<StartupDefinitions> definitions =
+          Optional.ofNullable(settings.apply()).map(StartupDefinitions::new);
       HttpServer server = listen();
       tracing = startTracing();
       long deadlineNanos = System.nanoTime() + settings.startTimeout().toNanos();
@@ -143,6 +146,7 @@ public final class Node implements AutoCloseable {
       Api calls = serveCalls(core, outboxes, pushing);
       sqs.serve(calls, core.service());
       joinCluster(core, deadlineNanos);
+      definitions.ifPresent(file -> file.apply(calls.whileStarting(), stop));
       state.advance(Phase.SERVING);
       outboxes.start();
       if (!pushing.local().allowed().isNone()) {

@@ -66,6 +66,14 @@ final class ServerCommand {
           "querator: warning: environment variables that stand for no setting: "
               + String.join(", ", read.unknownVariables()));
     }
+    if (read.settings().apply() != null) {
+      try {
+        var _ = new StartupDefinitions(read.settings().apply());
+      } catch (StartException e) {
+        System.err.println("querator: " + e.getMessage());
+        return ExitStatus.USAGE;
+      }
+    }
     return print(Rendering.yaml(read.settings()).stripTrailing());
   }
 

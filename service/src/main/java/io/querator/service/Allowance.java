@@ -27,6 +27,11 @@ public final class Allowance {
     return false;
   }
 
+  /// Returns whether there is room for `count` more, without reserving it.
+  public boolean hasRoom(int count) {
+    return count == 0 || (long) count + existing.getAsInt() <= max;
+  }
+
   /// Releases a reservation, whether the creation has succeeded or failed.
   public void end(int count) {
     reserved.addAndGet(-count);

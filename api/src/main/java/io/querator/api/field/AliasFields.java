@@ -2,6 +2,7 @@ package io.querator.api.field;
 
 import io.querator.api.Refusals;
 import io.querator.service.ServedQueue;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.item.ItemAlias;
 import java.util.regex.Pattern;
 
@@ -24,7 +25,11 @@ public final class AliasFields {
 
   /// Checks that `queue` can have an item with this alias, which may be empty.
   public static void check(String text, ServedQueue queue) {
-    if (!of(text).isEmpty() && !queue.settings().keeping().keeps()) {
+    check(text, queue.record());
+  }
+
+  public static void check(String text, QueueRecord queue) {
+    if (!of(text).isEmpty() && !queue.definition().keeping().keeps()) {
       throw Refusals.invalid("alias is invalid; set keep on '" + queue.name() + "'");
     }
   }

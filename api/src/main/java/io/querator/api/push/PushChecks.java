@@ -13,6 +13,7 @@ import io.querator.client.push.PushFormat;
 import io.querator.client.push.PushUrl;
 import io.querator.client.push.WebhookSecret;
 import io.querator.storage.catalog.PushTarget;
+import io.querator.storage.catalog.QueueDefinition;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
@@ -39,6 +40,16 @@ public record PushChecks(AllowedAddresses allowed) {
       Pattern.compile(
           "(webhook|querator|ce|proxy|content)-.*|user-agent|traceparent|tracestate|host|connection"
               + "|keep-alive|te|trailer|transfer-encoding|upgrade|expect|push-url|push-keys");
+
+  /// @param generated the secret to use if neither the request nor the queue has one
+  /// @throws io.querator.api.ReplyException if the request is invalid for this queue
+  PushTarget target(Push given, QueueDefinition queue, String generated) {
+    if (queue.keeping().topic()) {
+      throw Refusals.invalid(
+          "queue_name is invalid; a topic cannot be pushed, push a queue that subscribes to it");
+    }
+    return target(given, queue.push() == null ? List.of(generated) : queue.push().secrets());
+  }
 
   /// @param absentSecrets the secrets to use if the request has none
   /// @throws io.querator.api.ReplyException if the request is invalid

@@ -101,7 +101,7 @@ public final class PushDefinitions {
         .build();
   }
 
-  private static String withoutPath(String url) {
+  static String withoutPath(String url) {
     return url.replaceFirst("(://[^/?]+)/[^?]+", "$1" + HIDDEN_PATH);
   }
 

@@ -8,6 +8,7 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
+import io.querator.api.plan.PlanHandler;
 import io.querator.client.Call;
 import io.querator.client.Permission;
 import io.querator.client.message.Push;
@@ -26,7 +27,7 @@ import java.util.function.UnaryOperator;
 /// Handles `push.put` and `push.delete`.
 public final class PushHandlers {
   /// The cluster consumes the queue on the caller's behalf, so the caller must be allowed to.
-  private static final List<Permission> OF_CONSUMERS =
+  static final List<Permission> OF_CONSUMERS =
       List.of(Permission.QUEUE_LEASE, Permission.QUEUE_COMPLETE, Permission.QUEUE_RETRY);
 
   private final QueueDefinitions definitions;
@@ -45,7 +46,8 @@ public final class PushHandlers {
     checks = new PushChecks(allowed);
   }
 
-  public void register(CallHandlers.Builder calls) {
+  public void register(CallHandlers.Builder calls, PlanHandler.Builder plans) {
+    plans.on(Call.PUSH_PUT, new PushPlanner(checks));
     calls.onChange(Call.PUSH_PUT, this::put).onChange(Call.PUSH_DELETE, this::delete);
   }
 
@@ -62,13 +64,7 @@ public final class PushHandlers {
     change(
         name,
         before -> {
-          if (before.keeping().topic()) {
-            throw Refusals.invalid(
-                "queue_name is invalid; a topic cannot be pushed, push a queue that subscribes to it");
-          }
-          List<String> secrets =
-              before.push() == null ? List.of(generated) : before.push().secrets();
-          PushTarget target = checks.target(request, secrets);
+          PushTarget target = checks.target(request, before, generated);
           stored.set(target);
           return PushDefinitions.start(before, target);
         });

@@ -6,8 +6,11 @@ import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
 import io.querator.api.field.FlowFields;
+import io.querator.api.plan.Changes;
+import io.querator.api.plan.Draft;
 import io.querator.client.Permission;
 import io.querator.client.QueueDeclaration;
+import io.querator.client.message.PlannedChange;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
@@ -16,7 +19,10 @@ import io.querator.service.ServedQueue;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Handles `queues.put`, which creates a queue and its dead-letter queue, or applies the given
 /// settings to an existing queue.
@@ -45,28 +51,78 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
   public QueuesPutResponse handle(QueuesPutRequest request, RequestContext context) {
     QueueDeclaration declaration = new QueueDeclaration(request);
     QueueInfo fresh = declaration.newQueue();
-    QueueChecks.syntax(fresh);
-    QueueChecks.positive(fresh);
     String name = request.getQueueName();
     CallAccess access = context.access();
-    access.checkName(name);
-    if (!request.getNamespace().isEmpty()) {
-      access.check(request.getNamespace(), name);
-    }
+    checkRequest(fresh, access);
     if (queues.known(name) == null && creating.run(name, () -> create(request, fresh, access))) {
       return QueueDeclaration.CREATED;
     }
     // This also loads a queue that another node has just created, so that it can be used on this
     // node.
     QueueRecord queue = queues.existing(name, access).record();
-    boolean elsewhere =
-        !request.getNamespace().isEmpty() && !request.getNamespace().equals(queue.namespace());
-    if (request.getCreateOnly() || elsewhere) {
-      throw Refusals.exists(name);
-    }
+    checkMayExist(request, queue);
     return update(declaration, access).toBuilder()
         .addAllWarnings(IgnoredSettings.of(fresh, queue))
         .build();
+  }
+
+  /// Makes the checks of [#handle], and changes only `draft`.
+  PlannedChange plan(QueuesPutRequest request, Draft draft, CallAccess access) {
+    QueueDeclaration declaration = new QueueDeclaration(request);
+    QueueInfo fresh = declaration.newQueue();
+    checkRequest(fresh, access);
+    String name = request.getQueueName();
+    QueueRecord stored = draft.find(name);
+    if (stored == null) {
+      String namespace = checkNew(request, draft.find(fresh.getDeadQueue()), access);
+      boolean missing = checks.isDeadQueueMissing(fresh, namespace, "", access, draft::find);
+      return plan(new Change(fresh, creates.definition(fresh, access), missing), draft, access);
+    }
+    access.check(stored.namespace(), name);
+    checkMayExist(request, stored);
+    List<String> ignored = IgnoredSettings.of(fresh, stored);
+    if (!ignored.isEmpty()) {
+      throw Refusals.invalid("topic is invalid; " + ignored.getFirst());
+    }
+    return checkChange(stored, declaration, access, draft::find)
+        .map(change -> plan(change, draft, access))
+        .orElse(Changes.UNCHANGED);
+  }
+
+  private PlannedChange plan(Change change, Draft draft, CallAccess access) {
+    String name = change.queue().getQueueName();
+    String namespace = Namespaces.orDefault(change.queue().getNamespace());
+    String deadQueue = change.needsDeadQueue() ? change.definition().deadQueue() : "";
+    if (change.needsDeadQueue()) {
+      draft.put(deadQueue, namespace, checkNewDeadQueue(change.queue(), access));
+    }
+    QueueRecord before = draft.find(name);
+    QueueRecord after = draft.put(name, namespace, change.definition());
+    PlannedChange planned =
+        before == null
+            ? Changes.CREATED
+            : Changes.updated(QueueInfos.of(before), QueueInfos.of(after));
+    return planned.toBuilder().setNewDeadQueue(deadQueue).build();
+  }
+
+  /// A change that has passed the checks.
+  private record Change(QueueInfo queue, QueueDefinition definition, boolean needsDeadQueue) {}
+
+  private static void checkRequest(QueueInfo fresh, CallAccess access) {
+    QueueChecks.syntax(fresh);
+    QueueChecks.positive(fresh);
+    access.checkName(fresh.getQueueName());
+    if (!fresh.getNamespace().isEmpty()) {
+      access.check(fresh.getNamespace(), fresh.getQueueName());
+    }
+  }
+
+  private static void checkMayExist(QueuesPutRequest request, QueueRecord queue) {
+    boolean elsewhere =
+        !request.getNamespace().isEmpty() && !request.getNamespace().equals(queue.namespace());
+    if (request.getCreateOnly() || elsewhere) {
+      throw Refusals.exists(queue.name());
+    }
   }
 
   /// @return false if another call has created the queue meanwhile
@@ -75,13 +131,8 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     if (service.queues().find(name) != null) {
       return false;
     }
-    String namespace = Namespaces.orDefault(queue.getNamespace());
-    access.check(namespace, name);
-    creates.namespaces().checkExists(namespace);
-    QueueChecks.newName("queue name", name);
-    if (!request.hasDeadQueue()) {
-      checkSameNamespace(queue.getDeadQueue(), namespace);
-    }
+    ServedQueue dead = service.queues().find(queue.getDeadQueue());
+    String namespace = checkNew(request, dead == null ? null : dead.record(), access);
     boolean missing = checks.isDeadQueueMissing(queue, namespace, "", access);
     QueueDefinition definition = creates.definition(queue, access);
     creates.quotas().checkQueues(namespace, missing ? 2 : 1);
@@ -97,25 +148,35 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     return true;
   }
 
-  /// The default name must not send dead items to someone else's queue that happens to have that
-  /// name.
-  private void checkSameNamespace(String deadQueue, String namespace) {
-    ServedQueue dead = service.queues().find(deadQueue);
-    if (dead != null && !dead.record().namespace().equals(namespace)) {
+  /// Checks the name and the namespace of a new queue, and returns the namespace.
+  ///
+  /// @param dead its dead-letter queue, if that exists
+  private String checkNew(QueuesPutRequest request, @Nullable QueueRecord dead, CallAccess access) {
+    String namespace = Namespaces.orDefault(request.getNamespace());
+    access.check(namespace, request.getQueueName());
+    creates.namespaces().checkExists(namespace);
+    QueueChecks.newName("queue name", request.getQueueName());
+    // The default name must not send dead items to someone else's queue that has that name.
+    if (!request.hasDeadQueue() && dead != null && !dead.namespace().equals(namespace)) {
       throw Refusals.invalidField(
-          "dead_queue is invalid; '" + deadQueue + "' belongs to another namespace",
+          "dead_queue is invalid; '" + dead.name() + "' belongs to another namespace",
           "dead_queue",
           "name a dead_queue instead of the default");
     }
+    return namespace;
+  }
+
+  private QueueDefinition checkNewDeadQueue(QueueInfo queue, CallAccess access) {
+    access.check(
+        Permission.QUEUE_CREATE, Namespaces.orDefault(queue.getNamespace()), queue.getDeadQueue());
+    return creates.definition(QueueDeclaration.deadQueueOf(queue), access);
   }
 
   /// @return false if another call has created it meanwhile
   private boolean createDeadQueue(QueueInfo queue, CallAccess access) {
-    QueueInfo dead = QueueDeclaration.deadQueueOf(queue);
-    String name = dead.getQueueName();
-    String namespace = Namespaces.orDefault(dead.getNamespace());
-    access.check(Permission.QUEUE_CREATE, namespace, name);
-    DefinitionResult result = creates.create(name, namespace, creates.definition(dead, access));
+    String name = queue.getDeadQueue();
+    String namespace = Namespaces.orDefault(queue.getNamespace());
+    DefinitionResult result = creates.create(name, namespace, checkNewDeadQueue(queue, access));
     if (result == DefinitionResult.EXISTS) {
       return false;
     }
@@ -142,6 +203,20 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
   /// if nothing has to change.
   private Optional<QueueDefinition> changed(
       QueueRecord stored, QueueDeclaration declaration, CallAccess access) {
+    Optional<Change> change = checkChange(stored, declaration, access, checks::known);
+    if (change.isPresent() && change.get().needsDeadQueue()) {
+      QueueInfo queue = change.get().queue();
+      creates.quotas().checkQueues(stored.namespace(), 1);
+      creating.run(queue.getDeadQueue(), () -> createDeadQueue(queue, access));
+    }
+    return change.map(Change::definition);
+  }
+
+  private Optional<Change> checkChange(
+      QueueRecord stored,
+      QueueDeclaration declaration,
+      CallAccess access,
+      Function<String, @Nullable QueueRecord> lookup) {
     String name = stored.name();
     QueueDefinition before = stored.definition();
     // An update keeps the other fields by itself if they are absent, so only these are copied.
@@ -157,16 +232,12 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     QueueInfo queue = declaration.existingQueue(kept.build());
     QueueDefinition after = updates.checked(before, queue).withPauses(before.pauses());
     boolean missing =
-        checks.isDeadQueueMissing(queue, stored.namespace(), before.deadQueue(), access);
+        checks.isDeadQueueMissing(queue, stored.namespace(), before.deadQueue(), access, lookup);
     if (after.equals(before) && !missing) {
       return Optional.empty();
     }
     access.check(Permission.QUEUE_UPDATE, stored.namespace(), name);
-    if (missing) {
-      creates.quotas().checkQueues(stored.namespace(), 1);
-      creating.run(after.deadQueue(), () -> createDeadQueue(queue, access));
-    }
-    return Optional.of(after);
+    return Optional.of(new Change(queue, after, missing));
   }
 
   private long deadline() {

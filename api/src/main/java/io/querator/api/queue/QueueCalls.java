@@ -4,6 +4,7 @@ import io.querator.access.AccessData;
 import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
 import io.querator.api.field.Deadlines;
+import io.querator.api.plan.PlanHandler;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
@@ -18,6 +19,7 @@ public final class QueueCalls {
 
   public static void register(
       CallHandlers.Builder calls,
+      PlanHandler.Builder plans,
       NodeService service,
       Routes routes,
       AccessData access,
@@ -37,9 +39,14 @@ public final class QueueCalls {
     ListPartitionsHandler partitions =
         new ListPartitionsHandler(queues, routes.onNodes(Call.PARTITIONS_LIST, NODE_TIMEOUT));
 
-    new SubscriptionHandlers(service, queues, deadlines, routes).register(calls);
+    PutQueueHandler put = new PutQueueHandler(create, update);
+    SubscriptionHandlers subscriptions =
+        new SubscriptionHandlers(service, queues, deadlines, routes);
+
+    subscriptions.register(calls);
+    plans.on(Call.QUEUES_PUT, put::plan).on(Call.SUBSCRIPTIONS_PUT, subscriptions::plan);
     calls
-        .onChange(Call.QUEUES_PUT, new PutQueueHandler(create, update))
+        .onChange(Call.QUEUES_PUT, put)
         .onChange(Call.QUEUES_CREATE, create)
         .onChange(Call.QUEUES_UPDATE, update)
         .onChange(Call.QUEUES_DELETE, new DeleteQueueHandler(service, queues, deadlines))

@@ -17,7 +17,10 @@ import io.querator.client.message.QueueInfo;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.storage.catalog.QueueDefinition;
+import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Validates a queue's definition. The checks are divided into groups, because different calls run
 /// them in different orders.
@@ -118,6 +121,16 @@ public record QueueChecks(NodeService service) {
 
   /// As [#deadQueue], but a dead-letter queue that does not exist is not an error.
   boolean isDeadQueueMissing(QueueInfo queue, String namespace, String before, CallAccess access) {
+    return isDeadQueueMissing(queue, namespace, before, access, this::known);
+  }
+
+  /// @param lookup returns the queue with a name, or null
+  boolean isDeadQueueMissing(
+      QueueInfo queue,
+      String namespace,
+      String before,
+      CallAccess access,
+      Function<String, @Nullable QueueRecord> lookup) {
     String deadQueue = queue.getDeadQueue();
     if (deadQueue.isEmpty()) {
       return false;
@@ -135,25 +148,31 @@ public record QueueChecks(NodeService service) {
     if (deadQueue.equals(queue.getQueueName())) {
       throw Refusals.invalid("dead_queue cannot reference itself");
     }
-    ServedQueue dead = new QueueLookup(service).known(deadQueue);
+    QueueRecord dead = lookup.apply(deadQueue);
     // A dead-letter queue may get one of its own later; that must not block updates of its sources.
     if (dead == null || deadQueue.equals(before)) {
       return dead == null;
     }
-    if (!dead.record().definition().deadQueue().isEmpty() && !queue.getAllowDeadQueueChain()) {
+    if (!dead.definition().deadQueue().isEmpty() && !queue.getAllowDeadQueueChain()) {
       throw Refusals.invalidField(
           "dead_queue is invalid; '" + deadQueue + "' already has its own dead_queue configured",
           "dead_queue",
           "name another queue, or set its dead_queue to \"\" first");
     }
-    if (dead.settings().keeping().topic()) {
+    if (dead.definition().keeping().topic()) {
       throw Refusals.invalid("dead_queue is invalid; '" + deadQueue + "' is a topic");
     }
-    if (!dead.record().namespace().equals(namespace)) {
+    if (!dead.namespace().equals(namespace)) {
       // Dead-lettering must not put items into a queue that the caller cannot produce to.
-      access.check(Permission.QUEUE_PRODUCE, dead.record().namespace(), deadQueue);
+      access.check(Permission.QUEUE_PRODUCE, dead.namespace(), deadQueue);
     }
     return false;
+  }
+
+  /// Returns the stored queue, even if another node has just created it, or null.
+  @Nullable QueueRecord known(String name) {
+    ServedQueue queue = new QueueLookup(service).known(name);
+    return queue == null ? null : queue.record();
   }
 
   /// Makes the remaining checks, which apply to the complete definition.

@@ -6,8 +6,8 @@ import io.querator.api.field.Timestamps;
 import io.querator.client.Limits;
 import io.querator.client.message.Subscription;
 import io.querator.client.message.SubscriptionsListResponse;
-import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.state.SubscriptionCursor;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +19,7 @@ final class SubscriptionFields {
 
   /// Validates a request.
   static io.querator.storage.catalog.Subscription of(
-      Subscription request, ServedQueue target, long id, Instant now) {
+      Subscription request, QueueRecord target, long id, Instant now) {
     String name = request.getName().isEmpty() ? request.getTo() : request.getName();
     Texts.checkSize("name", name, Limits.QUEUE_NAME_BYTES_MAX);
     QueueChecks.newName("name", request.getName());
@@ -35,7 +35,7 @@ final class SubscriptionFields {
     if (since != null && until != null && !since.isBefore(until)) {
       throw Refusals.invalid("until is invalid; must be later than 'since'");
     }
-    if (target.settings().keeping().topic()) {
+    if (target.definition().keeping().topic()) {
       throw Refusals.invalid("to is invalid; '" + target.name() + "' is a topic");
     }
     if (target.name().equals(request.getQueueName()) && (until == null || until.isAfter(now))) {
@@ -46,7 +46,7 @@ final class SubscriptionFields {
         id,
         name,
         target.name(),
-        target.anchor().bits(),
+        target.partitions().getFirst().key().bits(),
         request.getKindsList(),
         since,
         until,

@@ -10,6 +10,8 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.Deadlines;
 import io.querator.api.field.KeepFields;
+import io.querator.api.plan.Changes;
+import io.querator.api.plan.Draft;
 import io.querator.api.route.PartitionCall;
 import io.querator.api.route.Routes;
 import io.querator.client.Call;
@@ -17,6 +19,7 @@ import io.querator.client.Limits;
 import io.querator.client.Outcome;
 import io.querator.client.Permission;
 import io.querator.client.ReplyCode;
+import io.querator.client.message.PlannedChange;
 import io.querator.client.message.Reply;
 import io.querator.client.message.SubscriptionsDeleteRequest;
 import io.querator.client.message.SubscriptionsListRequest;
@@ -28,11 +31,13 @@ import io.querator.service.ServedQueue;
 import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
+import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.catalog.Subscription;
 import io.querator.storage.state.SubscriptionCursor;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -76,12 +81,11 @@ final class SubscriptionHandlers {
 
   private Reply put(io.querator.client.message.Subscription request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    if (request.getTo().isEmpty()) {
-      throw Refusals.invalid("to is invalid; cannot be empty");
-    }
+    checkHasTarget(request);
     ServedQueue target = queues.target("to", request.getTo(), context.access(), true);
     Subscription wanted =
-        SubscriptionFields.of(request, target, random.nextLong(), service.clock().instant());
+        SubscriptionFields.of(
+            request, target.record(), random.nextLong(), service.clock().instant());
     AtomicBoolean applied = new AtomicBoolean();
     AtomicReference<@Nullable Subscription> old = new AtomicReference<>();
     DefinitionResult result =
@@ -106,6 +110,41 @@ final class SubscriptionHandlers {
     SubscriptionWarnings warnings =
         new SubscriptionWarnings(service.queues(), queue, service.clock().instant());
     return reply.toBuilder().addAllWarnings(warnings.ofPut(old.get(), wanted)).build();
+  }
+
+  /// Makes the checks of `subscriptions.put`, and changes only `draft`.
+  PlannedChange plan(
+      io.querator.client.message.Subscription request, Draft draft, CallAccess access) {
+    QueueRecord queue = draft.existing(request.getQueueName(), access);
+    checkHasTarget(request);
+    QueueRecord target = draft.target("to", request.getTo(), access);
+    Subscription wanted = SubscriptionFields.of(request, target, 0, service.clock().instant());
+    KeepRule keeping = queue.definition().keeping();
+    KeepFields.checkKeeps(queue.name(), keeping);
+    Map<String, Subscription> all = new HashMap<>();
+    keeping.subscriptions().stream()
+        .filter(one -> draft.find(one.to()) != null)
+        .forEach(one -> all.put(one.name(), one));
+    Subscription old = all.get(wanted.name());
+    put(wanted, all, queue, access);
+    draft.put(
+        queue.name(),
+        queue.namespace(),
+        queue.definition().withKeeping(keeping.with(List.copyOf(all.values()))));
+    if (old == null) {
+      return Changes.CREATED;
+    }
+    return old.equals(all.get(wanted.name()))
+        ? Changes.UNCHANGED
+        : Changes.updated(
+            SubscriptionFields.sum(queue.name(), old, List.of()),
+            SubscriptionFields.sum(queue.name(), wanted, List.of()));
+  }
+
+  private static void checkHasTarget(io.querator.client.message.Subscription request) {
+    if (request.getTo().isEmpty()) {
+      throw Refusals.invalid("to is invalid; cannot be empty");
+    }
   }
 
   /// Makes all partitions apply the queue's subscriptions, and then stores that they have. A

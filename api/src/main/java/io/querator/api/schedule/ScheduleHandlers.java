@@ -1,6 +1,7 @@
 package io.querator.api.schedule;
 
 import com.google.protobuf.Message;
+import io.querator.api.CallAccess;
 import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -8,6 +9,7 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.field.AliasFields;
 import io.querator.api.field.Deadlines;
+import io.querator.api.plan.PlanHandler;
 import io.querator.api.push.PushRoutes;
 import io.querator.api.quota.Quotas;
 import io.querator.api.route.Address;
@@ -28,6 +30,7 @@ import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.state.ScheduleDefinition;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +49,10 @@ public record ScheduleHandlers(
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  public void register(CallHandlers.Builder calls) {
+  public void register(CallHandlers.Builder calls, PlanHandler.Builder plans) {
+    plans.withState(
+        Call.SCHEDULES_PUT,
+        context -> new SchedulePlanner(this, request -> list(request, context, TIMEOUT)));
     calls
         .on(Call.SCHEDULES_PUT, this::put)
         .on(Call.SCHEDULES_LIST, (request, context) -> list(request, context, TIMEOUT))
@@ -56,10 +62,7 @@ public record ScheduleHandlers(
 
   private Schedule put(Schedule request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    context.access().check(Permission.QUEUE_PRODUCE, queue.record().namespace(), queue.name());
-    ScheduleDefinition definition = ScheduleChecks.definition(request, deadlines.clock().instant());
-    PushRoutes.check(queue.record().definition(), List.of(request.getItem()));
-    AliasFields.check(request.getItem().getAlias(), queue);
+    ScheduleDefinition definition = checked(request, queue.record(), context.access());
     boolean keepPaused = request.getKeepPaused() && !request.hasPaused();
     if (keepPaused && !queues.service().clusterSupports(Release.V0_3)) {
       Schedule explicit = withStoredPause(request, context);
@@ -79,6 +82,14 @@ public record ScheduleHandlers(
                 .build());
   }
 
+  ScheduleDefinition checked(Schedule request, QueueRecord queue, CallAccess access) {
+    access.check(Permission.QUEUE_PRODUCE, queue.namespace(), queue.name());
+    ScheduleDefinition definition = ScheduleChecks.definition(request, deadlines.clock().instant());
+    PushRoutes.check(queue.definition(), List.of(request.getItem()));
+    AliasFields.check(request.getItem().getAlias(), queue);
+    return definition;
+  }
+
   /// Replaces `keep_paused`, which an older owner would ignore, by the schedule's current state.
   private Schedule withStoredPause(Schedule request, RequestContext context) {
     SchedulesListRequest named =
@@ -93,7 +104,7 @@ public record ScheduleHandlers(
     return request.toBuilder().clearKeepPaused().setPaused(paused).build();
   }
 
-  private static ReplyException noRoom() {
+  static ReplyException noRoom() {
     return Refusals.invalid(
         "schedule is invalid; a queue may have 1000 schedules of 4 MiB together");
   }

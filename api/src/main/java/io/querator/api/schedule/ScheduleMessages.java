@@ -44,7 +44,7 @@ final class ScheduleMessages {
         .build();
   }
 
-  private static Schedule.Builder of(ScheduleDefinition definition) {
+  static Schedule.Builder of(ScheduleDefinition definition) {
     return Schedule.newBuilder()
         .setName(definition.name())
         .setCron(definition.timing().cron())

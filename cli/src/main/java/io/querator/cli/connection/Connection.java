@@ -66,6 +66,11 @@ public final class Connection {
     return client;
   }
 
+  /// The timeout of each call.
+  public Duration timeout() {
+    return timeout;
+  }
+
   /// Tries each node once, until one responds.
   ///
   /// @return the health document, or empty if the response is an error, as from some proxies

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///   digits, `.`, `_` or `-`. Defaults to the host name
 /// @param listen where clients connect to
 /// @param data the folder of the embedded database and of this node's part of the ownership table
+/// @param apply a file of queue definitions that the node applies when it starts
 /// @param startTimeout how long startup tries to reach the storages before it fails
 /// @param shutdownTimeout how long shutdown waits for requests in flight
 /// @param storages one or more
@@ -26,6 +27,7 @@ public record NodeSettings(
     @Nullable String name,
     HostPort listen,
     Path data,
+    @Nullable Path apply,
     @Range(min = "1s", max = "1h") Duration startTimeout,
     @Range(min = "1s", max = "10m") Duration shutdownTimeout,
     AccessSettings access,
@@ -50,6 +52,7 @@ public record NodeSettings(
           null,
           new HostPort("localhost", 2319),
           Path.of("./data"),
+          null,
           Duration.ofMinutes(5),
           Duration.ofSeconds(30),
           AccessSettings.DEFAULT,

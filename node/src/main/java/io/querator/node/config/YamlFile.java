@@ -1,9 +1,9 @@
 package io.querator.node.config;
 
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
+import static io.querator.cli.yaml.YamlText.describe;
+
+import io.querator.cli.yaml.YamlText;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,12 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -28,16 +23,17 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /// Reads a YAML settings file. Scalars stay strings, which each setting parses by its own type.
 final class YamlFile {
-  private static final int BYTES_MAX = 1 << 20;
+  private static final int MEBIBYTES_MAX = 1;
+  private static final int ALIASES_MAX = 50;
 
   private final String name;
-  private final String text;
+  private final YamlText text;
   private final Schema schema;
   private final List<Problem> problems;
   private final Map<String, Given> values = new HashMap<>();
   private final Map<String, Integer> lists = new HashMap<>();
 
-  private YamlFile(String name, String text, Schema schema, List<Problem> problems) {
+  private YamlFile(String name, YamlText text, Schema schema, List<Problem> problems) {
     this.name = name;
     this.text = text;
     this.schema = schema;
@@ -47,66 +43,26 @@ final class YamlFile {
   /// @param problems collects the errors of individual keys
   /// @throws InvalidSettingsException if the file is unreadable or is not valid YAML
   static Given.Layer read(Path file, Schema schema, List<Problem> problems) {
-    return parse(file.toString(), text(file), schema, problems);
-  }
-
-  private static String text(Path file) {
-    Origin origin = new Origin.InFile(file.toString(), 1, 1);
     try {
-      if (Files.size(file) > BYTES_MAX) {
-        throw new InvalidSettingsException(origin, "is larger than 1 MiB");
-      }
-      return FileText.read(file);
-    } catch (NoSuchFileException e) {
-      throw new InvalidSettingsException(origin, "there is no such file");
-    } catch (AccessDeniedException e) {
-      throw new InvalidSettingsException(origin, "cannot be read: permission denied");
-    } catch (FileText.NotTextException e) {
+      YamlText text = YamlText.read(() -> Files.newInputStream(file), MEBIBYTES_MAX);
+      YamlFile yaml = new YamlFile(file.toString(), text, schema, problems);
+      yaml.document().ifPresent(root -> yaml.readMembers(root, ""));
+      return new Given.Layer(yaml.values, yaml.lists);
+    } catch (YamlText.InvalidException e) {
       throw new InvalidSettingsException(
-          new Origin.InFile(file.toString(), e.line(), 1), e.getMessage());
-    } catch (IOException e) {
-      throw new InvalidSettingsException(origin, "cannot be read: " + e.getMessage());
+          new Origin.InFile(file.toString(), e.line(), e.column()), e.problem());
     }
-  }
-
-  static Given.Layer parse(String name, String text, Schema schema, List<Problem> problems) {
-    YamlFile file = new YamlFile(name, text, schema, problems);
-    file.document().ifPresent(root -> file.readMembers(root, ""));
-    return new Given.Layer(file.values, file.lists);
   }
 
   /// Returns the only non-empty document. Editors and templates often leave empty ones behind.
   private Optional<Node> document() {
-    LoadSettings settings =
-        LoadSettings.builder()
-            .setLabel(name)
-            .setUseMarks(true)
-            .setSchema(new CoreSchema())
-            .setCodePointLimit(BYTES_MAX)
-            .build();
-    try {
-      Node found = null;
-      for (Node document : new Compose(settings).composeAllFromString(text)) {
-        if (found != null && !isNull(document)) {
-          report(document, "begins a second document; settings are one: remove the '---' above");
-        }
-        found = found == null && !isNull(document) ? document : found;
-      }
-      return Optional.ofNullable(found);
-    } catch (MarkedYamlEngineException e) {
-      String context = e.getContext() == null ? "" : e.getContext() + " ";
-      Origin.InFile origin = origin(e.getProblemMark());
-      throw new InvalidSettingsException(
-          origin, "is not valid YAML: " + context + e.getProblem() + advice(1, origin.line()));
-    } catch (YamlEngineException e) {
-      throw new InvalidSettingsException(
-          origin(Optional.empty()), "is not valid YAML: " + e.getMessage());
-    }
-  }
-
-  private String advice(int firstLine, int lastLine) {
-    return Slips.advice(
-        text.lines().skip(firstLine - 1L).limit(lastLine - firstLine + 1L).toList(), firstLine);
+    List<Node> documents =
+        text.documents(new CoreSchema(), ALIASES_MAX).stream().filter(one -> !isNull(one)).toList();
+    documents.stream()
+        .skip(1)
+        .forEach(one ->
+            report(one, "begins a second document; settings are one: remove the '---' above"));
+    return documents.stream().findFirst();
   }
 
   /// Reads nested keys. `log: {level: debug}` and `log.level: debug` are equivalent.
@@ -154,7 +110,7 @@ final class YamlFile {
       report(node, "expected a value of '%s', found %s".formatted(key, describe(node)));
       return;
     }
-    if (scalar.getScalarStyle() == ScalarStyle.PLAIN && Slips.isQuoted(scalar.getValue())) {
+    if (YamlText.hasTypographicQuotes(scalar)) {
       report(node, "the value of '%s' is in quotes that YAML does not know".formatted(key));
       return;
     }
@@ -198,17 +154,9 @@ final class YamlFile {
     return node.getTag().equals(Tag.NULL);
   }
 
-  private static String describe(Node node) {
-    return switch (node) {
-      case MappingNode _ -> "keys";
-      case SequenceNode _ -> "a list";
-      default -> "a value";
-    };
-  }
-
   private void report(Node node, String problem) {
     Origin.InFile origin = origin(node.getStartMark());
-    problems.add(new Problem(origin, problem + advice(origin.line(), origin.line())));
+    problems.add(new Problem(origin, problem + text.advice(origin.line())));
   }
 
   private Origin.InFile origin(@Nullable Optional<Mark> mark) {

@@ -69,6 +69,7 @@ class AuditLogTest {
             "queue.checkpoints",
             "queue.parts",
             "queue.wait",
+            "queues.plan",
             "subscriptions.list",
             "queue.stats",
             "queue.explain",

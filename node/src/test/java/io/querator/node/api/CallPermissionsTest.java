@@ -11,6 +11,7 @@ import io.querator.client.Call;
 import io.querator.client.Permission;
 import io.querator.client.message.APIKeyCreateRequest;
 import io.querator.client.message.QueueInfo;
+import io.querator.client.message.QueuesPlanRequest;
 import io.querator.client.message.Reply;
 import io.querator.node.api.TestNode.Answer;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class CallPermissionsTest {
   private static final Map<String, String> NEEDED_BY =
       Map.of(
           "queue.create",
-          "queues.put",
+          "queues.put queues.plan",
           "queue.complete",
           "queue.extend queue.release queue.next queue.split queue.checkpoint",
           "queue.lease",
@@ -146,6 +147,11 @@ class CallPermissionsTest {
   }
 
   private static Message message(Call<?, ?> call) {
+    if (call.equals(Call.QUEUES_PLAN)) {
+      QueuesPlanRequest.Builder plan = QueuesPlanRequest.newBuilder();
+      plan.addPutsBuilder().getQueueBuilder().setQueueName("orders");
+      return plan.build();
+    }
     if (call.equals(Call.APIKEYS_CREATE)) {
       return APIKeyCreateRequest.newBuilder().addPermissions("apikey.create").build();
     }

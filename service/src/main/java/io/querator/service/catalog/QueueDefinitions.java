@@ -98,6 +98,16 @@ public final class QueueDefinitions {
     return settings.partitionsPerQueueMax();
   }
 
+  /// Returns `DONE` if the limits allow this many more queues and partitions.
+  public DefinitionResult roomFor(int newQueues, int newPartitions) {
+    if (!queuesAllowed.hasRoom(newQueues)) {
+      return DefinitionResult.TOO_MANY_QUEUES;
+    }
+    return partitionsAllowed.hasRoom(newPartitions)
+        ? DefinitionResult.DONE
+        : DefinitionResult.TOO_MANY_PARTITIONS;
+  }
+
   /// Rejects all future changes with `result`.
   public void close(DefinitionResult result) {
     closed = result;

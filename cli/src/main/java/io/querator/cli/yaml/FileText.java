@@ -1,4 +1,4 @@
-package io.querator.node.config;
+package io.querator.cli.yaml;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +19,10 @@ public final class FileText {
 
   /// @throws NotTextException if it is in another encoding
   public static String read(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
+    return decode(Files.readAllBytes(file));
+  }
+
+  static String decode(byte[] bytes) throws NotTextException {
     CharsetDecoder decoder = charset(bytes).newDecoder();
     ByteBuffer in = ByteBuffer.wrap(bytes);
     CharBuffer out = CharBuffer.allocate(bytes.length + 1);

@@ -1,10 +1,13 @@
-package io.querator.node.config;
+package io.querator.cli.yaml;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Detects hard-to-see mistakes in YAML, such as tabs or characters pasted from a web page.
 final class Slips {
   private static final String TYPOGRAPHIC_QUOTES = "“”„‟‘’‚‛«»";
+
+  private static final Pattern NEEDS_QUOTES = Pattern.compile("[:\\[,-]\\s*+(@|\\*(?!\\w))");
 
   private Slips() {}
 
@@ -38,6 +41,14 @@ final class Slips {
       return "holds typographic quotes: type ' or \" instead, or none";
     }
     return "";
+  }
+
+  /// Returns a hint if a line with a syntax error has a value that needs quotes.
+  static String quotingAdvice(String line) {
+    if (NEEDS_QUOTES.matcher(line).find()) {
+      return "; put a value that starts with * or @ in quotes, such as \"*/5 * * * *\"";
+    }
+    return line.contains("${") ? "; between brackets or braces, put \"${NAME}\" in quotes" : "";
   }
 
   /// Whether `text` is enclosed in typographic quotes, which YAML does not treat as quotes.

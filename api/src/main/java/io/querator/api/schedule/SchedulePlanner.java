@@ -1,0 +1,118 @@
+package io.querator.api.schedule;
+
+import io.querator.api.CallAccess;
+import io.querator.api.Refusals;
+import io.querator.api.plan.Changes;
+import io.querator.api.plan.Draft;
+import io.querator.api.plan.Planner;
+import io.querator.client.message.PlannedChange;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.SchedulesListResponse;
+import io.querator.client.push.Webhook;
+import io.querator.queue.cron.CronRequest;
+import io.querator.storage.catalog.QueueRecord;
+import io.querator.storage.state.ScheduleDefinition;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the calls of `schedules.put` in one request. It holds the schedules of only one queue at a
+/// time, because they can have 4 MiB.
+final class SchedulePlanner implements Planner<Schedule> {
+  private final ScheduleHandlers handlers;
+  private final Function<SchedulesListRequest, SchedulesListResponse> list;
+  private final Set<String> loadedQueues = new HashSet<>();
+  private final Map<String, ScheduleDefinition> schedules = new HashMap<>();
+  private String currentQueue = "";
+  private long bytes;
+
+  SchedulePlanner(
+      ScheduleHandlers handlers, Function<SchedulesListRequest, SchedulesListResponse> list) {
+    this.handlers = handlers;
+    this.list = list;
+  }
+
+  @Override
+  public PlannedChange plan(Schedule request, Draft draft, CallAccess access) {
+    QueueRecord queue = draft.existing(request.getQueueName(), access);
+    ScheduleDefinition wanted = handlers.checked(request, queue, access);
+    if (!queue.name().equals(currentQueue)) {
+      load(queue.name());
+    }
+    ScheduleDefinition old = schedules.get(wanted.name());
+    if (old != null && request.getKeepPaused() && !request.hasPaused()) {
+      wanted = wanted.withPaused(old.paused());
+    }
+    long total = bytes + wanted.sizeBytes() - (old == null ? 0 : old.sizeBytes());
+    if (total > CronRequest.BYTES_MAX
+        || (old == null && schedules.size() >= CronRequest.SCHEDULES_MAX)) {
+      throw ScheduleHandlers.noRoom();
+    }
+    PlannedChange change = compare(old, wanted);
+    bytes = total;
+    schedules.put(wanted.name(), wanted);
+    return change;
+  }
+
+  /// The credentials in `push-header-` headers are never shown. As in the plan of `push.put`, `...`
+  /// can stand for them if nothing changes.
+  private static PlannedChange compare(
+      @Nullable ScheduleDefinition old, ScheduleDefinition wanted) {
+    Schedule after = message(wanted);
+    Schedule before = old == null ? Schedule.getDefaultInstance() : message(old);
+    Predicate<String> isHidden =
+        name -> after.getItem().getHeadersOrDefault(name, "").equals(Changes.HIDDEN);
+    if (hide(before, isHidden).equals(after)) {
+      return Changes.UNCHANGED;
+    }
+    if (credentials(after).keySet().stream().anyMatch(isHidden)) {
+      throw Changes.hiddenHeaders();
+    }
+    if (old == null) {
+      return Changes.CREATED;
+    }
+    PlannedChange change = Changes.updated(hide(before, _ -> true), hide(after, _ -> true));
+    return credentials(before).equals(credentials(after))
+        ? change
+        : change.toBuilder().addDifferences("item.headers: changed").build();
+  }
+
+  private static Map<String, String> credentials(Schedule schedule) {
+    Map<String, String> headers = new HashMap<>(schedule.getItem().getHeadersMap());
+    headers.keySet().removeIf(name -> !name.startsWith(Webhook.HEADER_PREFIX));
+    return headers;
+  }
+
+  private static Schedule hide(Schedule schedule, Predicate<String> names) {
+    Schedule.Builder hidden = schedule.toBuilder();
+    credentials(schedule).keySet().stream()
+        .filter(names)
+        .forEach(name -> hidden.getItemBuilder().putHeaders(name, Changes.HIDDEN));
+    return hidden.build();
+  }
+
+  private void load(String queue) {
+    if (!loadedQueues.add(queue)) {
+      throw Refusals.invalid("schedule is invalid; the schedules of a queue must be adjacent");
+    }
+    currentQueue = queue;
+    schedules.clear();
+    if (handlers.queues().seek(queue, false) != null) {
+      Instant now = handlers.deadlines().clock().instant();
+      list.apply(SchedulesListRequest.newBuilder().setQueueName(queue).build())
+          .getItemsList()
+          .forEach(one -> schedules.put(one.getName(), ScheduleChecks.definition(one, now)));
+    }
+    bytes = schedules.values().stream().mapToLong(ScheduleDefinition::sizeBytes).sum();
+  }
+
+  private static Schedule message(ScheduleDefinition definition) {
+    return ScheduleMessages.of(definition).setPaused(definition.paused()).build();
+  }
+}

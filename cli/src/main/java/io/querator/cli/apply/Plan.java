@@ -1,0 +1,212 @@
+package io.querator.cli.apply;
+
+import com.google.protobuf.Message;
+import io.querator.cli.ExitStatus;
+import io.querator.cli.shell.CommandFailure;
+import io.querator.client.Call;
+import io.querator.client.RefusalCode;
+import io.querator.client.ReplyCode;
+import io.querator.client.message.PlannedChange;
+import io.querator.client.message.PlannedPut;
+import io.querator.client.message.Push;
+import io.querator.client.message.QueuesPlanRequest;
+import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.message.Reply;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The changes that a file asks for, after a node has checked all of them with `queues.plan`.
+public final class Plan {
+  private static final String CREATED = "created";
+  private static final String UNCHANGED = "unchanged";
+
+  /// Calls a node, over HTTP or within the node itself.
+  public interface Calls {
+    /// @throws RefusedException if the call fails
+    <Q extends Message, A extends Message> A call(Call<Q, A> call, Q request);
+  }
+
+  /// The error of a call. Its code is 0 if there was no response.
+  public static final class RefusedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final Reply reply;
+
+    public RefusedException(Reply reply) {
+      super(reply.getMessage());
+      this.reply = reply;
+    }
+
+    private CommandFailure failure(String prefix) {
+      return CommandFailure.ofCall(
+          reply.getCode(), prefix + describe(reply), reply.getDetailsMap());
+    }
+  }
+
+  /// What happens to one definition.
+  ///
+  /// @param result `created`, `updated` or `unchanged`
+  /// @param name the name of a subscription or a schedule, and otherwise empty
+  public record Step(
+      String result, String type, String queue, String name, List<String> differences) {
+    public boolean isChange() {
+      return !result.equals(UNCHANGED);
+    }
+
+    public String label() {
+      return Definition.label(type, queue, name);
+    }
+  }
+
+  private final DefinitionsFile file;
+  private final Calls calls;
+  private final List<Definition> definitions;
+  private final List<PlannedChange> changes;
+  private final Set<String> newDeadQueues;
+
+  /// Has the node check the whole file, and changes nothing.
+  ///
+  /// @throws CommandFailure if the file has mistakes, or the node cannot check it
+  public Plan(DefinitionsFile file, Calls calls) {
+    this.file = file;
+    this.calls = calls;
+    definitions = file.definitions();
+    changes = definitions.isEmpty() ? List.of() : askNode();
+    newDeadQueues =
+        changes.stream().map(PlannedChange::getNewDeadQueue).collect(Collectors.toSet());
+    Mistakes mistakes = new Mistakes(file.name());
+    for (int i = 0; i < definitions.size(); i++) {
+      Definition definition = definitions.get(i);
+      mistake(definition, changes.get(i))
+          .ifPresent(
+              text -> mistakes.add(definition.lines().of(text), definition.label() + ": " + text));
+    }
+    mistakes.check();
+  }
+
+  private List<PlannedChange> askNode() {
+    QueuesPlanRequest.Builder request = QueuesPlanRequest.newBuilder();
+    definitions.forEach(definition -> request.addPuts(definition.put()));
+    try {
+      return calls.call(Call.QUEUES_PLAN, request.build()).getChangesList();
+    } catch (RefusedException e) {
+      if (e.reply.getCode() == ReplyCode.NOT_IMPLEMENTED.code()) {
+        throw new CommandFailure(
+            ExitStatus.FAILED,
+            "nothing was changed: only a node of version 0.4.0 or newer can check a file");
+      }
+      Matcher put =
+          Pattern.compile("puts\\[(\\d+)]").matcher(e.reply.getDetailsOrDefault("field", ""));
+      throw e.failure(
+          "nothing was changed: "
+              + (put.matches() ? place(definitions.get(Integer.parseInt(put.group(1)))) : ""));
+    }
+  }
+
+  private Optional<String> mistake(Definition definition, PlannedChange change) {
+    if (change.hasError()) {
+      Reply error = change.getError();
+      if (RefusalCode.QUEUE_EXISTS.text().equals(error.getDetailsMap().get(RefusalCode.DETAIL))) {
+        return Optional.of(
+            "namespace is invalid; the queue exists in another namespace, and cannot move");
+      }
+      String advice = error.getDetailsOrDefault("advice", "");
+      return Optional.of(error.getMessage() + (advice.isEmpty() ? "" : "; " + advice));
+    }
+    // The put would create any dead-letter queue, but in a file an unknown name is usually a typo.
+    String dead = change.getNewDeadQueue();
+    boolean unknown =
+        !dead.isEmpty()
+            && definition.put().getQueue().hasDeadQueue()
+            && !file.declares(dead)
+            && !file.declares(dead.replaceFirst("-dead$", ""));
+    return unknown
+        ? Optional.of(
+            "dead_queue does not exist; correct the name, or add '"
+                + dead
+                + "' to the queues of this file")
+        : Optional.empty();
+  }
+
+  private static String describe(Reply error) {
+    String permission = error.getDetailsOrDefault("permission", "");
+    return error.getMessage()
+        + (permission.isEmpty() ? "" : "; this needs the permission " + permission);
+  }
+
+  private String place(Definition definition) {
+    return "%s:%d: %s: ".formatted(file.name(), definition.lines().line(), definition.label());
+  }
+
+  /// Reports what [#apply] would do.
+  void preview(Consumer<Step> steps) {
+    for (int i = 0; i < definitions.size(); i++) {
+      report(definitions.get(i), changes.get(i), steps);
+    }
+  }
+
+  /// Makes the put calls, and reports each step when it is done.
+  ///
+  /// @throws CommandFailure if a call fails. The earlier changes remain
+  public void apply(Consumer<Step> steps, Consumer<String> warnings) {
+    Map<String, QueuesPutRequest> queues = new HashMap<>();
+    for (int i = 0; i < definitions.size(); i++) {
+      Definition definition = definitions.get(i);
+      PlannedPut put = definition.put();
+      QueuesPutRequest queue = queues.computeIfAbsent(definition.queue(), _ -> put.getQueue());
+      // After an interrupted put, a subscription is stored but some partitions may not use it yet.
+      if (!changes.get(i).getResult().equals(UNCHANGED) || put.hasSubscription()) {
+        try {
+          put(put, queue).forEach(warning -> warnings.accept(place(definition) + warning));
+        } catch (RefusedException e) {
+          throw e.failure(place(definition));
+        }
+      }
+      report(definition, changes.get(i), steps);
+    }
+  }
+
+  /// Returns the warnings.
+  private List<String> put(PlannedPut put, QueuesPutRequest queue) {
+    if (put.hasQueue()) {
+      return calls.call(Call.QUEUES_PUT, queue).getWarningsList();
+    }
+    if (put.hasSubscription()) {
+      return calls.call(Call.SUBSCRIPTIONS_PUT, put.getSubscription()).getWarningsList();
+    }
+    if (put.hasSchedule()) {
+      return calls.call(Call.SCHEDULES_PUT, put.getSchedule()).getWarningsList();
+    }
+    Push stored = calls.call(Call.PUSH_PUT, put.getPush());
+    if (queue.hasCountRetries() || queue.hasRetryDelay()) {
+      // push.put sets its own defaults for retries, but the file's values take precedence.
+      calls.call(Call.QUEUES_PUT, queue);
+    }
+    return stored.getSecret().isEmpty()
+        ? List.of()
+        : List.of(
+            "The generated signing secret is not shown. To verify signatures, give your own in 'secrets'.");
+  }
+
+  private void report(Definition definition, PlannedChange change, Consumer<Step> steps) {
+    boolean isNew = definition.put().hasQueue() && newDeadQueues.contains(definition.queue());
+    steps.accept(
+        new Step(
+            isNew ? CREATED : change.getResult(),
+            definition.type(),
+            definition.queue(),
+            definition.name(),
+            isNew ? List.of() : change.getDifferencesList()));
+    String dead = change.getNewDeadQueue();
+    if (!dead.isEmpty() && !file.declares(dead)) {
+      steps.accept(new Step(CREATED, "queue", dead, "", List.of()));
+    }
+  }
+}

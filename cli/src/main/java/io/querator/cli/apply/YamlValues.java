@@ -1,0 +1,210 @@
+package io.querator.cli.apply;
+
+import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.yaml.YamlText;
+import io.querator.client.Nearest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/// Reads mappings, lists and texts from YAML nodes. It resolves merge keys and environment
+/// variables, and reports what is wrong instead of returning it.
+///
+/// The parser's own merging is not used, because it has no bound and hides duplicate keys.
+final class YamlValues {
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\$\\$\\{|\\$\\{(?:(\\w++)(?::-([^{}]*+))?\\})?");
+  private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
+  private static final int MERGE_DEPTH_MAX = 20;
+
+  /// Bounds what aliases and variables expand to, in characters. Each node counts as ten more.
+  private static final int EXPANDED_MAX = 16 << 20;
+
+  private static final int NODE_SIZE = 10;
+
+  /// A value with its key and line. An element of a list has the key of that list.
+  record Entry(String key, int line, Node value) {}
+
+  private final YamlText text;
+  private final Map<String, String> environment;
+  private final Mistakes mistakes;
+  private long expanded;
+
+  YamlValues(YamlText text, Map<String, String> environment, Mistakes mistakes) {
+    this.text = text;
+    this.environment = environment;
+    this.mistakes = mistakes;
+  }
+
+  static Entry entry(String key, Node node) {
+    return new Entry(key, node.getStartMark().map(Mark::getLine).orElse(0) + 1, node);
+  }
+
+  static boolean isEmpty(Node node) {
+    return node instanceof ScalarNode scalar
+        && scalar.isPlain()
+        && NULLS.contains(scalar.getValue());
+  }
+
+  /// Returns the entries of a mapping whose keys are names that the user has chosen.
+  Collection<Entry> named(Entry mapping) {
+    return entries(mapping, UnaryOperator.identity(), 0).values();
+  }
+
+  /// Returns the entries of a mapping of settings, by their names in the API. The spelling of the
+  /// command line's options is accepted too.
+  Map<String, Entry> settings(Entry mapping) {
+    return entries(
+        mapping,
+        key -> key.equals("partitions") ? "requested_partitions" : key.replace('-', '_'),
+        0);
+  }
+
+  private Map<String, Entry> entries(Entry parent, UnaryOperator<String> spelling, int depth) {
+    Map<String, Entry> entries = new LinkedHashMap<>();
+    if (!(parent.value() instanceof MappingNode mapping)) {
+      if (!isEmpty(parent.value())) {
+        report(
+            parent,
+            "expected 'key: value' lines %s, found %s"
+                .formatted(
+                    parent.key().isEmpty() ? "such as 'queues:'" : "below '" + parent.key() + "'",
+                    YamlText.describe(parent.value())));
+      }
+      return entries;
+    }
+    if (depth > MERGE_DEPTH_MAX) {
+      throw fatal(parent, "merge keys are nested more than 20 deep, or refer to themselves");
+    }
+    List<Entry> merged = new ArrayList<>();
+    for (NodeTuple tuple : mapping.getValue()) {
+      Entry key = entry("a key", tuple.getKeyNode());
+      if (key.value() instanceof ScalarNode scalar
+          && scalar.isPlain()
+          && scalar.getValue().equals("<<")) {
+        merged.addAll(elements(new Entry("<<", key.line(), tuple.getValueNode())));
+        continue;
+      }
+      scalar(key)
+          .map(spelling)
+          .ifPresent(name -> {
+            Entry first =
+                entries.putIfAbsent(name, new Entry(name, key.line(), tuple.getValueNode()));
+            if (first != null) {
+              report(key, "'%s' is given twice, first in line %d".formatted(name, first.line()));
+            }
+          });
+    }
+    merged.forEach(source -> entries(source, spelling, depth + 1).forEach(entries::putIfAbsent));
+    return entries;
+  }
+
+  /// Returns the elements of a list. A single value counts as a list of one.
+  List<Entry> elements(Entry list) {
+    List<Entry> elements =
+        list.value() instanceof SequenceNode sequence
+            ? sequence.getValue().stream().map(node -> entry(list.key(), node)).toList()
+            : isEmpty(list.value()) ? List.of() : List.of(list);
+    count(list, elements.size() * NODE_SIZE);
+    return elements;
+  }
+
+  /// Returns a value as it is spelled, so `no` and `1.10` stay texts. Empty after a mistake.
+  Optional<String> text(Entry entry) {
+    return isEmpty(entry.value()) && isUntagged(entry.value())
+        ? refuse(
+            entry,
+            entry.key()
+                + " has no value; give one, write \"\" for an empty text, or remove the line")
+        : scalar(entry);
+  }
+
+  private static boolean isUntagged(Node node) {
+    return node.getTag().getValue().startsWith(Tag.PREFIX);
+  }
+
+  private Optional<String> scalar(Entry entry) {
+    count(entry, NODE_SIZE);
+    if (!(entry.value() instanceof ScalarNode scalar)) {
+      return refuse(
+          entry,
+          "%s must be a single value, found %s; put JSON in single quotes"
+              .formatted(entry.key(), YamlText.describe(entry.value())));
+    }
+    count(entry, scalar.getValue().length());
+    if (!isUntagged(scalar)) {
+      return refuse(
+          entry,
+          "YAML tags are not supported; write ${NAME} for a variable, or put the value in quotes");
+    }
+    if (YamlText.hasTypographicQuotes(scalar)) {
+      return refuse(entry, entry.key() + " is in quotes that YAML does not know");
+    }
+    return expand(entry, scalar.getValue());
+  }
+
+  private Optional<String> expand(Entry entry, String written) {
+    StringBuilder result = new StringBuilder();
+    Matcher variable = VARIABLE.matcher(written);
+    while (variable.find()) {
+      String name = variable.group(1);
+      if (variable.group().equals("${")) {
+        return refuse(entry, "expected ${NAME} or ${NAME:-default}; write $${ for a literal ${");
+      }
+      String set = name == null ? "${" : environment.getOrDefault(name, "");
+      String value = set.isEmpty() ? variable.group(2) : set;
+      if (value == null) {
+        return refuse(entry, "the environment variable " + name + " is not set, or is empty");
+      }
+      count(entry, value.length());
+      variable.appendReplacement(result, Matcher.quoteReplacement(value));
+    }
+    return Optional.of(variable.appendTail(result).toString());
+  }
+
+  private void count(Entry entry, int size) {
+    expanded += size;
+    if (expanded > EXPANDED_MAX) {
+      throw fatal(entry, "the file is too large with its aliases and variables; split it");
+    }
+  }
+
+  private CommandFailure fatal(Entry entry, String problem) {
+    report(entry, problem);
+    return mistakes.failure();
+  }
+
+  private Optional<String> refuse(Entry entry, String problem) {
+    report(entry, problem);
+    return Optional.empty();
+  }
+
+  void report(Entry entry, String problem) {
+    mistakes.add(entry.line(), problem + text.advice(entry.line()));
+  }
+
+  void reportUnknown(Entry entry, Collection<String> known) {
+    report(
+        entry,
+        "unknown key '"
+            + entry.key()
+            + "'; "
+            + Nearest.to(entry.key(), known)
+                .map(near -> "did you mean '" + near + "'?")
+                .orElse("expected one of " + String.join(", ", known)));
+  }
+}
