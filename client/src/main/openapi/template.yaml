@@ -1354,8 +1354,9 @@ calls:
       - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
       - 400 sort is invalid; kept items are listed in the order in which they ended
       - $ref: '#/components/x-messages/queueName'
-      - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'
+      - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping', 'cancelled'
       - 400 the states waiting_for_parts, waiting_for_signal and sleeping cannot be used; a node of the cluster is too old
+      - 400 the state cancelled cannot be used; a node of the cluster is too old
       - 400 sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'
       - 400 cause, sort and the states retrying and delayed cannot be used; a node of the cluster is too old
       - 400 tenant is invalid; cannot contain a NUL character

@@ -73,6 +73,11 @@ public final class FeatureGate {
             Stream.of(Suspension.values())
                 .map(Suspension::text)
                 .anyMatch(search.getState()::equals));
+    gate.add(
+        Release.V0_4,
+        "the state cancelled cannot be used",
+        Call.STORAGE_ITEMS_SEARCH,
+        search -> search.getState().equals("cancelled"));
     gate.addJobCalls();
     for (Call<QueueInfo, ?> call : List.of(Call.QUEUES_CREATE, Call.QUEUES_UPDATE)) {
       gate.addQueueSettings(call, service.queues());

@@ -127,6 +127,7 @@ public record OverviewLines(
         .setScheduled(clamped(stats.scheduled()))
         .setRetrying(clamped(stats.retrying().total()))
         .setOutgoing(clamped(stats.chains().outgoing()))
+        .setCancelled(clamped(stats.chains().cancelled()))
         .setKept(clamped(stats.chains().kept()))
         .setDelayed(clamped(stats.scheduled() - stats.retrying().scheduled()))
         .setOldestSeconds(stats.oldestSeconds(now))
@@ -200,6 +201,8 @@ public record OverviewLines(
             .setDelayed(clamped(lines.stream().mapToLong(QueueOverview.Builder::getDelayed).sum()))
             .setOutgoing(
                 clamped(lines.stream().mapToLong(QueueOverview.Builder::getOutgoing).sum()))
+            .setCancelled(
+                clamped(lines.stream().mapToLong(QueueOverview.Builder::getCancelled).sum()))
             .setKept(clamped(lines.stream().mapToLong(QueueOverview.Builder::getKept).sum()))
             .setDead(clamped(deadQueues.stream().mapToLong(this::items).sum()))
             .setPartitions(lines.stream().mapToInt(QueueOverview.Builder::getPartitions).sum())

@@ -20,6 +20,7 @@ import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ErrorCause;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
@@ -106,11 +107,11 @@ record ItemQuery(
       case "scheduled" -> State.SCHEDULED;
       case "retrying" -> State.RETRYING;
       case "delayed" -> State.DELAYED;
-      case "kept" -> State.KEPT;
+      case "kept", "cancelled" -> State.KEPT;
       case "waiting_for_parts", "waiting_for_signal", "sleeping" -> State.SUSPENDED;
       default ->
           throw Refusals.invalid(
-              "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'");
+              "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping', 'cancelled'");
     };
   }
 
@@ -208,6 +209,8 @@ record ItemQuery(
     StoredItem item = listed.item();
     ItemExtra extra = item.extra();
     return hasAge(item.head())
+        && (!request.getState().equals("cancelled")
+            || ItemChain.Ending.CANCELLED.equals(extra.chain().ending()))
         && item.content().kind().contains(request.getKind())
         && item.content().reference().contains(request.getReference())
         && ErrorCause.contains(extra.error(), request.getError())

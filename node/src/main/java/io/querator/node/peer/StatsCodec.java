@@ -74,6 +74,7 @@ final class StatsCodec {
         .setRetryingScheduled(stats.retrying().scheduled())
         .setRetryingInGroups(stats.retrying().inGroups())
         .setDueSoon(stats.dueSoon())
+        .setCancelled(stats.chains().cancelled())
         .setKept(stats.chains().kept())
         .setOutgoing(stats.chains().outgoing())
         .setWaitsFor(stats.chains().waitsFor())
@@ -153,7 +154,7 @@ final class StatsCodec {
             message.getOutgoing(),
             message.getWaitsFor(),
             0,
-            0,
+            message.getCancelled(),
             message.getMissed(),
             message.getBehind(),
             JoinCodec.stats(message.getSuspended())),

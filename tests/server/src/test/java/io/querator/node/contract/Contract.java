@@ -530,7 +530,7 @@ record Contract(
     Rules.Builder rules =
         onQueue(Call.STORAGE_ITEMS_SEARCH, "")
             .refuses(
-                "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'",
+                "state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping', 'cancelled'",
                 "{'state':'dead'}")
             .refuses(
                 "texts is invalid; at most 10 texts of 256 bytes each",

@@ -309,6 +309,7 @@ class ContractIT {
           "done cannot be used; a node of the cluster is too old",
           "keep and topic cannot be used; a node of the cluster is too old",
           "the states waiting_for_parts, waiting_for_signal and sleeping cannot be used; a node of the cluster is too old",
+          "the state cancelled cannot be used; a node of the cluster is too old",
           "newer_than and the state kept cannot be used; a node of the cluster is too old",
           "split, parts and wait cannot be used; a node of the cluster is too old",
           "subscriptions cannot be used; a node of the cluster is too old",
