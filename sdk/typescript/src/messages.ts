@@ -721,6 +721,7 @@ export interface QueueOverview {
   blocked_joins?: number;
   blocked_schedules?: number;
   exclusive?: ExclusiveCounts;
+  cancelled?: number;
 }
 
 export interface ExclusiveCounts {

@@ -6,11 +6,16 @@ export * from './messages.js';
 /** A message in which the fields `K` are present, because the node always sends them here or the page adds defaults. */
 type With<Message, K extends keyof Message> = Message & Required<Pick<Message, K>>;
 
+type Occasional = 'waiting_for_parts' | 'waiting_for_signal' | 'sleeping' | 'cancelled';
+
 export type QueueOverview = With<
   api.QueueOverview,
   | 'queue_name' | 'waiting' | 'leased' | 'scheduled' | 'retrying' | 'delayed' | 'oldest_seconds' | 'in_rate' | 'out_rate' | 'failed_rate'
-  | 'consumers' | 'dead_queue' | 'dead' | 'partitions' | 'not_served' | 'kept'
->;
+  | 'consumers' | 'dead_queue' | 'dead' | 'partitions' | 'not_served' | 'kept' | Occasional
+> & {
+  /** The API's `waiting`, which includes the items of groups that wait within a workflow. */
+  queued: number;
+};
 
 export interface Overview extends Required<api.QueuesOverviewResponse> {
   items: QueueOverview[];
@@ -25,7 +30,7 @@ export type QueueItem = api.QueueItem & { item: StorageItem };
 export type FoundItem = api.FoundItem & { item: StorageItem };
 export type Explained = With<api.QueueExplainResponse, 'figures'> & { info: QueueInfo; item?: QueueItem };
 export type DeadOverview = With<api.DeadOverviewResponse, 'dead_queues' | 'groups' | 'redrives'>;
-export type Search = With<api.StorageItemsSearchRequest, 'queue_name'> & { state: 'waiting' | 'leased' | 'retrying' | 'delayed' | 'kept' };
+export type Search = With<api.StorageItemsSearchRequest, 'queue_name'> & { state: 'waiting' | 'leased' | 'retrying' | 'delayed' | 'kept' | Occasional };
 
 export interface Member {
   name: string;

@@ -2743,8 +2743,9 @@ paths:
         - 400 newer_than is invalid; maximum is '87600h0m0s' but '<d>' was requested
         - 400 sort is invalid; kept items are listed in the order in which they ended
         - $ref: '#/components/x-messages/queueName'
-        - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping'
+        - 400 state is invalid; must be one of 'waiting', 'leased', 'scheduled', 'retrying', 'delayed', 'kept', 'waiting_for_parts', 'waiting_for_signal', 'sleeping', 'cancelled'
         - 400 the states waiting_for_parts, waiting_for_signal and sleeping cannot be used; a node of the cluster is too old
+        - 400 the state cancelled cannot be used; a node of the cluster is too old
         - 400 sort is invalid; must be 'attempts' or empty, and cannot be given with 'from'
         - 400 cause, sort and the states retrying and delayed cannot be used; a node of the cluster is too old
         - 400 tenant is invalid; cannot contain a NUL character
@@ -7988,6 +7989,13 @@ components:
           x-protobuf-name: exclusive
           x-protobuf-number: 315
           x-protobuf-type: querator.ExclusiveCounts
+        cancelled:
+          description: How many items have ended as cancelled. The count of a partition starts again when a node opens it.
+          type: integer
+          format: int32
+          x-protobuf-name: cancelled
+          x-protobuf-number: 316
+          x-protobuf-type: int32
     ExclusiveCounts:
       description: Counts for a display that shows dead items, and items that wait within a workflow, separately.
       type: object
@@ -8436,7 +8444,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
         state:
-          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end. `waiting_for_parts`, `waiting_for_signal` and `sleeping` select the items that wait within a workflow.'
+          description: '`waiting` (default), `leased`, `scheduled`, `retrying`, `delayed` for scheduled items that are not retrying, or `kept` for items that have ended. Kept items are returned without results, and their ages count from their end. `waiting_for_parts`, `waiting_for_signal` and `sleeping` select the items that wait within a workflow. `cancelled` is like `kept`, for the cancelled items only.'
           type: string
           x-protobuf-name: state
           x-protobuf-number: 2

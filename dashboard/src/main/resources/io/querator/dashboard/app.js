@@ -15,7 +15,6 @@ import { themeName, turnTheme } from './theme.js';
 import { access } from './access.js';
 import { cluster } from './cluster.js';
 import { dead } from './dead.js';
-import { item } from './item.js';
 import { deliveries } from './deliveries.js';
 import { items } from './items.js';
 import { overview } from './overview.js';
@@ -34,6 +33,11 @@ import { queues } from './queues.js';
  * @property {(data: T) => import('./parts.js').Content} view
  * @property {boolean} [still] it is not read again by itself
  * @property {() => void} [changed] something was changed here
+ */
+
+/**
+ * @template T
+ * @typedef {Pick<Page<T>, 'load' | 'view' | 'changed'>} PageBody
  */
 
 /** Seconds; 0: by hand. */
@@ -91,6 +95,31 @@ document.body.append(root);
 /** @type {Shell} */
 const shell = { draw, stay, go };
 
+/**
+ * A page whose modules are fetched only when it is opened.
+ *
+ * @template T
+ * @param {{nav: string, title: string, needs: string}} head
+ * @param {() => Promise<PageBody<T>>} fetchBody
+ * @returns {Page<T>}
+ */
+function lazily(head, fetchBody) {
+  /** @type {PageBody<T> | undefined} */
+  let body;
+  return {
+    ...head,
+    load: async signal => {
+      body ??= await fetchBody().catch(cause => {
+        console.error(cause);
+        throw new Refusal(0, 'The scripts of this page could not be loaded. Reload the dashboard.', {});
+      });
+      return body.load(signal);
+    },
+    view: seen => body?.view(seen) ?? nothing,
+    changed: () => body?.changed?.(),
+  };
+}
+
 /** @returns {Page<any>} */
 function open() {
   const route = parse(location.hash);
@@ -101,7 +130,7 @@ function open() {
     case 'queue':
       return list ? (list === 'deliveries' ? deliveries : items)(route, shell) : queue(route, shell);
     case 'item':
-      return item(route, shell);
+      return lazily({ nav: 'queues', title: route.path[2] ?? 'Item', needs: 'queue.explain' }, async () => (await import('./item.js')).item(route, shell));
     case 'dead':
       return dead(route);
     case 'cluster':
@@ -229,7 +258,7 @@ const bar = () => html`<a class="skip" href="#main" @click=${(/** @type {Event} 
     <nav class="nav" aria-label="Pages">${NAV.filter(([, , needs]) => me().mode === '' || may(needs)).map(
       ([id, name]) => html`<a href=${home(id)} aria-current=${page.nav === id ? 'page' : 'false'}>${name}${id === 'dead' && deadItems > 0 ? html` <b>${number(deadItems)}</b>` : nothing}</a>`,
     )}</nav>
-    <form class="find" role="search" @submit=${find}><input type="search" name="text" aria-label="Find a queue or an item" placeholder="Queue, item id or reference:…"><kbd>/</kbd></form>
+    <form class="find" role="search" @submit=${find}><input type="search" name="text" aria-label="Find a queue or an item" placeholder="Queue, id, alias or reference:…"><kbd>/</kbd></form>
     <span class="fresh">${fresh()} ${page.still
       ? html`<button class="plain" @click=${loadAll}>Refresh</button>`
       : select('Refresh interval', [['', `auto, ${cheap()} s`], ...INTERVALS.map(pace)], chosen, choose)}</span>

@@ -5,7 +5,7 @@ import { call } from './api.js';
 import { ask } from './dialog.js';
 import { count, firstLine, moment, number } from './format.js';
 import { causeText, figure, queueName, time } from './parts.js';
-import { redrive } from './redrive.js';
+import { redrive, stayed } from './redrive.js';
 import { may } from './rights.js';
 import { link } from './router.js';
 import { groupOf } from './scan.js';
@@ -22,7 +22,10 @@ const SPARING = 1000;
 const SPARING_IN_REDRIVE = 50;
 
 /** @param {Redrive} one */
-function selection({ kind, error, reference, ids }) {
+function selection({ kind, error, reference, ids, parent }) {
+  if (parent) {
+    return html`the parts of <a class="mono" href=${link(['find'], { text: parent })}>${parent}</a>`;
+  }
   if (ids) {
     return count(ids.length, 'selected item');
   }
@@ -32,7 +35,7 @@ function selection({ kind, error, reference, ids }) {
 /** @param {Redrive} one */
 const progress = one => html`<tr>
   <td class="row">${queueName(one.dead_queue)}</td>
-  <td class="row">${selection(one)}</td>
+  <td class="row">${selection(one)}<ul class="soft">${stayed(one.kept, 'stayed')}</ul></td>
   <td class="n" data-l="Moved">${figure(one.moved ?? 0)}</td>
   <td class="n" data-l="Began">${time(moment(one.started_at))}</td>
   <td class="half">${one.ended_at ? (one.stopped ? 'stopped' : 'done') : html`<span class="tag leased">running</span> ${may('redrives.stop', { queue_name: one.dead_queue }) ? html`<button class="plain" @click=${() => stop(one.dead_queue)}>Stop…</button>` : nothing}`}</td>

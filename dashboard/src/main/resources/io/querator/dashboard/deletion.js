@@ -5,10 +5,20 @@ import { call, published } from './api.js';
 import { ask, isAsking, redraw } from './dialog.js';
 import { count, number } from './format.js';
 import { MANY } from './forms.js';
+import { lacksParts, stateName } from './states.js';
 
 /** @typedef {import('./types.js').FoundItem} FoundItem */
 
 const AT_ONCE = 1000;
+
+/** What a deletion does to workflows. @param {import('./types.js').StorageItem[]} items */
+export const partsWarning = items => html`
+  ${items.some(item => lacksParts(item) && item.dead_reason !== 'cancelled')
+    ? html`<p class="all"><b class="warn">Open parts keep running when their job is deleted.</b> ${items.some(item => !item.ended_at && !item.dead_from) ? 'To stop the parts too, cancel the job instead.' : ''}</p>`
+    : nothing}
+  ${items.some(item => item.part !== undefined && !item.ended_at)
+    ? html`<p class="all"><b class="warn">A job may be waiting for a deleted part.</b> ${items.some(item => item.dead_from) ? 'That job then waits until its timeout. Cancel the part instead, so that it counts as failed.' : 'The part then counts as failed.'}</p>`
+    : nothing}`;
 
 /** @param {string} queue @param {FoundItem[]} items */
 const requests = (queue, items) =>
@@ -25,7 +35,8 @@ async function remove(queue, items) {
 export const deleteChosen = (queue, chosen) =>
   ask({
     title: `Delete ${count(chosen.length, 'item')}?`,
-    body: () => html`<p class="all">They are deleted permanently, even if a consumer has leased them since. They do not go to the dead-letter queue.</p>`,
+    body: () => html`<p class="all">They are deleted permanently, even if a consumer has leased them since. They do not go to the dead-letter queue.</p>${partsWarning(chosen.map(one => one.item))}`,
+    dismiss: 'Go back',
     button: () => `Delete ${number(chosen.length)}`,
     harm: true,
     sure: () => (chosen.length > MANY ? queue : ''),
@@ -47,10 +58,11 @@ export function deleteAll(scan, words) {
   let searched = 0;
   /** @type {import('./dialog.js').Question} */
   const question = {
-    title: `Delete all ${search.state} items${some ? ' that match' : ''}?`,
+    title: `Delete all items that are ${stateName(search.state)}${some ? ' and match' : ''}?`,
     body: () => html`${words ? html`<pre class="all">${words}</pre>` : nothing}
       <p class="all">These are ${some ? `between ${number(found.length)} and ` : ''}${count(line[search.state], 'item')}. They are gone for good, and do not go to
         the dead-letter queue. Items that are produced or leased during the deletion may be deleted too; pause the queue first to prevent that.</p>
+      ${partsWarning(found.map(one => one.item))}
       <p class="all" role="status">${searched > 0 ? html`<b>${number(deleted)} deleted</b> among ${number(searched)}. Cancel keeps the rest.` : nothing}</p>`,
     button: () => 'Delete all',
     harm: true,

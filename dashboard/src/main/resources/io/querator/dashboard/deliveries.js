@@ -44,15 +44,17 @@ async function sendCopy(queue, { id }) {
 /** @param {QueueInfo} info @param {import('./types.js').FoundItem} found */
 function row(info, { item, push_url: url = info.push?.url ?? '', push_status: status }) {
   const { queue_name: queue, dead_queue: dead = '' } = info;
-  const maySend = may('queue.produce', info) && (!item.dead_reason || (dead && may('queue.redrive', { queue_name: dead })));
-  const send = () => (item.dead_reason ? sendDead(dead, item) : sendCopy(queue, item)).catch(problem => below.tell(told(problem)));
+  const isCancelled = item.dead_reason === 'cancelled';
+  const isDead = item.dead_reason && !isCancelled;
+  const maySend = may('queue.produce', info) && (!isDead || (dead && may('queue.redrive', { queue_name: dead })));
+  const send = () => (isDead ? sendDead(dead, item) : sendCopy(queue, item)).catch(problem => below.tell(told(problem)));
   // Both the query and the path may hold a secret.
   const shown = url.replace(document.documentElement.dataset.payloads === 'hidden' ? /\b[/?].*/ : /\?.*/, '');
   return html`<tr>
     <td class="row"><a class="cut" href=${link(['item', queue, item.id])}><bdi>${`${item.kind ?? ''} ${item.reference ?? ''}`.trim() || item.origin}</bdi></a></td>
     <td class="row"><span class="cut" title=${shown}><b><bdi>${item.tenant}</bdi></b> ${shown}</span></td>
     <td class="row"><span class="cut">${item.dead_reason
-      ? html`<b class="dead">Failed</b> ${firstLine(item.error) || item.dead_reason}`
+      ? html`${isCancelled ? html`<b>Cancelled</b>` : html`<b class="dead">Failed</b>`} ${firstLine(item.error) || item.dead_reason}`
       : status ? html`<b>Delivered</b> HTTP ${status}` : 'Completed by a worker'}</span></td>
     <td class="n" data-l="Attempts">${item.attempts ?? 0}</td>
     <td class="n" data-l="Total time">${span((Number(moment(item.ended_at)) - Number(moment(item.created_at))) / 1000)}</td>

@@ -13,6 +13,7 @@ import { copyButton } from './parts.js';
  * @property {() => Content} body
  * @property {() => string} button what it does, such as `Delete 3 items`
  * @property {boolean} [plain] nothing is asked, so there is nothing to cancel
+ * @property {string} [dismiss] the label of the button that closes the dialog, where "Cancel" would be ambiguous
  * @property {boolean} [harm] whether something is gone afterwards
  * @property {() => string} [sure] what must be typed first; empty: nothing
  * @property {() => boolean} [ready] whether all is there
@@ -49,6 +50,9 @@ export function ask(asked) {
   }
   box.querySelector('input')?.select();
 }
+
+/** An outcome that stays on the screen until it is closed. @param {string} title @param {Content} body @returns {Question} */
+export const report = (title, body) => ({ title, body: () => body, button: () => 'Close', plain: true, run: async () => '' });
 
 /** Leaves no key in the page. The event comes late: the next question may be open by then. */
 function closed() {
@@ -88,7 +92,7 @@ function view(asked) {
       : nothing}
     ${refused ? html`<p class="refused" role="alert">${refused}</p>` : nothing}
     <footer>
-      ${asked.plain ? nothing : html`<button type="button" class="button" @click=${() => box?.close()}>Cancel</button>`}
+      ${asked.plain ? nothing : html`<button type="button" class="button" @click=${() => box?.close()}>${asked.dismiss ?? 'Cancel'}</button>`}
       <button class=${asked.harm ? 'button harm' : 'button first'} ?disabled=${!ready}>${busy ? 'One moment…' : asked.button()}</button>
     </footer>
   </form>`;

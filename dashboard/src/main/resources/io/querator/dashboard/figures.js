@@ -6,11 +6,19 @@ import { call } from './api.js';
 
 const NONE = {
   queue_name: '', waiting: 0, leased: 0, scheduled: 0, retrying: 0, delayed: 0, oldest_seconds: 0, in_rate: 0, out_rate: 0, failed_rate: 0,
-  consumers: 0, dead_queue: '', dead: 0, partitions: 0, not_served: 0, kept: 0,
+  consumers: 0, dead_queue: '', dead: 0, partitions: 0, not_served: 0, kept: 0, waiting_for_parts: 0, waiting_for_signal: 0, sleeping: 0, cancelled: 0,
 };
 
-/** @param {Partial<QueueOverview>} line @returns {QueueOverview} */
-export const whole = line => ({ ...NONE, ...line });
+/**
+ * Counts each item in one state: dead items and the items that wait within a workflow are neither `waiting` nor `delayed`.
+ *
+ * @param {Partial<QueueOverview>} [line]
+ * @returns {QueueOverview}
+ */
+export function whole(line = {}) {
+  const { waiting = 0, leased = 0, delayed = 0, retrying = 0 } = line.exclusive ?? line;
+  return { ...NONE, ...line, waiting, leased, delayed, retrying, queued: line.waiting ?? 0 };
+}
 
 /**
  * @param {object} request of queues.overview

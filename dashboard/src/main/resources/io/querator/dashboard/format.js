@@ -20,6 +20,9 @@ const UNITS = [
  */
 export const visible = (text = '') => text.replace(/[\u202a-\u202e\u2066-\u2069]/g, mark => `\\u${mark.charCodeAt(0).toString(16)}`);
 
+/** @param {string} text */
+export const capital = text => text[0].toUpperCase() + text.slice(1);
+
 /** The summary of an error, without its stack trace. @param {string} [error] */
 export const firstLine = (error = '') => visible(error.trim().split(/[\r\n]/)[0]);
 

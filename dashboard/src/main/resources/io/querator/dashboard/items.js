@@ -1,31 +1,48 @@
 // @ts-check
 // What is in a queue? Nothing is leased by looking.
 import { html, nothing } from './lit-html.js';
+import { CANCEL_MAX, cancel } from './cancel.js';
 import { deleteAll, deleteChosen } from './deletion.js';
 import { told } from './dialog.js';
-import { bytes, firstLine, moment, number } from './format.js';
+import { bytes, count, moment, number, visible } from './format.js';
 import { causeText, nothingHere, outcome, time } from './parts.js';
 import { redrive } from './redrive.js';
 import { isDelayed, runLabel, runNow } from './retry.js';
 import { may } from './rights.js';
 import { link } from './router.js';
 import { Scan, parseGroup, wanted } from './scan.js';
+import { currentError, itemLink, stateName, stateTag, stateTitle } from './states.js';
 
 /** @typedef {import('./types.js').FoundItem} Found */
 
 const SHOWN_MAX = 1000;
 
-/** @type {[import('./types.js').Search['state'], string][]} */
-const STATES = [
-  ['waiting', 'Waiting'],
-  ['leased', 'Leased'],
-  ['retrying', 'Retrying'],
-  ['delayed', 'Delayed'],
-  ['kept', 'Kept'],
-];
+/** @typedef {import('./types.js').Search['state']} State */
 
-/** @type {Record<string, [string, string]>} of a state: the time that matters, and its field */
-const TIMES = { waiting: ['Added', 'created_at'], leased: ['Lease ends', 'lease_deadline'], retrying: ['Next attempt', 'retry_at'], delayed: ['Due', 'enqueue_at'], kept: ['Ended', 'ended_at'] };
+/** For each list, the heading of its time and the field that has that time. @type {Record<State, [string, string]>} */
+const TIMES = {
+  waiting: ['Added', 'created_at'],
+  leased: ['Lease ends', 'lease_deadline'],
+  retrying: ['Next attempt', 'retry_at'],
+  delayed: ['Due', 'enqueue_at'],
+  waiting_for_parts: ['Times out', 'continues_at'],
+  waiting_for_signal: ['Times out', 'continues_at'],
+  sleeping: ['Continues', 'continues_at'],
+  kept: ['Ended', 'ended_at'],
+  cancelled: ['Ended', 'ended_at'],
+};
+
+const STATES = /** @type {State[]} */ (Object.keys(TIMES));
+const ALWAYS_LISTED = ['waiting', 'leased', 'retrying', 'delayed'];
+
+/** The cancelled items are listed from among the kept items. @param {import('./types.js').QueueOverview} line @param {State} state */
+const searchable = (line, state) => line[state === 'cancelled' ? 'kept' : state];
+
+/** The text of the last column: what the item waits for, or else its error. @param {Found} found */
+function remark({ item, status }) {
+  const { total = 0, completed = 0, failed = 0 } = item.parts ?? {};
+  return status === 'waiting_for_parts' ? `${number(total - completed - failed)} of ${count(total, 'part')}` : visible(item.until?.join(' or ')) || currentError(item);
+}
 
 /** @param {Scan} scan */
 const hasNames = ({ found }) => found.some(({ item }) => item.tenant || item.group);
@@ -37,11 +54,12 @@ const whose = ({ tenant = '', group = '' }) =>
 /** @param {import('./router.js').Route} route @param {import('./app.js').Shell} shell @returns {import('./app.js').Page<Scan>} */
 export function items({ path, query }, shell) {
   const queue = path[1];
-  const state = STATES.find(([name]) => name === path[2]?.replace('scheduled', 'delayed'))?.[0] ?? 'waiting';
+  const state = STATES.find(name => name === path[2]?.replace('scheduled', 'delayed')) ?? 'waiting';
+  const hasEnded = state === 'kept' || state === 'cancelled';
   const [label, field] = TIMES[state];
   const words = query.get('find') ?? '';
   const group = parseGroup(query.get('group') ?? '');
-  const sort = query.get('sort') === 'attempts' ? 'attempts' : '';
+  const sort = !hasEnded && query.get('sort') === 'attempts' ? 'attempts' : '';
   /** This list with other parameters. @param {Record<string, string>} change @param {string} [list] */
   const here = (change, list = state) => link(['queue', queue, list], { find: words, group: query.get('group') ?? '', sort, ...change });
   /** @type {Set<Found>} */
@@ -50,7 +68,8 @@ export function items({ path, query }, shell) {
   let mayDelete = false;
   let mayRun = false;
   let mayRedrive = false;
-  const maySelect = () => mayDelete || mayRun || mayRedrive;
+  let mayCancel = false;
+  const maySelect = () => mayCancel || mayDelete || mayRun || mayRedrive;
 
   /** @param {Scan} scan */
   const goOn = async scan => {
@@ -77,21 +96,21 @@ export function items({ path, query }, shell) {
   /** @param {boolean} names whether there is a column for them @returns {(one: Found) => unknown} */
   const row = names => one => html`<tr>
     ${maySelect() ? html`<td class="pick">${tick([one], `Select ${one.item.id}`)}</td>` : nothing}
-    <td class="row mono"><a href=${link(['item', queue, one.item.id])}>${one.item.id}</a></td>
-    <td class="row"><span class="cut"><b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
+    <td class="row mono"><a href=${itemLink(queue, one.item)}>${one.item.id}</a></td>
+    <td class="row"><span class="cut">${one.status === 'cancelling' ? stateTag(one.status) : nothing} <b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference || one.item.alias}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
     ${names ? whose(one.item) : nothing}
     ${state === 'leased' ? html`<td class="row" data-l="Leased by"><span class="cut" title=${one.client_id ?? ''}><bdi>${one.client_id || 'an import'}</bdi></span></td>` : nothing}
     ${state === 'kept' ? html`<td class="row">${outcome(one.item)}</td>` : nothing}
     <td class="n half" data-l=${label}>${time(moment(/** @type {any} */ (one.item)[field]))}</td>
     <td class="n" data-l="Attempts">${one.item.dead_attempts ?? one.item.attempts ?? 0}</td>
     <td class="n" data-l="Size">${bytes(one.payload_bytes ?? 0)}</td>
-    <td class=${one.item.error ? 'row' : 'small-off'}><span class="cut soft" title=${one.item.error ?? ''}>${firstLine(one.item.error)}</span></td>
+    <td class=${remark(one) ? 'row' : 'small-off'}><span class="cut soft" title=${currentError(one.item) && one.item.error}>${remark(one)}</span></td>
     ${mayRun ? html`<td class="n half">${isDelayed(one.item) ? html`<button class="plain" @click=${() => runNow(queue, [one])}>${runLabel(one.item)}…</button>` : nothing}</td>` : nothing}
   </tr>`;
 
   /** @param {Scan} scan */
   const deletions = scan => html`<button class="button harm" @click=${() => deleteChosen(queue, [...chosen])}>Delete ${number(chosen.size)}…</button>
-    ${state !== 'kept' && chosen.size === scan.found.length && (!scan.ended || (sort && scan.found.length < scan.searched))
+    ${!hasEnded && chosen.size === scan.found.length && (!scan.ended || (sort && scan.found.length < scan.searched))
       ? html`<button class="button harm" @click=${() => deleteAll(scan, words)}>Delete all ${words || group ? 'that match' : number(scan.line[state])}…</button>`
       : nothing}`;
 
@@ -101,19 +120,20 @@ export function items({ path, query }, shell) {
     const ids = [...chosen].filter(one => one.item.dead_from).map(one => one.item.id);
     return html`${mayRun && delayed.length > 0 ? html`<button class="button first" @click=${() => runNow(queue, delayed)}>${runLabel(delayed[0].item).replace(' ', ` ${number(delayed.length)} `)}…</button>` : nothing}
       ${mayRedrive && ids.length > 0 ? html`<button class="button first" @click=${() => redrive(queue, { ids })}>Redrive ${number(ids.length)}…</button>` : nothing}
+      ${mayCancel && chosen.size <= CANCEL_MAX ? html`<button class="button harm" @click=${() => cancel(queue, [...chosen].map(one => one.item))}>Cancel ${number(chosen.size)}…</button>` : nothing}
       ${mayDelete ? deletions(scan) : nothing}`;
   }
 
   /** The attempts that dead items had before they died cannot be sorted. @param {Scan} scan */
   const attemptsHead = ({ found }) =>
-    html`<th class="n w5" aria-sort=${sort ? 'descending' : 'none'}>${state === 'kept' || found.some(one => one.item.dead_from) ? 'Attempts' : html`<a class="sorts" href=${here({ sort: sort ? '' : 'attempts' })}>Attempts</a>`}</th>`;
+    html`<th class="n w5" aria-sort=${sort ? 'descending' : 'none'}>${hasEnded || found.some(one => one.item.dead_from) ? 'Attempts' : html`<a class="sorts" href=${here({ sort: sort ? '' : 'attempts' })}>Attempts</a>`}</th>`;
 
   /** @param {Scan} scan */
   function summary({ found, searched, ended, incomplete, line }) {
     if (sort) {
       return `${number(found.length)} with the most attempts among ${number(searched)}${incomplete ? '. The search reached its limit, so items with more attempts may be missing' : ''}`;
     }
-    return `${number(found.length)}${group ? ' with this cause' : ''} found among ${number(searched)}${ended ? ', which is all' : ` of ${number(Math.max(searched, line[state]))}`}`;
+    return `${number(found.length)}${group ? ' with this cause' : ''} found among ${number(searched)}${ended ? ', which is all' : ` of ${number(Math.max(searched, searchable(line, state)))}`}`;
   }
 
   /** @param {Scan} scan */
@@ -126,30 +146,33 @@ export function items({ path, query }, shell) {
     still: true,
     load: async signal => {
       chosen.clear();
-      const scan = new Scan({ ...wanted(words), queue_name: queue, state, sort }, group);
+      const scan = new Scan({ ...wanted(words), queue_name: queue, state, sort, exclusive: state === 'waiting' || state === 'delayed' || undefined }, group);
       await scan.more(signal);
       const about = { queue_name: queue, namespace: scan.namespace };
       mayDelete = may('storage/items.delete', about);
+      mayCancel = !hasEnded && may('queue.cancel', about);
       mayRun = (state === 'retrying' || state === 'delayed') && may('storage/items.run', about);
-      mayRedrive = state !== 'kept' && may('queue.redrive', about) && may('queue.produce');
+      mayRedrive = !hasEnded && may('queue.redrive', about) && may('queue.produce');
       return scan;
     },
     view: scan => html`
       <div class="head"><div><p class="crumb"><a href=${link(['queues'])}>Queues</a> / <a href=${link(['queue', queue])}><bdi>${queue}</bdi></a></p><h1>Items</h1></div>
         <div class="buttons">${chosen.size > 0 ? actions(scan) : selectAll(scan)}</div></div>
       <div class="filters">
-        ${STATES.filter(([name]) => name !== 'kept' || name === state || scan.line.kept > 0).map(([name, text]) => html`<a href=${here({}, name)} aria-current=${name === state}>${text} ${number(scan.line[name])}</a>`)}
+        ${STATES.filter(name => ALWAYS_LISTED.includes(name) || name === state || searchable(scan.line, name) > 0).map(
+          name => html`<a href=${here({}, name)} aria-current=${name === state}>${stateTitle(name)} ${name === 'cancelled' ? nothing : number(scan.line[name])}</a>`,
+        )}
         ${scan.line.dead_queue ? html`<a href=${link(['queue', scan.line.dead_queue, 'waiting'], { find: words, group: query.get('group') ?? '' })}>Dead ${number(scan.line.dead)}</a>` : nothing}
         <input type="search" aria-label="Find items" placeholder="kind: reference: tenant: group: error: older: or text" .value=${words}
           @change=${(/** @type {Event} */ event) => shell.go(here({ find: /** @type {HTMLInputElement} */ (event.target).value }))}>
       </div>
       ${group ? html`<p class="chosen">Only ${group.kind ? html`<b><bdi>${group.kind}</bdi></b> ` : nothing}items with this cause: ${causeText(group.cause)} <a href=${here({ group: '' })}>Show all</a></p>` : nothing}
       ${scan.found.length === 0
-        ? nothingHere(`${words || group ? 'Nothing matches' : `No item is ${state}`}${scan.ended ? '' : ' so far'}`)
+        ? nothingHere(`${words || group ? 'Nothing matches' : `No item is ${stateName(state)}`}${scan.ended ? '' : ' so far'}`, hasEnded ? html`<p>Ended items are listed only for as long as the queue keeps them.</p>` : nothing)
         : html`<table class="fold">
             <thead><tr>${maySelect() ? html`<th class="w1">${tick(scan.found, 'Select all')}</th>` : nothing}
               <th class="w11">Item</th><th>Kind and reference</th>${hasNames(scan) ? html`<th>Tenant and group</th>` : nothing}${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}${state === 'kept' ? html`<th class="w6">Outcome</th>` : nothing}
-              <th class="n w6">${label}</th>${attemptsHead(scan)}<th class="n w4">Size</th><th>Last error</th>
+              <th class="n w6">${label}</th>${attemptsHead(scan)}<th class="n w4">Size</th><th>${state.startsWith('waiting_for') ? 'Waits for' : state === 'cancelled' ? 'Reason' : 'Last error'}</th>
               ${mayRun ? html`<th class="n w4"><span class="hidden">Action</span></th>` : nothing}</tr></thead>
             <tbody>${scan.found.map(row(hasNames(scan)))}</tbody>
           </table>`}

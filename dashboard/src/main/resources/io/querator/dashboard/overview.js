@@ -7,6 +7,7 @@ import { count, number, rate, span } from './format.js';
 import { bars, figure, flow, forecast, queueName } from './parts.js';
 import { problemView, problems } from './problems.js';
 import { link } from './router.js';
+import { occasionalCounts } from './states.js';
 import { begin } from './begin.js';
 
 /** @typedef {import('./types.js').Overview & {notes: string[]}} Overview */
@@ -32,7 +33,7 @@ const remark = note => html`<p class="soft"><b class="warn">Note:</b> ${note}.</
 
 /** @param {QueueOverview} line */
 const row = line => html`<tr>
-  <td class="row">${queueName(line.queue_name)}</td>
+  <td class="row">${queueName(line.queue_name)}${occasionalCounts(line)}</td>
   <td class="n" data-l="Waiting">${figure(line.waiting)}</td>
   <td class="n late small-off" data-l="Leased">${figure(line.leased)}</td>
   <td class="n small-off ${line.retrying > 0 ? 'retrying' : ''}" data-l="Retrying">${figure(line.retrying)}</td>

@@ -3,6 +3,7 @@
 import { html, nothing } from './lit-html.js';
 import { clock, count, number, rate, relative, span, visible } from './format.js';
 import { link } from './router.js';
+import { OCCASIONAL, stateOf, stateStyle, stateTitle } from './states.js';
 
 /** @typedef {import('./lit-html.js').TemplateResult | typeof nothing | string} Content */
 /** @typedef {import('./types.js').QueueOverview} QueueOverview */
@@ -55,11 +56,8 @@ export const causeText = cause => (cause ? html`<bdi class="cause">${visible(cau
 export const time = date =>
   date ? html`<time datetime=${date.toISOString()} title=${clock(date)}>${relative(date)}</time>` : html`<span class="zero">–</span>`;
 
-/** Whether some parts of an item's last split have not ended. @param {import('./types.js').StorageItem} item */
-export const lacksParts = ({ parts: { total = 0, completed = 0, failed = 0 } = {} }) => completed + failed < total;
-
-/** How a kept item has ended. @param {{dead_reason?: string}} item */
-export const outcome = ({ dead_reason }) => (dead_reason ? html`<b class="dead">Dead</b>` : html`<b>Completed</b>`);
+/** How a kept item has ended. @param {import('./types.js').StorageItem} item */
+export const outcome = item => html`<b class=${stateStyle(stateOf({ item }))}>${stateTitle(stateOf({ item }))}</b>`;
 
 /**
  * Sixty points as bars: a shape, whose size is told by the numbers beside it.
@@ -88,6 +86,19 @@ const growth = ({ waited = [] }) => ((waited.at(-1) ?? 0) - (waited.at(-1 - MINU
 /** Whether a change of the backlog is more than noise. @param {number} perSecond @param {QueueOverview} line */
 const matters = (perSecond, line) => Math.abs(perSecond) >= 0.05 * Math.max(1, line.in_rate);
 
+/** @param {QueueOverview} line @param {typeof OCCASIONAL[number]} state */
+function occasional(line, state) {
+  const notes = {
+    waiting_for_parts: line.blocked_joins ? html`<b class="warn">${number(line.blocked_joins)} blocked</b>` : 'none blocked',
+    waiting_for_signal: 'without a worker',
+    sleeping: 'between two steps',
+    cancelled: 'since start or failover',
+  };
+  const items = number(line[state]);
+  return html`<div class="occasional"><dt class=${stateStyle(state)}>${stateTitle(state)}</dt>
+    <dd>${line.queue_name ? html`<a href=${link(['queue', line.queue_name, state])}>${items}</a>` : items}</dd><dd>${notes[state]}</dd></div>`;
+}
+
 /** The life of an item from left to right, then what left the path. @param {QueueOverview} line @param {string} oldest below the age */
 export function flow(line, oldest = '') {
   const more = growth(line);
@@ -103,6 +114,7 @@ export function flow(line, oldest = '') {
     <div><dt class="retrying">Retrying</dt><dd>${number(line.retrying)}</dd><dd>${line.failed_rate > 0 ? `${rate(line.failed_rate)} failures/s` : line.retrying > 0 ? 'waiting for a retry' : 'no failures'}</dd></div>
     <div><dt class="dead">Dead</dt><dd>${number(line.dead)}</dd><dd>${line.dead > 0 ? 'to redrive or delete' : 'none dead-lettered'}</dd></div>
     <div><dt>Oldest</dt><dd>${age}<small>${unit.slice(0, 1).join(' ')}</small></dd><dd title=${oldest}>${visible(oldest) || 'waits for its turn'}</dd></div>
+    ${OCCASIONAL.filter(state => line[state] > 0).map(state => occasional(line, state))}
   </dl>`;
 }
 
@@ -116,7 +128,7 @@ export function forecast(line) {
     return tag('failing');
   }
   if (line.waiting === 0) {
-    return line.retrying > 0 ? `${number(line.retrying)} retrying` : html`<span class="zero">empty</span>`;
+    return line.retrying > 0 ? `${number(line.retrying)} retrying` : html`<span class="zero">${line.exclusive ? 'nothing is ready' : 'empty'}</span>`;
   }
   if (matters(more, line)) {
     return more > 0 ? html`<b class="warn">grows by ${rate(more)}/s</b>` : `empty in ${span(line.waiting / -more)}`;

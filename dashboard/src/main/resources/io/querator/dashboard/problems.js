@@ -35,6 +35,10 @@ const TOGETHER = {
 /** The page with a queue's errors. If its items die at their first failure, the errors are with the dead items. @param {QueueOverview} line */
 const errors = line => (line.failures && !line.failures.examined && line.dead > 0 ? link(['dead', line.dead_queue]) : link(['queue', line.queue_name]));
 
+/** Links to the job that a notice is about or, if there are several, to the page that names them. @param {QueueOverview} line @param {string} notice @param {number} [jobs] */
+const blockedJob = (line, notice, jobs) =>
+  jobs === 1 ? { to: link(['item', line.queue_name], { notice }), link: 'Open the job' } : { to: link(['queue', line.queue_name]), link: 'See the jobs' };
+
 /** @type {Record<string, (line: QueueOverview) => Problem>} */
 const PROBLEMS = {
   not_served: line => ({
@@ -98,15 +102,15 @@ const PROBLEMS = {
     state: 'dead',
     title: `A schedule of ${line.queue_name} is blocked`,
     text: 'Its last run waits for parts that make no progress, so later runs cannot start.',
-    advice: 'Repair or cancel its last run. The explanation of the queue names that item.',
+    advice: 'Repair or cancel its last run.',
+    ...blockedJob(line, 'schedule_blocked', line.blocked_schedules),
   }),
   join_blocked: line => ({
     state: 'warn',
     title: `A workflow makes no progress in ${line.queue_name}`,
     text: `The parts of ${count(line.blocked_joins ?? 0, 'item')} are held up.`,
-    advice: 'The explanation of the queue names the items, and says what blocks their parts.',
-    to: link(['queue', line.queue_name]),
-    link: 'See why',
+    advice: 'See what blocks the parts, and then repair or cancel the job.',
+    ...blockedJob(line, 'join_blocked', line.blocked_joins),
   }),
   late: line => ({
     ...PROBLEMS.growing(line),

@@ -21,13 +21,13 @@ import './chart.js';
 /** @typedef {import('./types.js').Explained & {line: QueueOverview, history: import('./types.js').QueueHistory, last: string, copies?: import('./types.js').Subscription[]}} Seen */
 
 /** @type {Record<string, string>} what a reason is about, as a colour */
-const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', busy: 'leased', behind: 'warn', subscription_paused: 'warn', subscription_ended: 'warn', subscription_suspect: 'warn', subscription_missed: 'dead', outbox_held: 'warn', outbox_refused: 'dead', endpoint_resting: 'dead', endpoint_failing: 'warn', not_pushed: 'dead', push_stalled: 'dead', subscription_stalled: 'dead', transfer_stalled: 'dead', outbox_stalled: 'dead', in_flight: 'leased' };
+const STATES = { leased: 'leased', scheduled: 'scheduled', retrying: 'retrying', failing: 'dead', not_served: 'dead', storage_away: 'dead', no_consumer: 'dead', dying: 'dead', paused: 'warn', tenant_paused: 'warn', schedule_missed: 'warn', too_many_holds: 'dead', busy: 'leased', behind: 'warn', subscription_paused: 'warn', subscription_ended: 'warn', subscription_suspect: 'warn', subscription_missed: 'dead', outbox_held: 'warn', outbox_refused: 'dead', endpoint_resting: 'dead', endpoint_failing: 'warn', not_pushed: 'dead', push_stalled: 'dead', subscription_stalled: 'dead', transfer_stalled: 'dead', outbox_stalled: 'dead', in_flight: 'leased', join_blocked: 'warn', schedule_blocked: 'dead', waiting_for_parts: 'scheduled', waiting_for_signal: 'scheduled', sleeping: 'scheduled' };
 
 /** Reasons that somebody should do something about. */
-const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer', 'dying', 'too_many_holds', 'failing', 'outbox_held', 'outbox_refused', 'not_pushed', 'push_stalled', 'subscription_stalled', 'transfer_stalled', 'outbox_stalled']);
+const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer', 'dying', 'too_many_holds', 'failing', 'outbox_held', 'outbox_refused', 'not_pushed', 'push_stalled', 'subscription_stalled', 'transfer_stalled', 'outbox_stalled', 'join_blocked', 'schedule_blocked']);
 
 /** The lists that have the items of reasons. @type {Record<string, string>} */
-const LISTS = { leased: 'leased', retrying: 'retrying', scheduled: 'delayed', topic: 'kept' };
+const LISTS = { leased: 'leased', retrying: 'retrying', scheduled: 'delayed', topic: 'kept', waiting_for_parts: 'waiting_for_parts', waiting_for_signal: 'waiting_for_signal', sleeping: 'sleeping' };
 
 /** Reasons whose like are in the tables below. */
 const TABLED = new Set(['tenant_paused', 'tenant_limit', 'group', 'endpoint_resting', 'endpoint_failing']);
@@ -44,7 +44,8 @@ const reasons = (why, queue) => html`<section class=${why.reasons.some(reason =>
   <h2 id="why">${why.answer}</h2>
   ${fails(why) ? failures(why.line, why.info) : nothing}
   <ol>${told(why).map(
-    reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${visible(reason.text)} <b>${visible(reason.advice)}</b>
+    reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${visible(reason.text)} <b>${reason.code.startsWith('waiting_for') && LISTS[reason.code] ? nothing : visible(reason.advice)}</b>
+      ${reason.id ? html`<a href=${link(['item', queue, reason.id])}>Open the job</a>` : nothing}
       ${LISTS[reason.code] ? html`<a href=${link(['queue', queue, LISTS[reason.code]])}>${reason.code === 'topic' ? 'See the kept items' : 'See them'}</a>` : nothing}</li>`,
   )}</ol>
   ${fails(why) ? nothing : failures(why.line, why.info)}
@@ -58,9 +59,9 @@ const partition = one => html`<tr>
   ${one.not_served
     ? html`<td class="n dead" colspan="6" data-l="State">not served</td>`
     : html`<td class="n" data-l="Epoch">${one.epoch}</td>
-      <td class="n" data-l="Waiting">${figure(one.waiting ?? 0)}</td>
+      <td class="n" data-l="Waiting">${figure((one.exclusive ?? one).waiting ?? 0)}</td>
       <td class="n" data-l="Leased">${figure(one.leased ?? 0)}</td>
-      <td class="n" data-l="Delayed">${figure(one.delayed ?? 0)}</td>
+      <td class="n" data-l="Delayed">${figure((one.exclusive ?? one).delayed ?? 0)}</td>
       <td class="n" data-l="Retrying">${figure(one.retrying ?? 0)}</td>
       <td class="n" data-l="Last commit">${figure(one.commit_seconds ?? 0, span)}</td>`}
 </tr>`;

@@ -2,11 +2,12 @@
 // Which queue is ill?
 import { html, nothing } from './lit-html.js';
 import { figures } from './figures.js';
-import { number, rate, span } from './format.js';
+import { capital, number, rate, span } from './format.js';
 import { newQueue } from './forms.js';
 import { NOTICES, bars, figure, nothingHere, queueName, select, tag } from './parts.js';
 import { SYSTEM, may } from './rights.js';
 import { go, link } from './router.js';
+import { occasionalCounts } from './states.js';
 import { begin } from './begin.js';
 
 /** @typedef {import('./types.js').Overview} Overview */
@@ -26,9 +27,6 @@ const COLUMNS = [
   ['out', 'Out/s', 'n w3 small-off'],
 ];
 
-/** @param {string} text */
-const capital = text => text[0].toUpperCase() + text.slice(1);
-
 /** Where rows are folded, and have no heads to click. @param {string[]} column @returns {[string, string]} */
 const order = ([by, label]) => [by, `By ${label.toLowerCase()}`];
 
@@ -37,7 +35,7 @@ const option = namespace => [namespace, namespace === SYSTEM ? 'No namespace' : 
 
 /** @param {QueueOverview} line */
 const row = line => html`<tr>
-  <td class="row">${queueName(line.queue_name)}</td>
+  <td class="row">${queueName(line.queue_name)}${occasionalCounts(line)}</td>
   <td class="n" data-l="Waiting">${figure(line.waiting)}</td>
   <td class="n" data-l="Leased">${figure(line.leased)}</td>
   <td class="n late" data-l="Delayed">${figure(line.delayed)}</td>

@@ -3,10 +3,11 @@
 import { html, nothing } from './lit-html.js';
 import { told } from './dialog.js';
 import { figures } from './figures.js';
-import { count, firstLine, moment } from './format.js';
-import { lacksParts, nothingHere, outcome, queueName, time } from './parts.js';
+import { count, moment } from './format.js';
+import { nothingHere, outcome, queueName, time } from './parts.js';
 import { link } from './router.js';
 import { Scan, wanted } from './scan.js';
+import { currentError, itemLink, stateOf, stateTitle } from './states.js';
 
 const QUEUES_MAX = 10_000;
 const QUEUES_AT_ONCE = 10;
@@ -19,16 +20,16 @@ const STATES = ['delayed', 'retrying', 'waiting', 'leased', 'kept'];
 const foundIn = queues => queues.flat().reduce((sum, scan) => sum + scan.found.length, 0);
 
 /** @param {Scan} scan @param {import('./types.js').FoundItem} found */
-function row({ search: { queue_name: queue, state } }, { item }) {
-  const waitsForParts = state === 'delayed' && lacksParts(item);
+function row({ search: { queue_name: queue, state } }, found) {
+  const { item } = found;
   return html`<tr>
-    <td class="row"><a href=${link(['item', queue, item.id])}>${state === 'kept' ? outcome(item) : item.dead_from ? 'Dead letter' : waitsForParts ? 'Waits for parts' : state[0].toUpperCase() + state.slice(1)}</a></td>
+    <td class="row"><a href=${itemLink(queue, item)}>${state === 'kept' ? outcome(item) : stateTitle(stateOf(found))}</a></td>
     <td class="row">${queueName(queue)}</td>
     <td class="row"><span class="cut"><b><bdi>${item.kind}</bdi></b> <bdi>${item.reference}</bdi></span></td>
     <td class="n half" data-l="Produced">${time(moment(item.created_at))}</td>
     <td class="n half" data-l="Ended">${time(moment(item.ended_at))}</td>
     <td class="n" data-l="Attempts">${item.dead_attempts ?? item.attempts ?? 0}</td>
-    <td class=${item.error ? 'row' : 'small-off'}><span class="cut soft">${firstLine(item.error)}</span></td>
+    <td class=${currentError(item) ? 'row' : 'small-off'}><span class="cut soft">${currentError(item)}</span></td>
   </tr>`;
 }
 
@@ -75,7 +76,7 @@ export function byReference({ query }, shell) {
     still: true,
     load: async signal => {
       const all = within ? undefined : await figures({ limit: QUEUES_MAX }, signal);
-      const lines = all?.items.filter(line => all.missing_nodes.length + line.not_served + line.waiting + line.leased + line.scheduled + line.kept > 0) ?? [];
+      const lines = all?.items.filter(line => all.missing_nodes.length + line.not_served + line.queued + line.leased + line.scheduled + line.kept > 0) ?? [];
       const names = within ? [within] : lines.map(line => line.queue_name);
       const queues = names.map(queue_name => STATES.map(state => new Scan({ ...wanted(text), queue_name, state })));
       refused.clear();
@@ -97,7 +98,7 @@ export function byReference({ query }, shell) {
       return html`<div class="head"><h1><bdi>${text}</bdi> <span class="soft">in <bdi>${within || 'all queues'}</bdi></span></h1></div>
         ${rows.length === 0
           ? nothingHere(`Nothing matches${open || refused.size > 0 ? ' so far' : ''}`, html`<p>A completed item is found only in a queue that keeps its items.</p>`)
-          : html`<table class="fold"><thead><tr><th class="w6">State</th><th class="w10">Queue</th><th>Kind and reference</th><th class="n w6">Produced</th><th class="n w6">Ended</th><th class="n w5">Attempts</th><th>Last error</th></tr></thead>
+          : html`<table class="fold"><thead><tr><th class="w8">State</th><th class="w10">Queue</th><th>Kind and reference</th><th class="n w6">Produced</th><th class="n w6">Ended</th><th class="n w5">Attempts</th><th>Last error</th></tr></thead>
               <tbody>${rows}</tbody></table>`}
         ${[...refused].map(([[scan], why]) => html`<p class="refused" role="alert"><bdi>${scan.search.queue_name}</bdi> was not searched: ${why}</p>`)}
         <div class="foot"><span>${count(rows.length, 'item')} found${open ? ' so far' : ''}</span>

@@ -4,7 +4,7 @@ import { html } from './lit-html.js';
 import { Refusal, call } from './api.js';
 import { ask } from './dialog.js';
 import { count, visible } from './format.js';
-import { lacksParts } from './parts.js';
+import { lacksParts } from './states.js';
 
 /** @typedef {{partition?: number, item: import('./types.js').StorageItem}} Placed */
 
@@ -53,7 +53,8 @@ export function runNow(queue, items) {
     title: `${label.replace(' ', ` ${what} `)}?`,
     body: () => html`<p class="all">${items.length === 1 ? html`<b><bdi>${visible(first.reference || first.id)}</bdi></b> stops waiting and joins` : 'The items stop waiting and join'} the back of the queue.
       The number of attempts is not reset.${items.some(one => one.item.group && one.item.retry_at) ? ' A retrying item stays first in its group.' : ''}
-      ${items.some(one => lacksParts(one.item)) ? html`<b>An item that waits for parts continues without the missing ones, which its handler may treat as a failure.</b>` : ''}</p>`,
+      ${items.some(one => lacksParts(one.item)) ? html`<b>An item that waits for parts continues without the missing ones, which its handler may treat as a failure.</b>` : ''}
+      ${items.some(one => one.item.continues_at && !lacksParts(one.item)) ? 'A handler that has stored its deadline, as the SDKs do, waits again.' : ''}</p>`,
     button: () => label,
     request: () => ['storage/items.run', requests(queue, items)[0]],
     run: async () => {

@@ -59,7 +59,7 @@ function covers(pattern, text) {
 export const SYSTEM = '_system';
 
 /** The namespaces in which a call is allowed; `*` stands for all. @param {string} name */
-export const places = name => (known.grants ?? []).filter(grant => grant.permissions.some(given => covers(given, permission(name)))).map(grant => grant.namespace);
+export const places = name => (known.grants ?? []).filter(grant => grant.permissions.some(given => covers(given, permission(name)) || (name === 'queue.cancel' && given === 'queue.clear'))).map(grant => grant.namespace);
 
 /**
  * Whether a call is worth offering.

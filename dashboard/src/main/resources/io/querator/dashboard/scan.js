@@ -67,11 +67,25 @@ export class Scan {
     return items.filter(one => this.group?.kind === undefined || (one.item.kind ?? '') === this.group.kind);
   }
 
+  /** @param {AbortSignal} [signal] @returns {Promise<any>} */
+  async #page(signal) {
+    try {
+      return await call('storage/items.search', { ...this.search, from: this.#from }, signal);
+    } catch (problem) {
+      // During an upgrade from 0.3.0, the items that wait for parts stay in the other lists.
+      if (this.search.exclusive && problem instanceof Refusal && problem.details.reason === 'too-old') {
+        this.search.exclusive = undefined;
+        return this.#page(signal);
+      }
+      throw problem;
+    }
+  }
+
   /** As far as one call gets. @param {AbortSignal} [signal] */
   async more(signal) {
     this.busy = true;
     try {
-      const { items = [], searched = 0, next = '', incomplete = false, figures, namespace } = await call('storage/items.search', { ...this.search, from: this.#from }, signal);
+      const { items = [], searched = 0, next = '', incomplete = false, figures, namespace } = await this.#page(signal);
       this.found.push(...this.ofGroup(items));
       this.searched += searched;
       this.line = whole(figures);

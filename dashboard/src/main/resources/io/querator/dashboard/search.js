@@ -1,21 +1,27 @@
 // @ts-check
-// Finds a queue by its name, and an item by an id that it has or had, in whatever queue it is.
+// Finds a queue by its name, and an item by its alias or an id that it has or had, in whatever queue it is.
 import { html } from './lit-html.js';
 import { Refusal, call } from './api.js';
 import { figures } from './figures.js';
 import { count } from './format.js';
 import { nothingHere } from './parts.js';
 import { instead, link } from './router.js';
+import { itemLink } from './states.js';
+
+/** @typedef {{id: string} | {alias: string}} Name */
 
 const ID = /^[0-9A-Za-z]{27}$/;
 const QUEUES_MAX = 10_000;
 const AT_ONCE = 8;
+const ALIAS = /^[!-~]{1,128}$/;
+/** A text without `alias:` may be a misspelt queue, so it is tried as an alias in only this many queues. */
+const GUESSES_MAX = 50;
 
-/** @param {string} id @param {AbortSignal} signal */
-const inQueue = (id, signal) => async (/** @type {string} */ queue) => {
+/** @param {Name} name @param {AbortSignal} signal */
+const inQueue = (name, signal) => async (/** @type {string} */ queue) => {
   try {
-    const { item } = await call('storage/items.find', { queue_name: queue, id, request_timeout: '2s' }, signal);
-    return item ? [link(['item', queue, item.id])] : [];
+    const { item } = await call('storage/items.find', { queue_name: queue, ...name, request_timeout: '2s' }, signal);
+    return item ? [itemLink(queue, item)] : [];
   } catch (problem) {
     if (problem instanceof Refusal && problem.code < 500) {
       return []; // it is not there, or could not be found in time
@@ -24,10 +30,10 @@ const inQueue = (id, signal) => async (/** @type {string} */ queue) => {
   }
 };
 
-/** Where the item is. @param {string} id @param {string[]} queues @param {AbortSignal} signal */
-export async function locate(id, queues, signal) {
+/** Where the item is. @param {Name} name @param {string[]} queues @param {AbortSignal} signal */
+async function locate(name, queues, signal) {
   for (let i = 0; i < queues.length; i += AT_ONCE) {
-    const [found] = (await Promise.all(queues.slice(i, i + AT_ONCE).map(inQueue(id, signal)))).flat();
+    const [found] = (await Promise.all(queues.slice(i, i + AT_ONCE).map(inQueue(name, signal)))).flat();
     if (found) {
       return found;
     }
@@ -49,18 +55,24 @@ export function search({ query }) {
         instead(link(['queue', within, 'waiting'], { find: text }));
         return 0;
       }
-      const { items, matching } = await figures({ limit: ID.test(text) ? QUEUES_MAX : 1, filter: ID.test(text) ? '' : text }, signal);
-      if (!ID.test(text)) {
-        instead(matching === 1 ? link(['queue', items[0].queue_name]) : link(['queues'], { filter: text }));
-        return 0;
+      const isItem = ID.test(text) || text.startsWith('alias:');
+      const filtered = link(['queues'], { filter: text });
+      if (!isItem) {
+        const { items, matching } = await figures({ limit: 1, filter: text }, signal);
+        if (matching > 0 || !ALIAS.test(text)) {
+          instead(matching === 1 ? link(['queue', items[0].queue_name]) : filtered);
+          return 0;
+        }
       }
-      const names = items.filter(line => line.waiting + line.leased + line.scheduled + line.kept > 0).map(line => line.queue_name);
-      const found = (within && (await locate(text, [within], signal))) || (await locate(text, names.filter(name => name !== within), signal));
-      if (found) {
-        instead(found);
+      const name = ID.test(text) ? { id: text } : { alias: text.replace(/^alias:\s*/, '') };
+      const { items } = await figures({ limit: isItem ? QUEUES_MAX : GUESSES_MAX }, signal);
+      const others = items.filter(line => line.queue_name !== within && line.queued + line.leased + line.scheduled + line.kept > 0).map(line => line.queue_name);
+      const found = (within && (await locate(name, [within], signal))) || (await locate(name, others, signal));
+      if (found || !isItem) {
+        instead(found || filtered);
       }
       return items.length;
     },
-    view: queues => nothingHere('There is no such item', html`<p>None of ${count(queues, 'queue')} has or had an item with this id. It may have been completed.</p>`),
+    view: queues => nothingHere('There is no such item', html`<p>None of ${count(queues, 'queue')} has or had an item with this id or alias. It may have been completed.</p>`),
   };
 }

@@ -3,58 +3,120 @@
 import { html, nothing } from './lit-html.js';
 import { clock, count, moment, relative, visible } from './format.js';
 import { link } from './router.js';
+import { stateStyle, stateTitle } from './states.js';
 
-/** @typedef {import('./types.js').QueueItem} QueueItem */
+/** @typedef {import('./types.js').StorageItem} StorageItem */
+/** @typedef {import('./job.js').Job} Job */
 /** @typedef {import('./parts.js').Content} Content */
-/** @typedef {{at: Date | null, state: string, what: Content, more?: Content}} Event */
+/** @typedef {{at: number, state: string, what: Content, error?: string}} Event `at` is 0 if the event does not apply */
 
 const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 const EPOCH = 1_400_000_000n;
 
 /** @type {Record<string, string>} */
-const DEATHS = { attempts: 'it failed too often', expired: 'it expired', rejected: 'a consumer rejected it', no_queue: 'its queue was deleted' };
+const DEATHS = { attempts: 'it failed too often', expired: 'it expired', rejected: 'a consumer rejected it', no_queue: 'its queue was deleted', removed: 'it was deleted', cancelled: 'it was cancelled' };
+
+/** @param {string} [reason] */
+export const deathText = (reason = '') => DEATHS[reason] ?? reason;
 
 /** When an item took its place, which the first 32 of the 160 bits of an id tell. @param {string} [id] */
-export function placedAt(id = '') {
+function placedAt(id = '') {
   if (!/^[0-9A-Za-z]{27}$/.test(id)) {
-    return null;
+    return 0;
   }
   const bits = Array.from(id).reduce((sum, letter) => sum * 62n + BigInt(LETTERS.indexOf(letter)), 0n);
-  return new Date(Number((bits >> 128n) + EPOCH) * 1000);
+  return Number((bits >> 128n) + EPOCH) * 1000;
 }
 
-/** @param {QueueItem} found @param {string[]} now sentences @returns {Event[]} the latest first */
-function events({ item, state }, [now, ...more]) {
-  const tries = (item.attempts ?? 0) - (state === 'leased' ? 1 : 0);
-  const again = !item.ended_at && !item.failures && item.origin !== item.id && !item.dead_from && (tries > 0 || Boolean(item.error));
-  /** @type {Event[]} */
-  const all = [
-    { at: item.ended_at || state === 'split' ? null : moment(item.expire_deadline), state: '', what: 'Expires, unless it is completed first' },
-    { at: moment(item.lease_deadline), state: '', what: 'Its lease expires unless it is extended, and another consumer gets it' },
-    state === 'split'
-      ? { at: moment(item.retry_at ?? item.enqueue_at), state: 'scheduled', what: 'Continues even if parts are missing' }
-      : item.retry_at ? { at: moment(item.retry_at), state: 'retrying', what: 'Next attempt' } : { at: moment(item.enqueue_at), state: 'scheduled', what: 'Due' },
-    ...(item.failures ?? []).map(({ at, attempt, error }) => ({ at: moment(at), state: 'dead', what: html`<b>Attempt ${attempt} failed</b>`, more: html`<pre class="error">${visible(error)}</pre>` })),
-    { at: moment(item.ended_at) ?? new Date(), state, what: item.dead_from ? html`<b>It stays here until you redrive or delete it.</b> Fix the cause, then redrive it.` : html`<b>${now}</b> ${more.join(' ')}` },
-    {
-      at: item.dead_from ? moment(item.dead_at) : again ? placedAt(item.id) : null,
-      state: 'dead',
-      what: item.dead_from
-        ? html`<b>Dead-lettered</b> in <a href=${link(['queue', item.dead_from])}><bdi>${item.dead_from}</bdi></a>${item.dead_attempts ? ` after ${count(item.dead_attempts, 'attempt')}` : ''}: ${DEATHS[item.dead_reason ?? ''] ?? item.dead_reason}`
-        : html`<b>Failed</b>${tries > 1 ? ` ${tries} times so far` : ''}`,
-      more: item.error ? html`<pre class="error">${visible(item.error)}</pre>` : tries > 0 ? 'No error was reported, because its lease expired.' : nothing,
-    },
-    { at: placedAt(item.origin || item.id) ?? moment(item.created_at), state: 'waiting', what: html`<b>Produced</b>${item.reference ? html` for <bdi>${item.reference}</bdi>` : nothing}` },
+/** Milliseconds since 1970, or 0. The fraction matters, because a death is one microsecond later than its failed attempt. @param {string} [text] */
+export const millis = (text = '') => Number(moment(text)) + Number(`0.${/\.\d{3}(\d+)/.exec(text)?.[1] ?? 0}`);
+
+/** A redrive resets `created_at`. The origin keeps the time, but only to the second. @param {StorageItem} item */
+export function producedAt(item) {
+  const placed = placedAt(item.origin || item.id);
+  const created = millis(item.produced_at ?? item.created_at);
+  return !placed || (Math.abs(created - placed) < 1000 && (item.events ?? []).every(event => millis(event.at) > created)) ? created : placed;
+}
+
+/** @param {Job} job @returns {Event[]} */
+function upcoming({ item, state }) {
+  if (item.continues_at || state === 'waiting_for_parts') {
+    const what = state === 'sleeping' ? 'Continues' : item.until ? 'Continues even without a signal' : 'Continues even if parts are missing';
+    return [{ at: millis(item.continues_at ?? item.retry_at ?? item.enqueue_at), state: '', what }];
+  }
+  if (state === 'cancelling') {
+    return [{ at: millis(item.lease_deadline), state: '', what: 'Ends as cancelled, unless its lease is extended' }];
+  }
+  return [
+    { at: millis(item.expire_deadline), state: '', what: 'Expires, unless it is completed first' },
+    { at: millis(item.lease_deadline), state: '', what: 'Its lease expires unless it is extended, and another consumer gets it' },
+    { at: millis(item.retry_at ?? item.enqueue_at), state: '', what: item.retry_at ? 'Next attempt' : 'Due' },
   ];
-  return all.filter(({ at }) => at).sort((a, b) => Number(b.at) - Number(a.at));
 }
 
-/** @param {QueueItem} found @param {string[]} now */
-export const timeline = (found, now) => html`<section class="part" aria-labelledby="line">
-  <header><h2 id="line">What happened</h2>${found.item.releases ? html`<span class="soft">released ${count(found.item.releases, 'time')}, which does not count</span>` : nothing}</header>
-  <ol class="line">${events(found, now).map(
-    ({ at, state, what, more }) => html`<li class=${state}>
-      ${at && html`<time datetime=${at.toISOString()} title=${clock(at)}>${Math.abs(at.getTime() - Date.now()) < 500 ? 'now' : relative(at)}</time>`}
-      <div>${what}${more}</div></li>`,
-  )}</ol>
+/** @param {import('./types.js').ItemEvent} event @returns {Event} */
+function recorded({ kind = '', at, parts = 0, step, reason }) {
+  /** @type {Record<string, [string, Content]>} */
+  const kinds = {
+    split: ['scheduled', html`<b>Split</b> into ${count(parts, 'part')}`],
+    died: ['dead', html`<b>Died</b>: ${deathText(reason)}`],
+    redriven: ['waiting', html`<b>Redriven</b> to start from the beginning`],
+    resumed: ['waiting', html`<b>Resumed</b> by a redrive${step ? ` at step ${step}` : ''}`],
+  };
+  const [state, what] = kinds[kind] ?? ['waiting', kind];
+  return { at: millis(at), state, what };
+}
+
+/** The item's end, its death or its last failure, unless it is simply on its way. @param {Job} job @returns {Event[]} */
+function latest({ item, state }) {
+  // An entry of `failures` has only the start of a long error.
+  const error = item.error === item.failures?.at(-1)?.error ? '' : item.error;
+  if (state === 'completed' || state === 'cancelled') {
+    return [{ at: millis(item.ended_at), state: 'waiting', what: html`<b>${stateTitle(state)}</b>${state === 'cancelled' && item.error !== state ? html`: <bdi>${visible(item.error)}</bdi>` : nothing}` }];
+  }
+  if (item.ended_at) {
+    return [{ ...recorded({ kind: 'died', at: item.ended_at, reason: item.dead_reason }), error }];
+  }
+  if (item.dead_from) {
+    const after = item.dead_attempts ? ` after ${count(item.dead_attempts, 'attempt')}` : '';
+    const what = html`<b>Dead-lettered</b> in <a href=${link(['queue', item.dead_from])}><bdi>${item.dead_from}</bdi></a>${after}: ${deathText(item.dead_reason)}`;
+    return [{ at: millis(item.dead_at), state: 'dead', what, error }];
+  }
+  const failed = (item.attempts ?? 0) - (item.is_leased ? 1 : 0);
+  if (item.failures || item.origin === item.id || (failed <= 0 && !error)) {
+    return [];
+  }
+  const what = html`<b>Failed</b>${failed > 1 ? ` ${failed} times so far` : ''}${error ? '' : '. No error was reported, because its lease expired.'}`;
+  return [{ at: placedAt(item.id), state: 'dead', what, error }];
+}
+
+/** Only times from one clock are compared, so that a wrong clock cannot change the order. @param {Job} job @returns {Event[]} the latest first */
+function events(job) {
+  const { item, state } = job;
+  const { events: stored = [], failures = [] } = item;
+  const sorted = (/** @type {Event[]} */ some) => some.sort((a, b) => b.at - a.at);
+  const repeatsDeath = stored.at(-1)?.kind === 'died' && (item.ended_at ? state === 'dead' : item.dead_from);
+  return [
+    ...(item.ended_at ? [] : [...sorted(upcoming(job)), { at: Date.now(), state: stateStyle(state), what: html`<b>${stateTitle(state)}</b>` }]),
+    ...latest(job),
+    ...sorted([
+      ...(repeatsDeath ? stored.slice(0, -1) : stored).map(recorded),
+      ...failures.map(({ at, attempt, error }) => ({ at: millis(at), state: 'dead', what: html`<b>Attempt ${attempt} failed</b>`, error })),
+    ]),
+    { at: producedAt(item), state: 'waiting', what: html`<b>Produced</b>${item.reference ? html` for <bdi>${item.reference}</bdi>` : nothing}` },
+  ].filter(({ at }) => at);
+}
+
+/** @param {Event} event */
+function entry({ at, state, what, error }) {
+  const date = new Date(at);
+  return html`<li class=${state}>
+    <time datetime=${date.toISOString()} title=${clock(date)}>${Math.abs(at - Date.now()) < 500 ? 'now' : relative(date)}</time>
+    <div>${what}${error ? html`<pre class="error">${visible(error)}</pre>` : nothing}</div></li>`;
+}
+
+/** @param {Job} job */
+export const timeline = job => html`<section class="part" aria-labelledby="line">
+  <header><h2 id="line">What happened</h2>${job.item.releases ? html`<span class="soft">released ${count(job.item.releases, 'time')}, which does not count</span>` : nothing}</header>
+  <ol class="line">${events(job).map(entry)}</ol>
 </section>`;

@@ -9,16 +9,24 @@ import io.querator.node.http.RequestHeaders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DashboardPageTest {
   /// What a browser fetches when a page is opened, and for the first chart.
   private static final int BYTES_MAX = 100_000;
+
+  private static final Pattern IMPORT = Pattern.compile("(?:from|import) '\\./([^']+)'");
 
   private static final DashboardPage PAGE = new DashboardPage(Dashboard.load(false));
 
@@ -49,20 +57,39 @@ class DashboardPageTest {
         .allMatch(link -> !link.startsWith("/") && !link.contains(":"));
   }
 
-  @Test
-  void servesWhatItsScriptsImport() {
-    Pattern imported = Pattern.compile("from '\\./([^']+)'|import '\\./([^']+)'");
-    int bytes = compressed("/").body().length;
-    for (String name : Dashboard.load(false).names()) {
-      Page.Content file = get(DashboardPage.FILES + name);
-      bytes += compressed(DashboardPage.FILES + name).body().length;
-      assertThat(file.status()).isEqualTo(200);
-      if (name.endsWith(".js") && !name.startsWith("uplot")) {
-        assertThat(imported.matcher(new String(file.body(), UTF_8)).results())
-            .extracting(link -> link.group(1) == null ? link.group(2) : link.group(1))
-            .allMatch(other -> get(DashboardPage.FILES + other).status() == 200);
+  /// Returns these files, and all that a browser must fetch before it can run them.
+  private static Set<String> withImports(String... names) {
+    Set<String> all = new TreeSet<>();
+    Deque<String> open = new ArrayDeque<>(List.of(names));
+    while (!open.isEmpty()) {
+      String name = open.remove();
+      if (all.add(name)) {
+        Page.Content file = get(DashboardPage.FILES + name);
+        assertThat(file.status()).as(name).isEqualTo(200);
+        IMPORT
+            .matcher(new String(file.body(), UTF_8))
+            .results()
+            .forEach(link -> open.add(link.group(1)));
       }
     }
+    return all;
+  }
+
+  @Test
+  void servesExactlyWhatItsScriptsImport() {
+    assertThat(withImports("app.js", "ui.css", "mark.svg", "uplot.js", "uplot.css", "item.js"))
+        .isEqualTo(Dashboard.load(false).names());
+  }
+
+  /// The charts and the page of an item are loaded on demand, and no page has both.
+  @ParameterizedTest
+  @ValueSource(strings = {"uplot.js uplot.css", "item.js"})
+  void staysSmallOnEveryPage(String onDemand) {
+    int bytes = compressed("/").body().length;
+    for (String name : withImports(("app.js ui.css mark.svg " + onDemand).split(" "))) {
+      bytes += compressed(DashboardPage.FILES + name).body().length;
+    }
+
     assertThat(bytes).isLessThan(BYTES_MAX);
   }
 

@@ -8,8 +8,6 @@ import com.microsoft.playwright.Keyboard;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import com.microsoft.playwright.options.ColorScheme;
-import com.microsoft.playwright.options.ReducedMotion;
 import io.querator.client.Call;
 import io.querator.client.MessageId;
 import io.querator.client.message.APIKeyCreateRequest;
@@ -37,7 +35,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -57,10 +54,6 @@ class DashboardIT {
 
   /// As long as a name may be, 512 bytes, with quotes, an emoji and right-to-left.
   private static final String ODD = MARKUP + "\"'?#%🎁طلبات" + "W".repeat(465);
-
-  /// How much one would have to scroll to the right.
-  private static final String HIDDEN_WIDTH =
-      "document.documentElement.scrollWidth - document.documentElement.clientWidth";
 
   /// Shows or hides the tab, which a browser without a window never does, and counts calls from
   /// then on.
@@ -349,11 +342,11 @@ class DashboardIT {
     assertThat(tab.text("[aria-labelledby=causes]")).contains("at send(mail.js:7)");
     assertThat(tab.text("[aria-labelledby=most] tbody"))
         .containsSubsequence("worst", "easy", "other");
-    assertFits("failures");
+    tab.assertFits("failures");
     tab.press("3 items");
     tab.awaitText("3 with the most attempts among 3");
     assertThat(tab.text("main tbody")).containsSubsequence("worst", "easy", "other");
-    assertFits("retrying items");
+    tab.assertFits("retrying items");
     tab.press("Retry now");
     tab.confirm();
 
@@ -445,7 +438,7 @@ class DashboardIT {
     assertThat(tab.text("[aria-labelledby=schedules]"))
         .contains("nightly " + MARKUP, "30 2 * * *", "paused");
     assertThat(tab.text(".facts")).contains(name + " at most 1 leased");
-    assertThat(page.evaluate(HIDDEN_WIDTH)).isEqualTo(0);
+    assertThat(page.evaluate(DashboardTab.HIDDEN_WIDTH)).isEqualTo(0);
     page.locator("[aria-labelledby=next] a").last().click();
     tab.awaitText("1 found among 1");
     assertThat(tab.text("main tbody")).contains(name + " " + MARKUP);
@@ -630,35 +623,11 @@ class DashboardIT {
     for (String hash : pages()) {
       // The cluster page also reads the notices about storages, and the outboxes.
       assertThat(tab.callsOf(hash)).as(hash).isEqualTo(hash.equals("#/cluster") ? 3 : 1);
-      assertFits(hash);
+      tab.assertFits(hash);
     }
     tab.open("#/queues");
     tab.press("New queue");
-    assertFits("a question");
-  }
-
-  /// On a wall, on a desk, by twice the size there, and on a telephone.
-  private static void assertFits(String what) throws IOException {
-    for (int width : List.of(2560, 1280, 640, 360)) {
-      boolean dark = width == 1280;
-      page.setViewportSize(width, 900);
-      page.emulateMedia(
-          new Page.EmulateMediaOptions()
-              .setReducedMotion(ReducedMotion.REDUCE)
-              .setColorScheme(dark ? ColorScheme.DARK : ColorScheme.LIGHT));
-
-      // charts follow a moment later
-      await(what + " at " + width)
-          .atMost(Browser.PATIENCE)
-          .pollInSameThread()
-          .pollDelay(Duration.ZERO)
-          .until(() -> Objects.equals(page.evaluate(HIDDEN_WIDTH), 0));
-      assertThat(page.evaluate("getComputedStyle(document.body).backgroundColor"))
-          .isEqualTo(dark ? "rgb(15, 20, 19)" : "rgb(245, 247, 246)");
-      if (dark || width == 360) {
-        assertThat(tab.barriers()).as("%s at %d", what, width).isEmpty();
-      }
-    }
+    tab.assertFits("a question");
   }
 
   @Test

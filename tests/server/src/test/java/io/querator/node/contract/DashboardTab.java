@@ -2,15 +2,23 @@ package io.querator.node.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.WaitForSelectorState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /// The dashboard in a tab of a [Browser], and what a person does there. Each step waits until it
@@ -61,6 +69,13 @@ final class DashboardTab {
       const schedule = window.setTimeout;
       window.setTimeout = (work, millis) => schedule(work, Math.min(millis, 5000));
       """;
+
+  /// How much one would have to scroll to the right.
+  static final String HIDDEN_WIDTH =
+      "document.documentElement.scrollWidth - document.documentElement.clientWidth";
+
+  /// The system property that names a directory in which [#assertFits] saves screenshots.
+  private static final String SCREENSHOTS = "querator.dashboard.screenshots";
 
   private final Page page;
   private final List<String> problems = new ArrayList<>();
@@ -156,6 +171,49 @@ final class DashboardTab {
       }
     }
     return (List<?>) requireNonNull(page.evaluate(BARRIERS));
+  }
+
+  /// Checks the width and the accessibility of the page, from a wall display down to a phone.
+  void assertFits(String what) throws IOException {
+    for (int width : List.of(2560, 1280, 640, 360)) {
+      boolean dark = width == 1280;
+      page.setViewportSize(width, 900);
+      page.emulateMedia(
+          new Page.EmulateMediaOptions()
+              .setReducedMotion(ReducedMotion.REDUCE)
+              .setColorScheme(dark ? ColorScheme.DARK : ColorScheme.LIGHT));
+
+      // charts follow a moment later
+      await(what + " at " + width)
+          .atMost(Browser.PATIENCE)
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .until(() -> Objects.equals(page.evaluate(HIDDEN_WIDTH), 0));
+      assertThat(page.evaluate("getComputedStyle(document.body).backgroundColor"))
+          .isEqualTo(dark ? "rgb(15, 20, 19)" : "rgb(245, 247, 246)");
+      if (dark || width == 360) {
+        assertThat(barriers()).as("%s at %d", what, width).isEmpty();
+      }
+    }
+    saveScreenshots(what);
+  }
+
+  private void saveScreenshots(String what) {
+    String directory = System.getProperty(SCREENSHOTS);
+    if (directory == null) {
+      return;
+    }
+    for (int width : List.of(1280, 360)) {
+      page.setViewportSize(width, 900);
+      for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+        String name = "%.60s-%d-%s.png".formatted(what.replaceAll("\\W+", "-"), width, scheme);
+        page.screenshot(
+            new Page.ScreenshotOptions()
+                .setFullPage(true)
+                .setPath(Path.of(directory, name.toLowerCase(Locale.ROOT))));
+      }
+    }
   }
 
   /// Errors in the console since the last time: of scripts, of calls, and of the page's policy.

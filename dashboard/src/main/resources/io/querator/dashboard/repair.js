@@ -1,0 +1,147 @@
+// @ts-check
+// The dialogs that get a workflow going again. Each says what it will run.
+import { html, nothing } from './lit-html.js';
+import { call } from './api.js';
+import { ask, field, keep, report, text } from './dialog.js';
+import { count, number, visible } from './format.js';
+import { MANY } from './forms.js';
+import { explain, mayRead } from './job.js';
+import { causeText } from './parts.js';
+import { dryRun, movable, prediction, runRedrives } from './redrive.js';
+
+/** @typedef {import('./job.js').Job} Job */
+/** @typedef {import('./types.js').QueuePartGroup} Group */
+
+const JOINS_MAX = 100;
+const LISTED_MAX = 5;
+
+/** Without `require_success`, a part is dead-lettered and also reported as failed. @param {Job} job @param {Group} group */
+const hasDeadLetters = ({ item }, { state }) => state === 'dead' || (state === 'failed' && !item.require_success);
+
+/** The groups of parts that have dead letters, or may have some further down. @param {Job} job */
+export const retryable = job => (job.parts?.groups ?? []).filter(group => hasDeadLetters(job, group) || group.obstacle === 'part_blocked');
+
+/** @param {Group[]} groups */
+async function deadQueuesOf(groups) {
+  const parts = groups.flatMap(group => group.examples ?? []);
+  const sources = new Set(parts.filter(part => !part.dead_queue && part.reason !== 'no_queue').map(part => part.queue_name).filter(mayRead));
+  const looked = await Promise.all([...sources].map(async queue => (await explain(queue, '')).info));
+  return [...new Set([...parts, ...looked].flatMap(one => one.dead_queue || []))];
+}
+
+/** Finds the dead parts of a job, and those of its blocked parts at any depth. @param {Job} job */
+async function planRetry(job) {
+  const joins = [{ queue_name: job.source, id: job.item.origin }];
+  const requests = [];
+  const causes = [];
+  for (let i = 0; i < Math.min(joins.length, JOINS_MAX); i++) {
+    /** @type {import('./types.js').QueuePartsResponse} */
+    const { groups = [] } = await call('queue.parts', { ...joins[i], summary: true, limit: 1 });
+    const dead = groups.filter(group => (i === 0 ? hasDeadLetters(job, group) : group.state === 'dead'));
+    causes.push(...dead);
+    requests.push(...(await deadQueuesOf(dead)).map(dead_queue => ({ dead_queue, parent: joins[i].id })));
+    if (groups.some(group => group.obstacle === 'part_blocked')) {
+      /** @type {import('./types.js').QueuePartsResponse} */
+      const { items = [] } = await call('queue.parts', { ...joins[i], summary: true, state: 'waiting_for_parts', limit: JOINS_MAX });
+      joins.push(...items.filter(part => part.obstacle === 'part_blocked').map(part => ({ queue_name: part.queue_name ?? '', id: part.origin })));
+    }
+  }
+  return { requests, causes, isCut: joins.length > JOINS_MAX };
+}
+
+/** @param {Job} job @param {Group[]} causes */
+function joinEffect({ state }, causes) {
+  if (causes.some(group => group.state === 'failed')) {
+    return html`<b class="warn">This job will not get the results of its failed parts.</b> Its split did not set require_success, so they run as independent jobs.`;
+  }
+  return state === 'waiting_for_parts'
+    ? 'The job continues when all of its parts have ended.'
+    : html`<b class="warn">This job no longer waits for its parts</b>, so it will not get their results.`;
+}
+
+/** @param {Job} job */
+export async function retryParts(job) {
+  const { requests, causes, isCut } = await planRetry(job);
+  if (requests.length === 0) {
+    ask(report('No part can be retried', html`<p class="all">No part of this job was found in a dead-letter queue.</p>`));
+    return;
+  }
+  /** @type {import('./redrive.js').Trial[]} */
+  const trials = [];
+  for (const request of requests) {
+    trials.push(await dryRun(request));
+  }
+  const total = movable(trials);
+  const useful = requests.filter((_, i) => trials[i].total);
+  ask({
+    title: `Retry ${count(total, 'failed part')}?`,
+    body: () => html`<ul class="all effects">
+        ${causes.slice(0, LISTED_MAX).map(group => html`<li><b>${count(group.count ?? 0, 'part')}</b> ${group.mixed ? 'with other causes' : html`in <bdi>${visible(group.queue_name)}</bdi>: ${causeText(group.cause)}`}</li>`)}
+        ${causes.length > LISTED_MAX ? html`<li>And ${count(causes.length - LISTED_MAX, 'more group')} of parts.</li>` : nothing}
+        <li>Only the dead-lettered parts run again${job.item.parts?.completed ? `, and not the ${count(job.item.parts.completed, 'completed part')}` : ''}.</li>
+        <li>${joinEffect(job, causes)}</li>
+        ${isCut ? html`<li>Only ${JOINS_MAX} blocked joins were searched. Repeat this action for the others.</li>` : nothing}
+      </ul>${prediction(trials)}`,
+    button: () => `Retry ${count(total, 'part')}`,
+    ready: () => total > 0,
+    sure: () => (total > MANY ? job.source : ''),
+    request: useful.length === 1 ? () => ['queue.redrive', useful[0]] : undefined,
+    run: () => runRedrives(useful),
+  });
+}
+
+/** @param {Job} job */
+function finishedSteps({ checkpoints, moreCheckpoints }) {
+  const steps = checkpoints.filter(one => !one.signal);
+  const names = steps.slice(0, LISTED_MAX).map(one => visible(one.name)).join(', ');
+  return steps.length === 0 ? '' : `: ${names}${steps.length > LISTED_MAX || moreCheckpoints ? ' and others' : ''}`;
+}
+
+/** @param {Job} job */
+function resumeEffects(job) {
+  const { step, has_checkpoints, parts: { total = 0, completed = 0 } = {} } = job.item;
+  return html`${step ? html`<li>The job continues at step ${step}, with its memo and the results of ${count(completed, 'completed part')}. No part runs again.</li>` : nothing}
+    ${completed < total ? html`<li><b class="warn">It still has no result for ${number(total - completed)} of ${count(total, 'part')}</b>, so it may die again.</li>` : nothing}
+    ${has_checkpoints ? html`<li>The handler runs again, and <b>skips the finished steps</b>${finishedSteps(job)}.</li>` : nothing}
+    ${job.checkpoints.some(one => one.rejected || one.timed_out) ? html`<li><b class="warn">Its stored rejections and timeouts are repeated</b>, so it may die again.</li>` : nothing}`;
+}
+
+/** @param {Job} job */
+const restartEffects = job => html`<li>The job starts again from the beginning, with its original payload.</li>
+  ${job.item.parts?.total ? html`<li>Its memo and the results of its ${count(job.item.parts.total, 'part')} are discarded, and <b>all parts run again</b>.</li>` : nothing}
+  ${job.item.has_checkpoints ? html`<li>Its checkpoints and signals are discarded, and <b>the finished steps run again</b>${finishedSteps(job)}.</li>` : nothing}`;
+
+/** Resumes or restarts a dead job. @param {Job} job @param {{dead_queue: string, ids: string[], resume: boolean}} request */
+export async function revive(job, request) {
+  const trial = await dryRun(request);
+  const verb = request.resume ? 'Resume' : 'Restart';
+  ask({
+    title: `${verb} this job?`,
+    body: () => html`<ul class="all effects">${request.resume ? resumeEffects(job) : restartEffects(job)}</ul>${prediction([trial])}`,
+    button: () => verb,
+    harm: !request.resume,
+    ready: () => movable([trial]) > 0,
+    request: () => ['queue.redrive', request],
+    run: () => runRedrives([request]),
+  });
+}
+
+/** @param {Job} job */
+export function sendSignal({ source, item: { origin, until = [] } }) {
+  const values = { name: until[0] ?? '', value: '' };
+  const request = () => ({ queue_name: source, id: origin, ...values });
+  ask({
+    title: 'Send a signal',
+    body: () => html`
+      ${field('name', 'Name', text(values, 'name', { required: true }), until.length > 0 ? `the job waits for ${visible(until.join(' or '))}` : '')}
+      ${field('value', 'Value', html`<textarea id="value" rows="4" spellcheck="false" @input=${keep(values, 'value')}></textarea>`, 'JSON such as true or {"by": "ana"}; the SDKs pass other text as a string')}
+      <p class="all">${until.includes(values.name) ? 'The job continues with this value.' : 'The job is not waiting for this name, so the value is stored until the job asks for it.'} A signal cannot be changed afterwards.</p>`,
+    button: () => 'Send',
+    request: () => ['queue.signal', request()],
+    run: async () => {
+      const { created, timed_out } = await call('queue.signal', request());
+      const why = timed_out ? 'The wait for this signal had already timed out.' : 'The job already has a signal with this name, and keeps its first value.';
+      return created ? 'The signal was sent' : report('The value was not stored', html`<p class="all">${why}</p>`);
+    },
+  });
+}

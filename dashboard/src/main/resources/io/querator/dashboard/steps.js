@@ -1,0 +1,133 @@
+// @ts-check
+// A workflow's steps on a time axis: its checkpoints, signals, splits, deaths and redrives.
+import { html, nothing, svg } from './lit-html.js';
+import { clock, count, moment, number, span, visible } from './format.js';
+import { time } from './parts.js';
+import { stateStyle, stateTitle } from './states.js';
+import { deathText, millis, producedAt } from './timeline.js';
+
+/** @typedef {import('./job.js').Job} Job */
+/** @typedef {import('./parts.js').Content} Content */
+
+/**
+ * @typedef {object} Step times are milliseconds since 1970
+ * @property {Content} name
+ * @property {string} style
+ * @property {Content} outcome
+ * @property {number} to
+ * @property {number} [from] defaults to the end of the previous step
+ * @property {boolean} [isOpen]
+ */
+
+const VALUE_SHOWN = 80;
+
+/** Whole seconds would be too coarse for short steps. @param {number} length in milliseconds */
+const took = length => (length >= 1000 && length < 20_000 ? `${(length / 1000).toFixed(1)} s` : span(length / 1000));
+
+/** @param {string} value */
+const valueView = value =>
+  value.length <= VALUE_SHOWN
+    ? html`<bdi class="mono">${visible(value)}</bdi>`
+    : html`<details><summary class="mono"><bdi>${visible(value.slice(0, VALUE_SHOWN / 2).toWellFormed())}</bdi>…</summary><pre class="load">${visible(value)}</pre></details>`;
+
+/** @param {import('./types.js').Checkpoint} checkpoint @param {boolean} hides @returns {Step} */
+const ofCheckpoint = ({ name, value = '', at, signal, rejected, timed_out }, hides) => ({
+  name: html`${signal ? html`<span class="soft">Signal</span> ` : nothing}<b><bdi>${visible(name)}</bdi></b>`,
+  style: signal ? 'scheduled thin' : rejected ? 'dead' : 'waiting',
+  outcome: timed_out ? html`<span class="tag warn">timed out</span>` : html`${rejected ? html`<span class="tag dead">rejected</span> ` : nothing}${hides ? 'hidden' : valueView(value)}`,
+  to: millis(at),
+});
+
+/** @param {Job} job @param {number} [step] */
+const stepName = ({ item }, step = 0) => (item.parts || step > 0 ? `Step ${step}` : 'Handler');
+
+/** @param {Job} job @param {import('./types.js').ItemEvent} event @returns {Step} */
+function ofEvent(job, { kind, at, step = 0, parts = 0, reason }) {
+  const to = millis(at);
+  if (kind === 'split') {
+    return { name: `Step ${step - 1}`, style: 'waiting', outcome: `Split into ${count(parts, 'part')}`, to };
+  }
+  return kind === 'died'
+    ? { name: stepName(job, step), style: 'dead', outcome: `Died: ${deathText(reason)}`, to }
+    : { name: 'Dead-lettered', style: 'dead thin', outcome: kind === 'resumed' ? 'Resumed' : 'Restarted', to };
+}
+
+/** @param {Job} job */
+const splitAt = ({ item }) => millis(item.events?.findLast(event => event.kind === 'split')?.at) || undefined;
+
+/** The wait for the parts of the last split, once it is over. The ends of earlier parts are not stored. @param {Job} job @returns {Step[]} */
+function ofJoin(job) {
+  const { total = 0, completed = 0, failed = 0 } = job.item.parts ?? {};
+  const ends = (job.parts?.groups ?? []).flatMap(group => millis(group.last_ended_at) || []);
+  if (ends.length === 0 || completed + failed < total || job.state === 'waiting_for_parts') {
+    return [];
+  }
+  const from = splitAt(job);
+  return [{ name: count(total, 'part'), style: 'scheduled thin', outcome: `${number(completed)} completed${failed ? `, ${number(failed)} failed` : ''}`, from, to: Math.max(from ?? 0, ...ends) }];
+}
+
+/** What the job is doing now, or how it has ended. @param {Job} job @param {number} earliest @param {boolean} hides @returns {Step[]} */
+function current(job, earliest, hides) {
+  const { item, state } = job;
+  if (state.startsWith('dead') && item.events?.at(-1)?.kind === 'died') {
+    return [];
+  }
+  const to = Math.max(earliest, millis(item.ended_at) || Date.now());
+  const name = stateTitle(state);
+  if (item.ended_at) {
+    return [{ name, style: state === 'cancelled' ? 'waiting thin' : stateStyle(state), outcome: hides ? '' : valueView(item.result ?? ''), to }];
+  }
+  const outcome = item.continues_at
+    ? html`${item.until ? html`<b><bdi>${visible(item.until.join(' or '))}</bdi></b> · ` : nothing}${state === 'sleeping' ? 'Continues' : 'Times out'} ${time(moment(item.continues_at))}`
+    : valueView(hides ? '' : (item.progress ?? ''));
+  return [{ name, style: `${stateStyle(state)}${item.is_leased ? '' : ' thin'}`, outcome, from: state === 'waiting_for_parts' ? splitAt(job) : undefined, to, isOpen: true }];
+}
+
+/** @param {Job} job @param {boolean} hides */
+function stepsOf(job, hides) {
+  const past = [...job.checkpoints.map(one => ofCheckpoint(one, hides)), ...(job.item.events ?? []).map(event => ofEvent(job, event)), ...ofJoin(job)].sort((a, b) => a.to - b.to);
+  const all = [...past, ...current(job, past.at(-1)?.to ?? 0, hides)];
+  const start = Math.min(producedAt(job.item), all[0].to);
+  return all.map((step, i) => ({ ...step, from: step.from ?? all[i - 1]?.to ?? start }));
+}
+
+/** @param {Step & {from: number}} step @param {(at: number) => string} x @param {number[]} failures */
+const row = ({ name, style, outcome, from, to, isOpen }, x, failures) => html`<tr>
+  <td class="half">${name}</td>
+  <td class="n">${isOpen ? html`<span class="soft">not yet</span>` : html`<time datetime=${new Date(to).toISOString()}>${clock(new Date(to))}</time>`}</td>
+  <td class="n">${took(to - from)}</td>
+  <td class="row track"><svg aria-hidden="true" class=${style}>
+    <line x1=${x(from)} x2=${x(to)} y1="10" y2="10"></line>
+    ${isOpen ? svg`<circle cx=${x(to)} cy="10" r="4"></circle>` : svg`<line class="end" x1=${x(to)} x2=${x(to)} y1="4" y2="16"></line>`}
+    ${failures.filter(at => at > from && at <= to).map(at => svg`<line class="end dead" x1=${x(at)} x2=${x(at)} y1="0" y2="20"></line>`)}
+  </svg></td>
+  <td class="row">${outcome}</td>
+</tr>`;
+
+/**
+ * @param {Job} job
+ * @param {{hides: boolean, shown: number, showEarlier: () => void, loadMore: () => void}} view `shown` is the number of rows
+ */
+export function steps(job, { hides, shown, showEarlier, loadMore }) {
+  const { item } = job;
+  if (!item.parts && !item.has_checkpoints && !item.continues_at) {
+    return nothing;
+  }
+  const all = stepsOf(job, hides);
+  const rows = all.slice(-shown);
+  const start = Math.min(...rows.map(step => step.from));
+  const length = Math.max(1, ...rows.map(step => step.to - start));
+  const x = (/** @type {number} */ at) => `${((100 * (at - start)) / length).toFixed(2)}%`;
+  const failures = (item.failures ?? []).map(failure => millis(failure.at));
+  return html`<section class="part" aria-labelledby="steps">
+    <header><h2 id="steps">Steps</h2><span class="soft">${took(length)} from ${clock(new Date(start))}. Times include waiting.</span>
+      ${all.length > rows.length ? html`<button class="plain" @click=${showEarlier}>Show earlier steps (${number(all.length - rows.length)})</button>` : nothing}
+      <div class="keys" aria-hidden="true"><span class="waiting">step</span><span class="scheduled thin">wait</span><span class="dead">failure</span></div></header>
+    <table class="fold steps">
+      <thead><tr><th class="w10">Step</th><th class="n w5">Ended</th><th class="n w5">Took</th>
+        <th class="track"><span class="hidden">Time axis</span><div aria-hidden="true">${[0, 0.5, 1].map(share => html`<span>${took(share * length)}</span>`)}</div></th><th class="value">Value or outcome</th></tr></thead>
+      <tbody>${rows.map(step => row(step, x, failures))}</tbody>
+    </table>
+    ${job.moreCheckpoints ? html`<div class="foot"><span>Only the first ${count(job.checkpoints.length, 'checkpoint')} have been read.</span><button class="button" @click=${loadMore}>Load more</button></div>` : nothing}
+  </section>`;
+}

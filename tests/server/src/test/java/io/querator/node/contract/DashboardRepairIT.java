@@ -1,0 +1,67 @@
+package io.querator.node.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.node.contract.ChainCalls.Leased;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/// An operator who has only the dashboard repairs one workflow and cancels another.
+class DashboardRepairIT extends DashboardWorkflows {
+  @Test
+  void findsTheDeadPartAmongAThousandRetriesItAndCancelsAnotherWorkflow() throws IOException {
+    String films = calls.queue(queue -> queue.setKeep("1h").setRequestedPartitions(4));
+    String segments = keeping("segments");
+    String stuck = film(films, "film-1", segments, 1000);
+    complete(segments, 617);
+    repairs.kill(calls.lease(segments));
+    complete(segments, 382);
+
+    awaitCount("Dead", "1");
+    awaitCount("Waiting for parts", "1");
+    awaitCount("Waiting", "0");
+    awaitCount("Delayed", "0");
+    tab.follow("A workflow makes no progress in " + films, "Open the job");
+    tab.awaitText("It waits for 1 of 1,000 parts");
+    assertThat(page.url()).endsWith(stuck);
+    assertThat(tab.text(PARTS))
+        .containsSubsequence("Part 617", "dead", segments, "bug", "999 parts");
+    page.locator(".crumb").getByText(films).click();
+    tab.awaitText("1 blocked");
+    tab.assertFits("blocked queue");
+    tab.press("Open the job");
+
+    tab.press("Retry failed parts");
+    tab.awaitText("and not the 999 completed parts");
+    assertThat(tab.yes().innerText()).isEqualTo("Retry 1 part");
+    tab.confirm();
+    Leased again = calls.lease(segments);
+    assertThat(again.payload()).isEqualTo("segment 617");
+    calls.complete(again, "");
+    calls.complete(calls.lease(films), "film.mp4");
+    awaitState("completed");
+    assertThat(tab.text(STEPS)).contains("1,000 completed", "film.mp4");
+
+    String unwanted = film(films, "film-2", segments, 1000);
+    search("film-2");
+    awaitState("waiting for parts");
+    tab.awaitText("1,000 waiting");
+    tab.press("Delete");
+    tab.awaitText("Open parts keep running");
+    page.getByText("Cancel the job and its parts").click();
+    tab.awaitText("This also cancels 1,000 open parts");
+    tab.fill("reason", "wrong cut");
+    tab.confirm();
+    awaitState("cancelled");
+    assertThat(calls.state(films, unwanted).getItem().getError()).isEqualTo("wrong cut");
+
+    tab.open("#/");
+    awaitCount("Cancelled", "1,001");
+    awaitCount("Waiting", "0");
+    awaitCount("Dead", "0");
+    tab.assertFits("overview with cancelled jobs");
+    tab.press("1 cancelled");
+    tab.awaitText("1 found among 2");
+    assertThat(tab.text("main tbody")).contains("film-2", "wrong cut");
+  }
+}
