@@ -193,6 +193,16 @@ final class ItemSelection {
 
   private List<ItemCursor> cursors(QueratorClient client) {
     QueueInfo source = QueueList.info(client, queue);
+    if (state == State.WAITING_FOR_PARTS) {
+      // An older node does not mark such items, so the list would be empty. It refuses this search.
+      var _ =
+          client.searchItems(
+              StorageItemsSearchRequest.newBuilder()
+                  .setQueueName(queue)
+                  .setExclusive(true)
+                  .setLimit(1)
+                  .build());
+    }
     if (state == State.DEAD) {
       if (source.getDeadQueue().isEmpty()) {
         throw new CommandFailure(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.text.UsageException;
 import io.querator.cli.trial.TrialException;
+import io.querator.client.Call;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 /// Ends a command with a message and an exit status.
 public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
+  private static final String NO_CALL = "no such method; ";
 
   private final int status;
   private final int code;
@@ -110,6 +112,10 @@ public final class CommandFailure extends RuntimeException {
     if (status == ExitStatus.KEY) {
       return getMessage()
           + "; the key comes from QUERATOR_API_KEY or the context, see querator context --help";
+    }
+    String message = String.valueOf(getMessage());
+    if (message.startsWith(NO_CALL) && Call.at(message.substring(NO_CALL.length())).isPresent()) {
+      return message + "; the node is too old for this command";
     }
     return getMessage() + (details.containsKey("advice") ? "; " + details.get("advice") : "");
   }
