@@ -34,7 +34,9 @@ import java.util.random.RandomGenerator;
 /// each page is read. A row that was deleted earlier is not in the page, and a row that is deleted
 /// later is reported afterwards, so no deletion is missed.
 ///
-/// Rows below the low-water mark count as deleted, and are not copied unless they are leased.
+/// Rows below the low-water mark count as deleted, and are not copied unless they are leased. In a
+/// partition that uses the job format they are copied too, because the checkpoints and the alias
+/// of a cleared job are deleted only together with its row.
 public final class PartitionCopy implements AutoCloseable {
   private static final int PAGE_ITEMS = 5_000;
   private static final long PAGE_BYTES = 2L << 20;
@@ -118,6 +120,9 @@ public final class PartitionCopy implements AutoCloseable {
   public boolean approach(BooleanSupplier isWanted) {
     if (!isWanted.getAsBoolean()) {
       return false;
+    }
+    if (!source.state(from, StateKind.JOB_FORMAT, "", 1).isEmpty()) {
+      ready.rewind();
     }
     leasedBelow();
     keys(isWanted);

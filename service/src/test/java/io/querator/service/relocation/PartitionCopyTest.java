@@ -1,5 +1,8 @@
 package io.querator.service.relocation;
 
+import io.querator.storage.state.LowWater;
+import io.querator.storage.state.JobFormatMark;
+import io.querator.storage.state.StateChanges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -231,6 +234,22 @@ class PartitionCopyTest {
 
     assertThat(target.items(to, Samples.positions(items))).isEqualTo(items);
     assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
+  void copiesClearedJobsSoThatTheirCheckpointsAreDeletedLater() {
+    Opened first = open(source, SOURCE, 0);
+    StoredItem cleared = Samples.item(first, 1, new byte[1]);
+    source.commit(List.of(Samples.batch(first).items(List.of(cleared))
+        .state(new StateChanges(List.of(new JobFormatMark().encode()), List.of()))
+        .lowWater(new LowWater(cleared.position() + 1, LowWater.NONE.notReady())).build()));
+    Opened from = (Opened) source.reopen(first);
+    Opened to = open(target, TARGET, 100);
+    var copy = new PartitionCopy(source, from, target, to, memory(), new SplittableRandom(1));
+
+    assertThat(copy.approach(() -> true)).isTrue();
+
+    assertThat(target.heads(to, PositionRange.READY, 2)).containsExactly(cleared.head());
   }
 
   private static Reservation memory() {
