@@ -1,5 +1,8 @@
 package io.querator.node.api;
 
+import io.querator.storage.PartitionKey;
+import io.querator.queue.ItemId;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.Release;
@@ -40,5 +43,15 @@ class JobFeatureGateTest {
     assertThat(answer.message())
         .isEqualTo(feature + " cannot be used; a node of the cluster is too old");
     assertThat(answer.detail("reason")).isEqualTo("too-old");
+  }
+
+  @Test
+  void aRedriveReportsTheOriginsThatItCannotLookUp() {
+    String origin = new ItemId(1, new PartitionKey(1), 1).toString();
+
+    TestNode.Answer answer = node.postWith("/v1/queue.redrive",
+        "{'dead_queue':'%s','ids':['%s']}".formatted(node.queue(""), origin), "Accept", "application/json;fields=all");
+
+    assertThat(answer.json().at("/not_found/0").asText()).isEqualTo(origin);
   }
 }
