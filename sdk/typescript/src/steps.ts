@@ -281,9 +281,9 @@ export class StepRunner {
   }
 
   async #write(fields: QueueCheckpointRequest): Promise<Checkpoint> {
-    const { queue: queue_name, id } = this.item;
+    const { queue: queue_name, id, releases } = this.item;
     try {
-      const stored = await this.links.call<Checkpoint>("queue.checkpoint", { queue_name, id, ...fields });
+      const stored = await this.links.call<Checkpoint>("queue.checkpoint", { queue_name, id, releases, ...fields });
       (fields.timed_out ? this.#signals : this.#steps).set(stored.name, stored);
       return stored;
     } catch (error) {

@@ -154,7 +154,7 @@ class Simulation:
                 raise QueratorError(str(error), 400) from None
             answer = job.checkpoints.send(call, fields)
             # A handler may save the same value at every start, and must get past it the second time.
-            write = (job, repr(fields))
+            write = (job, repr({**fields, "releases": 0}))
             if self._crash_after_steps and call == "queue.checkpoint" and write not in self._crashed:
                 self._crashed.add(write)
                 item._cancel("lease-lost")

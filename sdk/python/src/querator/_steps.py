@@ -246,7 +246,8 @@ class Steps:
         return self._attempt.checkpoints.get((name, signal))
 
     async def _write(self, name: str, **fields: object) -> Json:
-        stored = await self._answer(self._attempt.send("queue.checkpoint", {"name": name, **fields}))
+        request = {"name": name, "releases": self._item.releases, **fields}
+        stored = await self._answer(self._attempt.send("queue.checkpoint", request))
         self._attempt.checkpoints[name, "timed_out" in fields] = stored
         return stored
 

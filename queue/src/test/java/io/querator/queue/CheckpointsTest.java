@@ -1,5 +1,6 @@
 package io.querator.queue;
 
+import java.util.OptionalInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.chain.SplitRequest;
@@ -123,6 +124,36 @@ final class CheckpointsTest {
     harness.restart();
 
     assertThat(whileWaiting).isLessThan(whileLeased).isEqualTo(harness.memory.usedBytes());
+  }
+
+  @Test
+  void aWorkerThatHasReleasedAJobCannotWriteDuringItsNextLease() {
+    harness.call(new Command.Release(leased(1), 1)); // The delay moves this count into the row.
+    LeasedItem first = harness.lease(1).getFirst();
+    harness.call(new Command.Release(List.of(first.id()), 0));
+    LeasedItem second = harness.lease(1).getFirst();
+    harness.restart();
+
+    assertThat(second.id()).isEqualTo(first.id());
+    assertThat(writeAs(first)).isEqualTo(WriteResult.Refused.OUTDATED_ID);
+    assertThat(writeAs(second)).isInstanceOf(WriteResult.Stored.class);
+  }
+
+  private WriteResult writeAs(LeasedItem job) {
+    var step = new CheckpointRecord(CheckpointRecord.Kind.STEP, "a", "1", 0);
+    OptionalInt releases = OptionalInt.of(job.extra().releases());
+    return result(new Command.Checkpoints<>(new CheckpointRequest.Write(job.id(), releases, step, false)));
+  }
+
+  @Test
+  void jobsWithAndWithoutCheckpointsStayReleasedAfterARestart() {
+    List<ItemId> jobs = leased(2);
+    result(write(jobs.getLast(), "a", "1", false));
+
+    harness.call(new Command.Release(jobs, 0));
+    harness.restart();
+
+    assertThat(harness.lease(2)).extracting(LeasedItem::attempts).containsExactly(1, 1);
   }
 
   @Test

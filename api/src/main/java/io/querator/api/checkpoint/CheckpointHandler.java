@@ -1,5 +1,6 @@
 package io.querator.api.checkpoint;
 
+import java.util.OptionalInt;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -76,9 +77,10 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
     long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     ItemId id = ItemSearches.id(request.getId());
     var checkpoint = new CheckpointRecord(kind(request), request.getName(), request.getValue(), 0);
-    var command =
+    OptionalInt releases = request.hasReleases() ? OptionalInt.of(request.getReleases()) : OptionalInt.empty();
+var command =
         new Command.Checkpoints<>(
-            new CheckpointRequest.Write(id, checkpoint, request.getReplace()));
+            new CheckpointRequest.Write(id, releases, checkpoint, request.getReplace()));
     WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
     var refused = new RefusedIds.Request(queue, slot, "checkpointed", deadline);
     return CheckpointMessages.of(result, queues.memory(queue, context))

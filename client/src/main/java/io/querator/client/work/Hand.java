@@ -114,7 +114,7 @@ final class Hand {
               queue,
               answer.getPartition(),
               leased,
-              new RemoteJobStore(queues.of(queue).client(), queue, id));
+              new RemoteJobStore(queues.of(queue).client(), queue, id, leased.getReleases()));
       item.outputs().onProgress(() -> mailbox.post(() -> {}));
       Held held = new Held(item, delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The state that the nodes store for the leased item `id`.
-record RemoteJobStore(QueratorClient client, String queue, String id) implements JobStore {
+///
+/// @param releases see [Item#releases]
+record RemoteJobStore(QueratorClient client, String queue, String id, int releases) implements JobStore {
   /// Short enough to try another node soon if one hangs.
   private static final String WRITE_TIMEOUT = "10s";
 
@@ -43,7 +45,7 @@ record RemoteJobStore(QueratorClient client, String queue, String id) implements
           "the checkpoint cannot be stored, because the client is closed");
     }
     return client.checkpoint(
-        request.toBuilder().setQueueName(queue).setId(id).setRequestTimeout(WRITE_TIMEOUT).build());
+        request.toBuilder().setQueueName(queue).setId(id).setReleases(releases).setRequestTimeout(WRITE_TIMEOUT).build());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.querator.queue.checkpoint;
 
+import java.util.OptionalInt;
 import io.querator.queue.ItemId;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
@@ -17,8 +18,11 @@ public sealed interface CheckpointRequest<R> {
   }
 
   /// Stores a step or a timeout for the job that is leased under `id`.
-  record Write(ItemId id, CheckpointRecord checkpoint, boolean replace)
-      implements CheckpointRequest<WriteResult> {
+  ///
+  /// @param releases how often the job had been released when the worker leased it, if known
+  record Write(ItemId id, OptionalInt releases, CheckpointRecord checkpoint, boolean replace) implements CheckpointRequest<WriteResult> {
+    public Write(ItemId id, CheckpointRecord checkpoint, boolean replace) { this(id, OptionalInt.empty(), checkpoint, replace); }
+
     @Override
     public long bytes() {
       return checkpoint.valueBytes();

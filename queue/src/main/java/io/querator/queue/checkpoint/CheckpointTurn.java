@@ -44,6 +44,9 @@ public final class CheckpointTurn {
   /// The rows for which the turn's commands have signals, by position.
   private Map<Long, ItemHead> recipients = Map.of();
 
+  /// The rows that [#needsReleaseCheck] is true for, by position.
+  private Map<Long, ItemExtra> released = Map.of();
+
   /// The names of the signals that this turn has stored for each row.
   private final Map<ItemHead, Set<String>> signalled = new LinkedHashMap<>();
 
@@ -68,10 +71,11 @@ public final class CheckpointTurn {
     List<String> jobs = new ArrayList<>(leased.stream().map(records::origin).toList());
     List<Name> names = new ArrayList<>();
     List<Long> positions = new ArrayList<>();
+Set<Long> toCheck = new HashSet<>();
     for (Command<?> command : commands) {
       switch (command) {
         case Command.Checkpoints<?>(CheckpointRequest.Write write) when isLeased(write.id()) ->
-            names.add(Name.of(records.origin(write.id()), write.checkpoint()));
+            { names.add(Name.of(records.origin(write.id()), write.checkpoint())); if (needsReleaseCheck(write)) { toCheck.add(write.id().position()); } }
         case Command.Checkpoints<?>(CheckpointRequest.Signal signal) -> {
           jobs.add(signal.origin());
           names.add(Name.of(signal.origin(), signal.checkpoint()));
@@ -86,6 +90,7 @@ public final class CheckpointTurn {
     records.prefetchIndexes(jobs);
     records.prefetch(names);
     recipients = moves.rows().heads(positions);
+released = moves.chain.extras(List.copyOf(toCheck));
   }
 
   private static Stream<ItemId> leaseIds(Command<?> command) {
@@ -101,12 +106,24 @@ public final class CheckpointTurn {
   /// Executes a request, and returns the type of result that it declares.
   public Object answer(CheckpointRequest<?> request) {
     return switch (request) {
-      case CheckpointRequest.Write write -> write(write);
+      case CheckpointRequest.Write write -> isFromEarlierLease(write) ? WriteResult.Refused.OUTDATED_ID : write(write);
       case CheckpointRequest.Signal signal -> signal(signal);
       case CheckpointRequest.IndexOf(var origin) -> records.index(origin);
       case CheckpointRequest.IndexOfLeased(var id) ->
           Optional.of(id).filter(this::isLeased).map(records::origin).map(records::index);
     };
+  }
+
+  /// A job can have had an earlier lease under the same id only if it was released in place.
+  private boolean needsReleaseCheck(CheckpointRequest.Write write) {
+    return write.releases().isPresent() && memory.releases.of(write.id().position()) > 0;
+  }
+
+  private boolean isFromEarlierLease(CheckpointRequest.Write write) {
+    long position = write.id().position();
+    ItemExtra row = released.get(position);
+    return row != null && needsReleaseCheck(write)
+        && write.releases().getAsInt() != row.releases() + memory.releases.of(position);
   }
 
   private boolean isLeased(ItemId id) {

@@ -188,10 +188,14 @@ final class LeaseCommands {
 
   private void release(ItemHead head, long delayMicros) {
     memory.releases.add(head.position(), moves.changes);
-    // A job with checkpoints gets a new id, so that its former worker cannot write any more.
-    if (delayMicros > 0 || (!head.hasGroup() && moves.checkpoints().existFor(head))) {
+    if (delayMicros > 0) {
       moves.endLease(head);
       moves.requeue(head, uncounted(head), moves.now + delayMicros, "");
+    } else if (!head.hasGroup() && moves.checkpoints().existFor(head)) {
+      // A job with checkpoints gets a new id, so that its former worker cannot write any more.
+      // Other items of the lease may just have been released in place.
+      moves.endLeaseInPlace(head);
+      moves.requeue(head, uncounted(head));
     } else {
       putBack(head);
     }

@@ -185,6 +185,11 @@ class CheckpointsIT {
   @EnumSource
   void checkpointsAndWaitsMoveToAnotherDatabase(JobNodes.Database database) {
     CheckpointCalls calls = CheckpointCalls.on(database);
+    String dead = calls.produce();
+    Leased dying = calls.lease();
+    calls.step(dying, "charge", "17");
+    RepairCalls repair = new RepairCalls(calls.chains());
+    repair.killAfterJoin(dying);
     String origin = calls.produce();
     Leased job = calls.lease();
     List<String> values = new ArrayList<>();
@@ -216,6 +221,21 @@ class CheckpointsIT {
     Leased moved = calls.lease();
     assertThat(calls.values(moved)).isEqualTo(values);
     assertThat(calls.step(moved, "step 20", "again").getValue()).isEqualTo("value 20");
+    repair.redrive(RepairCalls.of(calls.queue(), dead));
+    assertThat(calls.values(calls.lease())).containsExactly("17");
+    assertThat(repair.results(calls.queue(), dead)).containsExactly("0.ts");
+  }
+
+  @Test
+  void refusesAWriteFromBeforeARelease() {
+    CheckpointCalls calls = CheckpointCalls.on(JobNodes.Database.POSTGRES);
+    String origin = calls.produce();
+    Leased first = calls.lease();
+    calls.client().release(QueueReleaseRequest.newBuilder().setQueueName(calls.queue()).addIds(origin).build());
+    Leased second = calls.lease();
+
+    assertThatThrownBy(() -> calls.step(first, "a", "1")).hasMessageContaining("is not marked as leased");
+    assertThat(calls.step(second, "a", "2").getCreated()).isTrue();
   }
 
   @Test
