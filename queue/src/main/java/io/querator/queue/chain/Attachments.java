@@ -9,7 +9,7 @@ import java.util.List;
 /// Releases the records that are attached to a job, in the commit in which its last row leaves the
 /// partition. That row is either its kept record, or an item that ends without one. Owned by the
 /// partition loop; lives for one turn.
-record Attachments(ItemMoves moves, Joins joins) {
+record Attachments(ItemMoves moves) {
   /// The last row of a job, as it was stored.
   record LastRow(String origin, ItemHead head, ItemExtra extra) {}
 

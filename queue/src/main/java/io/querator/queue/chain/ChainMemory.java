@@ -1,5 +1,6 @@
 package io.querator.queue.chain;
 
+import io.querator.queue.flow.ParkedJobs;
 import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.loop.ItemTotals;
@@ -33,7 +34,10 @@ public final class ChainMemory {
   final JoinSweep joinSweep = new JoinSweep();
   final KeptJoins keptJoins = new KeptJoins();
 
-  // The fields of ChainSummary.
+  /// Whether the partition may have [ParkedJobs]. If not, no turn looks for any.
+public boolean hasParkedJobs;
+
+// The fields of ChainSummary.
   long kept;
   long keptFrom;
   long lastKept;
@@ -78,6 +82,7 @@ public final class ChainMemory {
         memory.lanes.load(store, opened);
       }
       subscriptions.load(store, opened);
+hasParkedJobs = memory.usesJobFormat() && ParkedJobs.mayExist(store, opened);
       if (lastJoin > 0 || memory.usesJobFormat()) {
         suspended.load(store);
       }

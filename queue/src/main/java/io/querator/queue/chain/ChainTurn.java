@@ -145,6 +145,12 @@ public final class ChainTurn {
     return departure;
   }
 
+  /// Returns where the turn's commands have moved the row that is stored at `position`, if at all.
+  public long currentPosition(long position) {
+    Departure departure = departures.get(position);
+    return departure == null || departure.move == null ? position : departure.move.to();
+  }
+
   // Rows of this package
 
   /// Deletes an outgoing row that its target has stored.
@@ -277,6 +283,7 @@ public final class ChainTurn {
       noteCheckpoints();
     }
     new DepartureEffects(moves, reader(), joins()).write(departures.values());
+if (chains.hasParkedJobs) { moves.parked().follow(departures.values().stream().filter(Departure::mayBeParked).map(Departure::change).toList()); }
     if (Attachments.mayExist(memory)) {
       releaseAttachments();
       aliases.writeArrivals();
@@ -296,7 +303,7 @@ public final class ChainTurn {
   }
 
   private void releaseAttachments() {
-    Attachments attachments = new Attachments(moves, joins());
+    Attachments attachments = new Attachments(moves);
     attachments.release(
         departures.values().stream()
             .filter(one -> one.isLastRow(moves.settings))

@@ -1,5 +1,6 @@
 package io.querator.queue.chain;
 
+import io.querator.queue.flow.ParkedJobs;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.ItemId;
@@ -48,6 +49,16 @@ final class Departure {
   /// Whether the item's join, if it has one, is no longer needed.
   boolean leavesJoin() {
     return ending != null || (split != null && !split.isWait());
+  }
+
+  boolean mayBeParked() {
+    ItemChain chain = extra().chain();
+    return !extra().flow().group().isEmpty() && (split != null || chain.lastWait() != null || chain.split() != null);
+  }
+
+  ParkedJobs.Change change() {
+    ItemHead to = move == null || ending != null ? null : head.after(move);
+    return new ParkedJobs.Change(extra().flow(), head.position(), to);
   }
 
   /// Returns the item's first id.

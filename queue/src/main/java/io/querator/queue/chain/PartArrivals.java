@@ -38,7 +38,7 @@ record PartArrivals(ItemMoves moves, Joins joins) {
       KeyHash hash = JoinRecord.hash(report.parent(), report.join());
       JoinRecord before = joins.get(hash);
       ItemHead head = heads.get(report.join());
-      if (before == null || before.ended() == before.total() || head == null || !waits(head)) {
+      if (before == null || before.ended() == before.total() || head == null || !moves.rows().isDelayed(head)) {
         continue;
       }
       long dueAt = ChainRows.partResult(before.number(), report.part());
@@ -73,11 +73,5 @@ record PartArrivals(ItemMoves moves, Joins joins) {
         .flatMap(List::stream)
         .map(row -> row.due().dueAt())
         .collect(Collectors.toCollection(HashSet::new));
-  }
-
-  /// An item of a group does not move when its timeout ends. Only its delay ends.
-  private boolean waits(ItemHead head) {
-    return moves.rows().waits(head)
-        && (head.isScheduled() || moves.memory.flow().groups.delayOf(head.position()) != null);
   }
 }

@@ -40,6 +40,9 @@ public final class FlowControl {
   /// How many items have overtaken a lower priority since an overdue item was last leased.
   long sinceOverdue;
 
+/// Whether the last assignment has stopped early, because it met too many parked jobs.
+boolean needsTurn;
+
   private final PartitionMemory memory;
   private final SubqueueBudget room;
   private Flow flow = Flow.NONE;
@@ -70,7 +73,7 @@ public final class FlowControl {
   }
 
   public void beginTurn(Flow settings, long at) {
-    now = at;
+    now = at; needsTurn = false;
     tenants.advanceTime(now, subqueues::reindex);
     groups.advanceTime(now, subqueues::reindexGroup);
     throttle.follow(memory.limit.current(), now);
@@ -102,7 +105,7 @@ public final class FlowControl {
 
   /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].
   public long nextStep() {
-    if (reader.wants()) {
+    if (needsTurn || reader.wants()) {
       return Long.MIN_VALUE;
     }
     long token = Math.min(throttle.nextToken(), tenants.nextToken());
@@ -238,6 +241,26 @@ public final class FlowControl {
     changes.endLease(delay.id());
     groups.remove(delay);
     addMarker(delay.head(), delay.place(), Command.AT_ONCE, changes);
+  }
+
+  /// Makes a waiting row that has no marker sort at `place`.
+  void moveForward(ItemHead head, long place, TurnChanges changes) {
+    addMarker(head, place, Command.AT_ONCE, changes);
+    subqueues.moveForward(head.abbreviated());
+  }
+
+  /// Blocks the group of the subqueue `dueAt` until its `parked` job moves or ends.
+  void block(long dueAt, ItemHead parked) {
+    unblock(parked.position()); // The tenant may have had another number.
+    groups.block(dueAt, parked.abbreviated());
+    subqueues.reindexGroup(dueAt);
+  }
+
+  /// @return whether a parked job at `position` has blocked its group
+  boolean unblock(long position) {
+    Long dueAt = groups.unblock(position);
+    if (dueAt != null) { subqueues.reindexGroup(dueAt); }
+    return dueAt != null;
   }
 
   /// Forgets all waiting rows and their markers after a clear. Leased rows are kept.

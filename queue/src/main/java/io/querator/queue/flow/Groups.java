@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks which groups of a partition are blocked. A group is blocked while one of its items is
-/// leased, or while a [GroupHeadMarker] delays it. Only groups with leased items or markers take up
-/// memory. Owned by the partition loop.
+/// leased, or while a [GroupHeadMarker] or one of the [ParkedJobs] delays it. Only blocked groups
+/// and groups with markers take up memory. Owned by the partition loop.
 ///
 /// An item that an SQS client holds blocks only the items behind it. For example, if the client has
 /// received `a`, `b` and `c`, and releases `a` and `c`, it keeps `b`. The next lease gets only `a`.
@@ -35,6 +35,9 @@ public final class Groups {
 
     /// The number of the group's markers whose delay has not ended.
     private int delays;
+
+/// The parked job that was found to block the group.
+private @Nullable ItemHead parked;
   }
 
   public final SuspendedGroups suspended = new SuspendedGroups();
@@ -44,7 +47,11 @@ public final class Groups {
   private final TreeSet<GroupHeadMarker> delays =
       new TreeSet<>(
           Comparator.comparingLong(GroupHeadMarker::until).thenComparingLong(GroupHeadMarker::id));
-  private final int markersMax;
+  
+/// A subqueue of the group that each parked job blocks, by the position of that job.
+private final Map<Long, Long> blockedByParked = new HashMap<>();
+
+private final int markersMax;
   private final LongPredicate heldBySqs;
 
   /// Whether the limit on markers is reached. Only groups that already have a marker are served
@@ -69,7 +76,7 @@ public final class Groups {
     if (group == null) {
       return full;
     }
-    return group.delays > 0 || !(group.leased.isEmpty() || waitsAheadOfSqs(group, dueAt));
+    return group.delays > 0 || group.parked != null || !(group.leased.isEmpty() || waitsAheadOfSqs(group, dueAt));
   }
 
   /// Whether only SQS clients hold items of the group, and an item waits ahead of all of those.
@@ -109,12 +116,38 @@ public final class Groups {
     return markers.size() < markersMax / 2;
   }
 
+  /// Whether jobs that start to wait should be parked.
+  boolean hasManyMarkers() { return markers.size() >= markersMax / 10; }
+
+  /// Blocks the group of the subqueue `dueAt`. This counts as a marker, but is not stored.
+  void block(long dueAt, ItemHead parked) {
+    group(dueAt).parked = parked;
+    blockedByParked.put(parked.position(), dueAt);
+  }
+
+  /// @return a subqueue of the group that the parked job at `position` has blocked, or null
+  @Nullable Long unblock(long position) {
+    Long dueAt = blockedByParked.remove(position);
+    if (dueAt != null) {
+      Group group = group(dueAt);
+      group.parked = null;
+      forgetIfEmpty(dueAt, group);
+    }
+    return dueAt;
+  }
+
+  /// Returns the parked job that is known to block the group of the subqueue `dueAt`, or null.
+  public @Nullable ItemHead parked(long dueAt) {
+    Group group = byKey.get(Subqueue.key(dueAt));
+    return group == null ? null : group.parked;
+  }
+
   /// Updates [#isFull]. Once full, the number of markers must fall a tenth below the limit.
   ///
   /// @return whether [#isFull] has changed
   boolean countMarkers() {
     boolean before = full;
-    full = markers.size() >= (full ? markersMax - markersMax / 10 : markersMax);
+    full = markers.size() + blockedByParked.size() >= (full ? markersMax - markersMax / 10 : markersMax);
     return full != before;
   }
 
@@ -125,7 +158,7 @@ public final class Groups {
   void ended(ItemHead head) {
     Group group = group(head);
     group.leased.remove(head.position());
-    forgetIfEmpty(head, group);
+    forgetIfEmpty(head.subqueue(), group);
   }
 
   /// Returns the positions of the leased items of the subqueue `dueAt` that sort after `place`.
@@ -208,7 +241,7 @@ public final class Groups {
     if (delays.remove(marker)) {
       delayEnded(marker);
     }
-    forgetIfEmpty(marker.head(), group);
+    forgetIfEmpty(marker.head().subqueue(), group);
   }
 
   /// Returns when the next delay of a marker ends, or [Long#MAX_VALUE].
@@ -245,12 +278,12 @@ public final class Groups {
   }
 
   private Group group(ItemHead head) {
-    return byKey.computeIfAbsent(Subqueue.key(head.subqueue()), _ -> new Group());
+    return group(head.subqueue()); }
+
+private Group group(long dueAt) { return byKey.computeIfAbsent(Subqueue.key(dueAt), _ -> new Group());
   }
 
-  private void forgetIfEmpty(ItemHead head, Group group) {
-    if (group.leased.isEmpty() && group.markers.isEmpty()) {
-      byKey.remove(Subqueue.key(head.subqueue()));
+  private void forgetIfEmpty(long dueAt, Group group) { if (group.leased.isEmpty() && group.markers.isEmpty() && group.parked == null) { byKey.remove(Subqueue.key(dueAt));
     }
   }
 }

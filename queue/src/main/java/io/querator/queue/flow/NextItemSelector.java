@@ -31,6 +31,7 @@ public final class NextItemSelector {
   private final long overdueBefore;
   private final Set<Long> served = new LinkedHashSet<>();
   private int deadLettered;
+private int parkedJobsMet;
 
   public NextItemSelector(ItemMoves moves) {
     this.moves = moves;
@@ -45,7 +46,7 @@ public final class NextItemSelector {
   ///
   /// @param assigned the items that the request has been assigned so far
   public @Nullable StoredItem peek(List<StoredItem> assigned) {
-    while (flow.throttle.room() > 0) {
+    while (flow.throttle.room() > 0 && !flow.needsTurn) {
       ItemHead following = following(assigned);
       ItemHead head = following != null ? following : first();
       if (head == null) {
@@ -54,7 +55,12 @@ public final class NextItemSelector {
       if (!head.isKeyed()) {
         return memory.backlogs.of(head.subqueue()).window.peek();
       }
-      if (deadLettered == memory.limits.turnItems()
+      if (memory.chains.hasParkedJobs && head.hasGroup() && moves.parked().precede(head, max -> upcoming(head, max))) {
+ flow.needsTurn = ++parkedJobsMet >= memory.limits.turnItems();
+ readIfAwaited();
+ continue;
+}
+if (deadLettered == memory.limits.turnItems()
           || !SubqueueExpiry.deadLetterIfExpired(head, moves)) {
         return flow.contents.of(head, rows, max -> upcoming(head, max));
       }
@@ -115,7 +121,7 @@ public final class NextItemSelector {
     boolean enough =
         assigned.size() >= batch
             && assigned.get(assigned.size() - batch).head().subqueue() == number;
-    if (subqueue == null || enough || subqueue.backlog.tenant.throttle.room() == 0) {
+    if (subqueue == null || enough || flow.groups.parked(number) != null || subqueue.backlog.tenant.throttle.room() == 0) {
       return null;
     }
     while (subqueue.rows.isEmpty() && subqueue.more) {

@@ -150,6 +150,13 @@ public final class Subqueues {
     return added;
   }
 
+  /// Sorts a waiting row by the marker that it has just got.
+  void moveForward(ItemHead head) {
+    SubqueueWindow subqueue = find(head.subqueue());
+    if (subqueue != null && subqueue.rows.remove(head.position()) != null) { budget.addRows(-1); }
+    add(head);
+  }
+
   /// Removes a row that is no longer waiting, if it is cached.
   public void remove(ItemHead head) {
     SubqueueWindow subqueue = find(head.subqueue());

@@ -1,5 +1,7 @@
 package io.querator.queue.inspect;
 
+import static java.util.Objects.requireNonNull;
+import io.querator.queue.suspend.Suspension;
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.GroupHeadMarker;
@@ -26,7 +28,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
   private static final int COMPARED_MAX = 500;
 
   /// The item that a group waits for; see [GroupWait].
-  private record Blocker(ItemHead head, int attempt, @Nullable String client, long until) {}
+  private record Blocker(long key, ItemHead head, int attempt, @Nullable String client, long until) {}
 
   /// Returns the keys of the blocked groups that have waiting items, oldest item first.
   List<Long> blocked() {
@@ -43,7 +45,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
     List<Blocker> blockers =
         keys.stream()
             .limit(COMPARED_MAX)
-            .flatMap(key -> leased(key).or(() -> delayed(key)).stream())
+            .flatMap(key -> leased(key).or(() -> delayed(key)).or(() -> parked(key)).stream())
             .sorted(Comparator.comparingInt(Blocker::attempt).reversed())
             .limit(Lineup.NAMED_MAX)
             .toList();
@@ -61,7 +63,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
         .map(position -> {
           Lease lease = moves.memory.leases.get(position);
           ItemHead head = lease.head(position);
-          return new Blocker(head, head.attempts(), lease.client, lease.deadline);
+          return new Blocker(key, head, head.attempts(), lease.client, lease.deadline);
         });
   }
 
@@ -70,15 +72,20 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
         .filter(marker -> marker.until() > moves.now)
         .max(Comparator.comparingLong(GroupHeadMarker::until))
         .map(marker ->
-            new Blocker(marker.head(), marker.head().attempts() + 1, null, marker.until()));
+            new Blocker(key, marker.head(), marker.head().attempts() + 1, null, marker.until()));
   }
 
-  private GroupWait waitFor(Blocker blocker, ItemFlow names) {
+  private Optional<Blocker> parked(long key) {
+  return Optional.ofNullable(flow.groups.parked(Subqueue.of(Subqueue.PRIORITY_NORMAL, key)))
+     .map(job -> new Blocker(key, job, 1, null, job.delayedUntil()));
+}
+
+private GroupWait waitFor(Blocker blocker, ItemFlow names) {
     Tally waiting =
-        subqueues(Subqueue.key(blocker.head.subqueue()))
+        subqueues(blocker.key)
             .map(this::tally)
             .reduce(Tally.ZERO, Tally::and);
-    long behind = Math.max(0, waiting.items() - (blocker.client == null ? 1 : 0));
+    long behind = Math.max(0, waiting.items() - (blocker.client == null && blocker.head.isQueued() ? 1 : 0));
     return new GroupWait(
         names.tenant(),
         names.group(),
@@ -87,8 +94,13 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
         blocker.client,
         Math.max(0, blocker.until - moves.now),
         new Tally(behind, waiting.more()),
-        flow.groups.suspended.at(blocker.head.position()));
-  }
+        suspension(blocker.head)); }
+
+private @Nullable Suspension suspension(ItemHead head) {
+  long position = head.position();
+  return head.isQueued() ? flow.groups.suspended.at(position)
+    : Suspension.of(requireNonNull(moves.chain.extras(List.of(position)).get(position)).chain(), position);
+}
 
   /// Counts the waiting rows of a subqueue.
   Tally tally(long number) {

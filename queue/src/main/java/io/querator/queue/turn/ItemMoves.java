@@ -1,5 +1,6 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.flow.ParkedJobs;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
@@ -71,6 +72,7 @@ public final class ItemMoves {
   private final PartitionStore store;
   private @Nullable TurnRows rows;
   private @Nullable CheckpointTurn checkpoints;
+private @Nullable ParkedJobs parked;
 
   /// The first row that this turn has queued for a transfer.
   @Nullable ItemHead firstOutgoing;
@@ -124,7 +126,9 @@ public final class ItemMoves {
     return checkpoints;
   }
 
-  public TurnRows rows() {
+  public ParkedJobs parked() { if (parked == null) { parked = new ParkedJobs(this); } return parked; }
+
+public TurnRows rows() {
     if (rows == null) {
       rows = new TurnRows(store, memory, changes);
     }
@@ -376,7 +380,8 @@ public final class ItemMoves {
   /// delay, after which the item's attempts and expiry start again.
   void split(ItemHead head, SplitRequest request) {
     chain.split(head, request);
-    if (request.isWait() || !request.gather().isEmpty()) {
+    boolean needsJobFormat = request.isWait() || !request.gather().isEmpty();
+if (needsJobFormat) {
       useJobFormat();
     }
     boolean waits =
@@ -386,8 +391,8 @@ public final class ItemMoves {
     long timeout = request.timeoutMicros() == 0 ? settings.expireMicros() : request.timeoutMicros();
     long until = waits ? now + timeout : Command.AT_ONCE;
     long expireAt = Math.max(now, until) + settings.expireMicros();
-    if (head.hasGroup()) {
-      keepPlace(head, 0, until, expireAt, Failure.NONE);
+    boolean mayPark = waits && needsJobFormat;
+if (head.hasGroup() && !(mayPark && parked().tryPark(head, trail.endedLease(head)))) { keepPlace(head, 0, until, expireAt, Failure.NONE);
     } else if (waits) {
       // An item whose expiry time has passed gets a new one when it wakes.
       postpone(head, 0, until, now, Failure.NONE);

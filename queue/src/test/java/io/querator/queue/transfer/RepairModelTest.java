@@ -1,5 +1,6 @@
 package io.querator.queue.transfer;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -32,9 +33,7 @@ final class RepairModelTest {
   }
 
   @Test
-  void keepsAllInvariants() {
-    Seeds.run(
-        Integer.getInteger("querator.repair.histories", 10), seed -> run(seed, RepairDefect.NONE));
+  @Tag("histories") void keepsAllInvariants() { Seeds.histories("querator.repair.histories", 50, seed -> run(seed, RepairDefect.NONE));
   }
 
   @Test

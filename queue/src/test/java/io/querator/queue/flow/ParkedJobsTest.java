@@ -1,0 +1,300 @@
+package io.querator.queue.flow;
+
+import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.Command;
+import io.querator.queue.ItemId;
+import io.querator.queue.LeasedItem;
+import io.querator.queue.LoopHarness;
+import io.querator.queue.Outcome;
+import io.querator.queue.QueueSettings;
+import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.checkpoint.CheckpointRequest;
+import io.querator.queue.flow.dedup.Unique;
+import io.querator.queue.inspect.Lineup;
+import io.querator.storage.Faults.CommitFault;
+import io.querator.storage.Micros;
+import io.querator.storage.Seeds;
+import io.querator.storage.catalog.FlowLimit;
+import io.querator.storage.catalog.KeepRule;
+import io.querator.storage.catalog.QueueDefinition.Flow;
+import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
+import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Subqueue;
+import io.querator.storage.state.KeyKind;
+import io.querator.storage.state.cancel.CancelScope;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.ParkedJobRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// With these limits, a partition parks jobs from 16 markers on, and allows 160 markers.
+final class ParkedJobsTest {
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final int MANY = 16;
+
+  private static LoopHarness withManyMarkers(int groupBatch) {
+    QueueSettings settings =
+        new QueueSettings("", Duration.ofHours(1), Duration.ofDays(30), 0, "", RetryRule.NONE, false, new Flow(Duration.ZERO, FlowLimit.NONE, groupBatch, List.of()))
+            .withKeeping(new KeepRule(DAY, false, List.of()));
+    LoopHarness loop = new LoopHarness(settings, LoopHarness.small(20, 20), 10_000);
+    startWaiting(loop, "marked ", MANY, Duration.ofDays(20));
+    return loop;
+  }
+
+  private static void startWaiting(LoopHarness loop, String prefix, int jobs, Duration timeout) {
+    for (int i = 0; i < jobs; i++) {
+      loop.call(produce(loop, "first", group(prefix + i), null));
+      loop.call(waitFor(loop.lease(1).getFirst(), timeout));
+    }
+  }
+
+  private static ItemFlow group(String name) {
+    return new ItemFlow(Subqueue.PRIORITY_NORMAL, "", name);
+  }
+
+  private static Command.Produce produce(LoopHarness loop, String payload, ItemFlow flow, @Nullable Unique unique) {
+    ItemContent content = LoopHarness.content(payload, "").with(ItemExtra.NONE.with(flow));
+    var item = new Command.NewItem(content, Command.AT_ONCE, unique);
+    return new Command.Produce(List.of(item), loop.clock.micros(), null, true);
+  }
+
+  private static Command.Split waitFor(LeasedItem job, Duration timeout) {
+    return new Command.Split(job.id(), new SplitRequest(List.of(), "", Micros.of(timeout), false, "", List.of("go"), false));
+  }
+
+  private static List<ItemId> parked(LoopHarness loop) {
+    return loop.storedRows().stream().filter(ItemHead::isScheduled).map(row -> ItemId.of(LoopHarness.KEY, row)).toList();
+  }
+
+  private static void assertNoRecords(LoopHarness loop) {
+    assertThat(loop.storedKeys()).noneMatch(key -> KeyKind.PARKED_JOB.isPrefixOf(key.hash()));
+  }
+
+  /// Completes everything that can be leased, and returns the payloads.
+  private static List<String> drain(LoopHarness loop) {
+    List<String> payloads = new ArrayList<>();
+    for (List<LeasedItem> jobs = loop.lease(50); !jobs.isEmpty(); jobs = loop.lease(50)) {
+      jobs.forEach(job -> payloads.add(LoopHarness.payload(job)));
+      loop.call(new Command.Complete(jobs.stream().map(LeasedItem::id).toList()));
+    }
+    return payloads;
+  }
+
+  @Test
+  void moreJobsThanTheLimitOnMarkersWaitAndWakeWithoutMarkers() {
+    LoopHarness loop = withManyMarkers(1);
+    startWaiting(loop, "early ", 20, DAY);
+    long few = loop.memory.usedBytes();
+
+    startWaiting(loop, "late ", 180, DAY);
+    long many = loop.memory.usedBytes();
+    loop.advance(DAY);
+
+    assertThat(many).isEqualTo(few);
+    assertThat(loop.storedLeases()).filteredOn(GroupHeadMarker::is).hasSize(MANY);
+    assertThat(drain(loop)).hasSize(200);
+    assertNoRecords(loop);
+  }
+
+  @Test
+  void groupsWithFurtherItemsCountTowardsTheLimitAndAllContinue() {
+    LoopHarness loop = withManyMarkers(1);
+    startWaiting(loop, "", 200, DAY);
+    for (int i = 0; i < 200; i++) {
+      loop.call(produce(loop, "second", group("" + i), null));
+    }
+
+    assertThat(drain(loop)).isEmpty();
+    assertThat(lineup(loop).tooManyMarkers()).isTrue();
+    loop.advance(DAY);
+    assertThat(drain(loop)).hasSize(400);
+  }
+
+  private static Lineup lineup(LoopHarness loop) {
+    return ((Outcome.Done<Lineup>) loop.call(new Command.WhoIsNext())).value();
+  }
+
+  @Test
+  void aParkedJobBlocksAllPrioritiesOfItsGroupUntilItsSignal() {
+    LoopHarness loop = withManyMarkers(1);
+    loop.call(produce(loop, "first", group("a"), null));
+    LeasedItem job = loop.lease(1).getFirst();
+    loop.call(waitFor(job, DAY));
+    loop.call(produce(loop, "second", group("a"), null));
+    loop.call(produce(loop, "urgent", group("a").withPriority(1), null));
+    loop.call(produce(loop, "other", group("b"), null));
+    loop.restart();
+
+    assertThat(drain(loop)).containsExactly("other");
+    var signal = new CheckpointRecord(CheckpointRecord.Kind.SIGNAL, "go", "", 0);
+    loop.call(new Command.Checkpoints<>(new CheckpointRequest.Signal(parked(loop).getFirst(), job.id().toString(), signal)));
+    assertThat(drain(loop)).containsExactly("urgent", "first", "second");
+  }
+
+  @Test
+  void theLineupNamesAParkedJobThatBlocksItsGroup() {
+    LoopHarness loop = withManyMarkers(1);
+    startWaiting(loop, "a", 1, DAY);
+    loop.call(new Command.Clear(true, false, false));
+    loop.call(produce(loop, "second", group("a0"), null));
+
+    assertThat(drain(loop)).isEmpty();
+    assertThat(lineup(loop).groups()).map(Lineup.GroupWait::item).isEqualTo(parked(loop));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cancel", "delete", "clear"})
+  void theGroupContinuesWhenItsParkedJobIsRemoved(String how) {
+    LoopHarness loop = withManyMarkers(1);
+    startWaiting(loop, "a", 1, DAY);
+    loop.call(produce(loop, "second", group("a0"), null));
+    assertThat(drain(loop)).isEmpty();
+
+    Command<?> removal = switch (how) {
+      case "cancel" -> new Command.Cancel(parked(loop), "", CancelScope.ALL);
+      case "delete" -> new Command.Delete(parked(loop));
+      default -> new Command.Clear(false, true, false);
+    };
+    loop.call(removal);
+
+    assertThat(drain(loop)).containsExactly("second");
+    assertNoRecords(loop);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'',false,first", "key,false,first", "'',true,last", "key,true,last"})
+  void deduplicationFindsAParkedJob(String key, boolean replace, String survivor) {
+    LoopHarness loop = withManyMarkers(1);
+    ItemFlow flow = new ItemFlow(Subqueue.PRIORITY_NORMAL, "tenant", "a", key);
+    loop.call(produce(loop, "first", flow, Unique.DONE));
+
+    loop.submit(waitFor(loop.lease(1).getFirst(), DAY));
+    loop.call(produce(loop, "while it is parked", flow, Unique.DONE));
+    loop.restart();
+    loop.call(produce(loop, "after a restart", flow, Unique.DONE));
+    loop.clock.advance(DAY);
+    loop.call(produce(loop, "last", flow, new Unique(Unique.While.WAITING, 0, replace, 0)));
+
+    assertThat(drain(loop)).containsExactly(survivor);
+    assertNoRecords(loop);
+  }
+
+  @Test
+  void groupsKeepTheirOrderInRandomHistories() {
+    Seeds.run(Integer.getInteger("querator.parking.histories", 20), seed -> new History(seed).run());
+  }
+
+  /// Jobs of a few groups wait, wake, fail and complete, with failed commits and new owners.
+  private static final class History {
+    /// Two of these tenants have the same hash.
+    private static final List<String> TENANTS = List.of("", "customer-1112", "customer-14445");
+
+    private final SplittableRandom random;
+    private final LoopHarness loop;
+
+    /// The payloads of the unfinished jobs of each group, in order.
+    private final Map<ItemFlow, List<String>> groups = new HashMap<>();
+
+    private final List<LeasedItem> leased = new ArrayList<>();
+
+    History(long seed) {
+      random = new SplittableRandom(seed);
+      loop = withManyMarkers(random.nextInt(1, 3));
+    }
+
+    void run() {
+      for (int step = 0; step < 400; step++) {
+        switch (random.nextInt(12)) {
+          case 0, 1 -> add("job " + step);
+          case 2, 3 -> lease();
+          case 4, 5, 6, 7 -> settleOldestLease();
+          case 8 -> loop.clock.advance(Duration.ofSeconds(random.nextInt(10)));
+          case 9 -> runOrReschedule();
+          case 10 -> loop.nextCommit = CommitFault.NOT_COMMITTED;
+          default -> {
+            loop.settle();
+            loop.restart();
+          }
+        }
+      }
+      do {
+        leased.forEach(this::complete);
+        leased.clear();
+        loop.advance(Duration.ofMinutes(2));
+        lease();
+      } while (!leased.isEmpty());
+      assertThat(groups.values()).allMatch(List::isEmpty);
+      assertNoRecords(loop);
+    }
+
+    private void add(String payload) {
+      ItemFlow flow = new ItemFlow(Subqueue.PRIORITY_NORMAL, TENANTS.get(random.nextInt(3)), "g" + random.nextInt(8));
+      List<String> jobs = groups.computeIfAbsent(flow, _ -> new ArrayList<>());
+      boolean isUnique = random.nextInt(4) == 0;
+      loop.submit(produce(loop, payload, flow, isUnique ? Unique.DONE : null));
+      if (!isUnique || jobs.isEmpty()) {
+        jobs.add(payload);
+      }
+    }
+
+    private void lease() {
+      for (LeasedItem job : loop.lease(random.nextInt(1, 6))) {
+        assertThat(jobsOf(job).indexOf(LoopHarness.payload(job))).as("the place in its group").isEqualTo(leasedWith(job).size());
+        leased.add(job);
+      }
+    }
+
+    private void settleOldestLease() {
+      if (leased.isEmpty()) {
+        return;
+      }
+      LeasedItem job = leased.removeFirst();
+      if (random.nextInt(3) == 0) {
+        complete(job);
+        return;
+      }
+      leased.removeAll(leasedWith(job));
+      if (random.nextInt(4) == 0) {
+        loop.submit(new Command.Release(List.of(job.id()), 0));
+      } else {
+        loop.submit(waitFor(job, Duration.ofSeconds(random.nextInt(1, 60))));
+      }
+    }
+
+    private void runOrReschedule() {
+      List<Long> positions = loop.storedKeys().stream()
+          .filter(key -> KeyKind.PARKED_JOB.isPrefixOf(key.hash()) && random.nextInt(3) == 0)
+          .map(key -> ParkedJobRecord.decode(key).position()).toList();
+      List<ItemId> ids = loop.storedRows().stream().filter(row -> positions.contains(row.position()))
+          .map(row -> ItemId.of(LoopHarness.KEY, row)).toList();
+      loop.submit(random.nextBoolean() ? new Command.RunNow(ids) : new Command.Reschedule(ids, loop.clock.micros() + 5_000_000));
+    }
+
+    private void complete(LeasedItem job) {
+      loop.call(new Command.Complete(List.of(job.id())));
+      jobsOf(job).removeFirst();
+    }
+
+    private List<String> jobsOf(LeasedItem job) {
+      return requireNonNull(groups.get(job.extra().flow()));
+    }
+
+    private List<LeasedItem> leasedWith(LeasedItem job) {
+      return leased.stream().filter(one -> one.extra().flow().equals(job.extra().flow())).toList();
+    }
+  }
+}
