@@ -1319,6 +1319,7 @@ export interface QueueCheckpointRequest {
   rejected?: boolean;
   timed_out?: boolean;
   request_timeout?: string;
+  releases?: number;
 }
 
 export interface Checkpoint {

@@ -10689,6 +10689,13 @@ components:
           x-protobuf-name: requestTimeout
           x-protobuf-number: 8
           x-protobuf-type: string
+        releases:
+          description: The `releases` of the leased item. A released item can keep its id, so this distinguishes the lease from later ones.
+          type: integer
+          format: int32
+          x-protobuf-name: releases
+          x-protobuf-number: 9
+          x-protobuf-type: int32
     Checkpoint:
       description: 'A named value of an item: the outcome of a step, or a signal.'
       type: object

@@ -1,6 +1,5 @@
 package io.querator.queue;
 
-import java.util.OptionalInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.chain.SplitRequest;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -142,7 +142,8 @@ final class CheckpointsTest {
   private WriteResult writeAs(LeasedItem job) {
     var step = new CheckpointRecord(CheckpointRecord.Kind.STEP, "a", "1", 0);
     OptionalInt releases = OptionalInt.of(job.extra().releases());
-    return result(new Command.Checkpoints<>(new CheckpointRequest.Write(job.id(), releases, step, false)));
+    return result(
+        new Command.Checkpoints<>(new CheckpointRequest.Write(job.id(), releases, step, false)));
   }
 
   @Test

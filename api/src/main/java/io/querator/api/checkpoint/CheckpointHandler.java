@@ -1,6 +1,5 @@
 package io.querator.api.checkpoint;
 
-import java.util.OptionalInt;
 import io.querator.api.CallHandler;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
@@ -26,6 +25,7 @@ import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /// Handles `queue.checkpoint`.
 final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Checkpoint> {
@@ -77,8 +77,9 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
     long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     ItemId id = ItemSearches.id(request.getId());
     var checkpoint = new CheckpointRecord(kind(request), request.getName(), request.getValue(), 0);
-    OptionalInt releases = request.hasReleases() ? OptionalInt.of(request.getReleases()) : OptionalInt.empty();
-var command =
+    OptionalInt releases =
+        request.hasReleases() ? OptionalInt.of(request.getReleases()) : OptionalInt.empty();
+    var command =
         new Command.Checkpoints<>(
             new CheckpointRequest.Write(id, releases, checkpoint, request.getReplace()));
     WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));

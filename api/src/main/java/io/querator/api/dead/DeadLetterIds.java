@@ -32,13 +32,18 @@ record DeadLetterIds(NodeService service, ServedQueue deadQueue, RequestContext 
 
   /// Blocks if the request has ids.
   Resolved resolve(QueueRedriveRequest request) {
-    if (request.getIdsCount() == 0 ) {
+    if (request.getIdsCount() == 0) {
       return new Resolved(request, List.of());
     }
     List<ItemId> ids = request.getIdsList().stream().map(ItemSearches::id).distinct().toList();
     if (!new JobRoutes(service).isSupported()) {
       // An older node cannot look up origins, so only the dead-letter queue's own ids can match.
-      return new Resolved(request, ids.stream().filter(id -> deadQueue.partition(id.partition()) == null).map(ItemId::toString).toList());
+      return new Resolved(
+          request,
+          ids.stream()
+              .filter(id -> deadQueue.partition(id.partition()) == null)
+              .map(ItemId::toString)
+              .toList());
     }
     Placed<Map<ItemId, Job>> lookup = locate(deadQueue, ids, TIMEOUT);
     if (!(lookup.outcome() instanceof Outcome.Done<?>) && ids.equals(issuedBy(deadQueue, ids))) {

@@ -14,7 +14,8 @@ import java.util.List;
 /// The state that the nodes store for the leased item `id`.
 ///
 /// @param releases see [Item#releases]
-record RemoteJobStore(QueratorClient client, String queue, String id, int releases) implements JobStore {
+record RemoteJobStore(QueratorClient client, String queue, String id, int releases)
+    implements JobStore {
   /// Short enough to try another node soon if one hangs.
   private static final String WRITE_TIMEOUT = "10s";
 
@@ -45,7 +46,12 @@ record RemoteJobStore(QueratorClient client, String queue, String id, int releas
           "the checkpoint cannot be stored, because the client is closed");
     }
     return client.checkpoint(
-        request.toBuilder().setQueueName(queue).setId(id).setReleases(releases).setRequestTimeout(WRITE_TIMEOUT).build());
+        request.toBuilder()
+            .setQueueName(queue)
+            .setId(id)
+            .setReleases(releases)
+            .setRequestTimeout(WRITE_TIMEOUT)
+            .build());
   }
 
   @Override

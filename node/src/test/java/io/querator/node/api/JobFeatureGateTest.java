@@ -1,12 +1,12 @@
 package io.querator.node.api;
 
-import io.querator.storage.PartitionKey;
-import io.querator.queue.ItemId;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.Release;
+import io.querator.queue.ItemId;
+import io.querator.storage.PartitionKey;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,9 +49,13 @@ class JobFeatureGateTest {
   void aRedriveReportsTheOriginsThatItCannotLookUp() {
     String origin = new ItemId(1, new PartitionKey(1), 1).toString();
 
-    TestNode.Answer answer = node.postWith("/v1/queue.redrive",
-        "{'dead_queue':'%s','ids':['%s']}".formatted(node.queue(""), origin), "Accept", "application/json;fields=all");
+    TestNode.Answer answer =
+        node.postWith(
+            "/v1/queue.redrive",
+            "{'dead_queue':'%s','ids':['%s']}".formatted(node.queue(""), origin),
+            "Accept",
+            "application/json;fields=all");
 
-    assertThat(answer.json().at("/not_found/0").asText()).isEqualTo(origin);
+    assertThat(answer.body().at("/not_found/0").asText()).isEqualTo(origin);
   }
 }

@@ -1,8 +1,8 @@
 package io.querator.queue.chain;
 
-import io.querator.queue.flow.ParkedJobs;
 import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.flow.ParkedJobs;
 import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.suspend.SuspendedItems;
@@ -35,9 +35,9 @@ public final class ChainMemory {
   final KeptJoins keptJoins = new KeptJoins();
 
   /// Whether the partition may have [ParkedJobs]. If not, no turn looks for any.
-public boolean hasParkedJobs;
+  public boolean hasParkedJobs;
 
-// The fields of ChainSummary.
+  // The fields of ChainSummary.
   long kept;
   long keptFrom;
   long lastKept;
@@ -82,7 +82,7 @@ public boolean hasParkedJobs;
         memory.lanes.load(store, opened);
       }
       subscriptions.load(store, opened);
-hasParkedJobs = memory.usesJobFormat() && ParkedJobs.mayExist(store, opened);
+      hasParkedJobs = memory.usesJobFormat() && ParkedJobs.mayExist(store, opened);
       if (lastJoin > 0 || memory.usesJobFormat()) {
         suspended.load(store);
       }

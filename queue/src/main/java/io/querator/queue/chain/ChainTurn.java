@@ -283,7 +283,15 @@ public final class ChainTurn {
       noteCheckpoints();
     }
     new DepartureEffects(moves, reader(), joins()).write(departures.values());
-if (chains.hasParkedJobs) { moves.parked().follow(departures.values().stream().filter(Departure::mayBeParked).map(Departure::change).toList()); }
+    if (chains.hasParkedJobs) {
+      moves
+          .parked()
+          .follow(
+              departures.values().stream()
+                  .filter(Departure::mayBeParked)
+                  .map(Departure::change)
+                  .toList());
+    }
     if (Attachments.mayExist(memory)) {
       releaseAttachments();
       aliases.writeArrivals();

@@ -1,10 +1,10 @@
 package io.querator.queue.chain;
 
-import io.querator.queue.flow.ParkedJobs;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.ItemId;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.flow.ParkedJobs;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemChain;
@@ -53,7 +53,8 @@ final class Departure {
 
   boolean mayBeParked() {
     ItemChain chain = extra().chain();
-    return !extra().flow().group().isEmpty() && (split != null || chain.lastWait() != null || chain.split() != null);
+    return !extra().flow().group().isEmpty()
+        && (split != null || chain.lastWait() != null || chain.split() != null);
   }
 
   ParkedJobs.Change change() {

@@ -66,7 +66,8 @@ final class DepartureEffects {
   private void write(Departure departure) {
     ItemExtra before = departure.extra();
     memory.chains.suspended.remove(departure.head, before.chain());
-    String origin = departure.origin(memory.key()); if (!before.origin().isEmpty()) {
+    String origin = departure.origin(memory.key());
+    if (!before.origin().isEmpty()) {
       moves.changes.removeKey(LocationRecord.hash(origin, departure.head.position()));
     }
     ItemChain chain = departure.leavesJoin() ? leaveJoin(departure) : before.chain();

@@ -38,7 +38,10 @@ record PartArrivals(ItemMoves moves, Joins joins) {
       KeyHash hash = JoinRecord.hash(report.parent(), report.join());
       JoinRecord before = joins.get(hash);
       ItemHead head = heads.get(report.join());
-      if (before == null || before.ended() == before.total() || head == null || !moves.rows().isDelayed(head)) {
+      if (before == null
+          || before.ended() == before.total()
+          || head == null
+          || !moves.rows().isDelayed(head)) {
         continue;
       }
       long dueAt = ChainRows.partResult(before.number(), report.part());

@@ -1,10 +1,10 @@
 package io.querator.queue.checkpoint;
 
-import java.util.OptionalInt;
 import io.querator.queue.ItemId;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// What a [io.querator.queue.Command.Checkpoints] asks for. `R` is the type of the result.
 public sealed interface CheckpointRequest<R> {
@@ -20,8 +20,11 @@ public sealed interface CheckpointRequest<R> {
   /// Stores a step or a timeout for the job that is leased under `id`.
   ///
   /// @param releases how often the job had been released when the worker leased it, if known
-  record Write(ItemId id, OptionalInt releases, CheckpointRecord checkpoint, boolean replace) implements CheckpointRequest<WriteResult> {
-    public Write(ItemId id, CheckpointRecord checkpoint, boolean replace) { this(id, OptionalInt.empty(), checkpoint, replace); }
+  record Write(ItemId id, OptionalInt releases, CheckpointRecord checkpoint, boolean replace)
+      implements CheckpointRequest<WriteResult> {
+    public Write(ItemId id, CheckpointRecord checkpoint, boolean replace) {
+      this(id, OptionalInt.empty(), checkpoint, replace);
+    }
 
     @Override
     public long bytes() {

@@ -71,11 +71,15 @@ public final class CheckpointTurn {
     List<String> jobs = new ArrayList<>(leased.stream().map(records::origin).toList());
     List<Name> names = new ArrayList<>();
     List<Long> positions = new ArrayList<>();
-Set<Long> toCheck = new HashSet<>();
+    Set<Long> toCheck = new HashSet<>();
     for (Command<?> command : commands) {
       switch (command) {
-        case Command.Checkpoints<?>(CheckpointRequest.Write write) when isLeased(write.id()) ->
-            { names.add(Name.of(records.origin(write.id()), write.checkpoint())); if (needsReleaseCheck(write)) { toCheck.add(write.id().position()); } }
+        case Command.Checkpoints<?>(CheckpointRequest.Write write) when isLeased(write.id()) -> {
+          names.add(Name.of(records.origin(write.id()), write.checkpoint()));
+          if (needsReleaseCheck(write)) {
+            toCheck.add(write.id().position());
+          }
+        }
         case Command.Checkpoints<?>(CheckpointRequest.Signal signal) -> {
           jobs.add(signal.origin());
           names.add(Name.of(signal.origin(), signal.checkpoint()));
@@ -90,7 +94,7 @@ Set<Long> toCheck = new HashSet<>();
     records.prefetchIndexes(jobs);
     records.prefetch(names);
     recipients = moves.rows().heads(positions);
-released = moves.chain.extras(List.copyOf(toCheck));
+    released = moves.chain.extras(List.copyOf(toCheck));
   }
 
   private static Stream<ItemId> leaseIds(Command<?> command) {
@@ -106,7 +110,8 @@ released = moves.chain.extras(List.copyOf(toCheck));
   /// Executes a request, and returns the type of result that it declares.
   public Object answer(CheckpointRequest<?> request) {
     return switch (request) {
-      case CheckpointRequest.Write write -> isFromEarlierLease(write) ? WriteResult.Refused.OUTDATED_ID : write(write);
+      case CheckpointRequest.Write write ->
+          isFromEarlierLease(write) ? WriteResult.Refused.OUTDATED_ID : write(write);
       case CheckpointRequest.Signal signal -> signal(signal);
       case CheckpointRequest.IndexOf(var origin) -> records.index(origin);
       case CheckpointRequest.IndexOfLeased(var id) ->
@@ -122,7 +127,8 @@ released = moves.chain.extras(List.copyOf(toCheck));
   private boolean isFromEarlierLease(CheckpointRequest.Write write) {
     long position = write.id().position();
     ItemExtra row = released.get(position);
-    return row != null && needsReleaseCheck(write)
+    return row != null
+        && needsReleaseCheck(write)
         && write.releases().getAsInt() != row.releases() + memory.releases.of(position);
   }
 

@@ -40,8 +40,8 @@ public final class FlowControl {
   /// How many items have overtaken a lower priority since an overdue item was last leased.
   long sinceOverdue;
 
-/// Whether the last assignment has stopped early, because it met too many parked jobs.
-boolean needsTurn;
+  /// Whether the last assignment has stopped early, because it met too many parked jobs.
+  boolean needsTurn;
 
   private final PartitionMemory memory;
   private final SubqueueBudget room;
@@ -73,7 +73,7 @@ boolean needsTurn;
   }
 
   public void beginTurn(Flow settings, long at) {
-    now = at; needsTurn = false;
+    now = at;
     tenants.advanceTime(now, subqueues::reindex);
     groups.advanceTime(now, subqueues::reindexGroup);
     throttle.follow(memory.limit.current(), now);
@@ -82,6 +82,7 @@ boolean needsTurn;
       tenants.all().forEach(subqueues::reindex);
     }
     flow = settings;
+    needsTurn = false;
   }
 
   /// Updates which items are leasable after the turn's commands, and reads missing rows. May block.
@@ -259,7 +260,9 @@ boolean needsTurn;
   /// @return whether a parked job at `position` has blocked its group
   boolean unblock(long position) {
     Long dueAt = groups.unblock(position);
-    if (dueAt != null) { subqueues.reindexGroup(dueAt); }
+    if (dueAt != null) {
+      subqueues.reindexGroup(dueAt);
+    }
     return dueAt != null;
   }
 

@@ -36,8 +36,8 @@ public final class Groups {
     /// The number of the group's markers whose delay has not ended.
     private int delays;
 
-/// The parked job that was found to block the group.
-private @Nullable ItemHead parked;
+    /// The parked job that was found to block the group.
+    private @Nullable ItemHead parked;
   }
 
   public final SuspendedGroups suspended = new SuspendedGroups();
@@ -47,11 +47,11 @@ private @Nullable ItemHead parked;
   private final TreeSet<GroupHeadMarker> delays =
       new TreeSet<>(
           Comparator.comparingLong(GroupHeadMarker::until).thenComparingLong(GroupHeadMarker::id));
-  
-/// A subqueue of the group that each parked job blocks, by the position of that job.
-private final Map<Long, Long> blockedByParked = new HashMap<>();
 
-private final int markersMax;
+  /// A subqueue of the group that each parked job blocks, by the position of that job.
+  private final Map<Long, Long> blockedByParked = new HashMap<>();
+
+  private final int markersMax;
   private final LongPredicate heldBySqs;
 
   /// Whether the limit on markers is reached. Only groups that already have a marker are served
@@ -76,7 +76,9 @@ private final int markersMax;
     if (group == null) {
       return full;
     }
-    return group.delays > 0 || group.parked != null || !(group.leased.isEmpty() || waitsAheadOfSqs(group, dueAt));
+    return group.delays > 0
+        || group.parked != null
+        || !(group.leased.isEmpty() || waitsAheadOfSqs(group, dueAt));
   }
 
   /// Whether only SQS clients hold items of the group, and an item waits ahead of all of those.
@@ -117,7 +119,9 @@ private final int markersMax;
   }
 
   /// Whether jobs that start to wait should be parked.
-  boolean hasManyMarkers() { return markers.size() >= markersMax / 10; }
+  boolean hasManyMarkers() {
+    return markers.size() >= markersMax / 10;
+  }
 
   /// Blocks the group of the subqueue `dueAt`. This counts as a marker, but is not stored.
   void block(long dueAt, ItemHead parked) {
@@ -147,7 +151,9 @@ private final int markersMax;
   /// @return whether [#isFull] has changed
   boolean countMarkers() {
     boolean before = full;
-    full = markers.size() + blockedByParked.size() >= (full ? markersMax - markersMax / 10 : markersMax);
+    full =
+        markers.size() + blockedByParked.size()
+            >= (full ? markersMax - markersMax / 10 : markersMax);
     return full != before;
   }
 
@@ -278,12 +284,16 @@ private final int markersMax;
   }
 
   private Group group(ItemHead head) {
-    return group(head.subqueue()); }
-
-private Group group(long dueAt) { return byKey.computeIfAbsent(Subqueue.key(dueAt), _ -> new Group());
+    return group(head.subqueue());
   }
 
-  private void forgetIfEmpty(long dueAt, Group group) { if (group.leased.isEmpty() && group.markers.isEmpty() && group.parked == null) { byKey.remove(Subqueue.key(dueAt));
+  private Group group(long dueAt) {
+    return byKey.computeIfAbsent(Subqueue.key(dueAt), _ -> new Group());
+  }
+
+  private void forgetIfEmpty(long dueAt, Group group) {
+    if (group.leased.isEmpty() && group.markers.isEmpty() && group.parked == null) {
+      byKey.remove(Subqueue.key(dueAt));
     }
   }
 }

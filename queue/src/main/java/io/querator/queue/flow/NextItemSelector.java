@@ -31,7 +31,7 @@ public final class NextItemSelector {
   private final long overdueBefore;
   private final Set<Long> served = new LinkedHashSet<>();
   private int deadLettered;
-private int parkedJobsMet;
+  private int parkedJobsMet;
 
   public NextItemSelector(ItemMoves moves) {
     this.moves = moves;
@@ -55,12 +55,14 @@ private int parkedJobsMet;
       if (!head.isKeyed()) {
         return memory.backlogs.of(head.subqueue()).window.peek();
       }
-      if (memory.chains.hasParkedJobs && head.hasGroup() && moves.parked().precede(head, max -> upcoming(head, max))) {
- flow.needsTurn = ++parkedJobsMet >= memory.limits.turnItems();
- readIfAwaited();
- continue;
-}
-if (deadLettered == memory.limits.turnItems()
+      if (memory.chains.hasParkedJobs
+          && head.hasGroup()
+          && moves.parked().precede(head, max -> upcoming(head, max))) {
+        flow.needsTurn = ++parkedJobsMet >= memory.limits.turnItems();
+        readIfAwaited();
+        continue;
+      }
+      if (deadLettered == memory.limits.turnItems()
           || !SubqueueExpiry.deadLetterIfExpired(head, moves)) {
         return flow.contents.of(head, rows, max -> upcoming(head, max));
       }
@@ -121,7 +123,10 @@ if (deadLettered == memory.limits.turnItems()
     boolean enough =
         assigned.size() >= batch
             && assigned.get(assigned.size() - batch).head().subqueue() == number;
-    if (subqueue == null || enough || flow.groups.parked(number) != null || subqueue.backlog.tenant.throttle.room() == 0) {
+    if (subqueue == null
+        || enough
+        || flow.groups.parked(number) != null
+        || subqueue.backlog.tenant.throttle.room() == 0) {
       return null;
     }
     while (subqueue.rows.isEmpty() && subqueue.more) {

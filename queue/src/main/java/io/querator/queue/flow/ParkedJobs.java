@@ -78,7 +78,9 @@ public final class ParkedJobs {
         wasChecked
             && flow.groups.hasManyMarkers()
             && (behind == null || behind.rows.isEmpty())
-            && flow.groups.delivered(job.subqueue()).allMatch(one -> one.position() == job.position());
+            && flow.groups
+                .delivered(job.subqueue())
+                .allMatch(one -> one.position() == job.position());
     if (parks) {
       parking.put(job.position(), flow.groups.place(job.position()));
       memory.chains.hasParkedJobs = true;
@@ -156,13 +158,17 @@ public final class ParkedJobs {
   /// called during the turn's commands.
   public Map<ItemFlow, ItemHead> find(List<ItemFlow> items) {
     List<Long> positions =
-        Stream.concat(positionsIn(items.stream().map(ParkedJobRecord::hash).toList()), parking.keySet().stream())
+        Stream.concat(
+                positionsIn(items.stream().map(ParkedJobRecord::hash).toList()),
+                parking.keySet().stream())
             .map(moves.chain::currentPosition)
             .toList();
     Map<Long, ItemFlow> flows = moves.rows().flows(positions);
     Map<ItemFlow, ItemHead> found = new HashMap<>();
     for (ItemHead job : moves.rows().heads(positions).values()) {
-      if (job.isUnfinished() && moves.rows().waits(job) && (job.isScheduled() || !moves.isExpired(job))) {
+      if (job.isUnfinished()
+          && moves.rows().waits(job)
+          && (job.isScheduled() || !moves.isExpired(job))) {
         found.put(flows.getOrDefault(job.position(), ItemFlow.PLAIN), job);
       }
     }
@@ -171,7 +177,9 @@ public final class ParkedJobs {
 
   private Stream<Long> positionsIn(List<KeyHash> groups) {
     read(groups);
-    return groups.stream().flatMap(group -> Stream.ofNullable(record(group))).map(ParkedJobRecord::position);
+    return groups.stream()
+        .flatMap(group -> Stream.ofNullable(record(group)))
+        .map(ParkedJobRecord::position);
   }
 
   private void read(List<KeyHash> groups) {
@@ -180,7 +188,8 @@ public final class ParkedJobs {
       Set<KeyHash> hashes = new HashSet<>(unknown);
       unknown.forEach(group -> hashes.add(group.twin()));
       Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(KeyEntry.KEPT, hashes);
-      unknown.forEach(group -> records.put(group, stored.getOrDefault(group, stored.get(group.twin()))));
+      unknown.forEach(
+          group -> records.put(group, stored.getOrDefault(group, stored.get(group.twin()))));
     }
   }
 

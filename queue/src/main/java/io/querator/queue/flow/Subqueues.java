@@ -153,7 +153,9 @@ public final class Subqueues {
   /// Sorts a waiting row by the marker that it has just got.
   void moveForward(ItemHead head) {
     SubqueueWindow subqueue = find(head.subqueue());
-    if (subqueue != null && subqueue.rows.remove(head.position()) != null) { budget.addRows(-1); }
+    if (subqueue != null && subqueue.rows.remove(head.position()) != null) {
+      budget.addRows(-1);
+    }
     add(head);
   }
 

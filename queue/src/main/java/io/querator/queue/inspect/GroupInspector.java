@@ -1,7 +1,7 @@
 package io.querator.queue.inspect;
 
 import static java.util.Objects.requireNonNull;
-import io.querator.queue.suspend.Suspension;
+
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.GroupHeadMarker;
@@ -9,6 +9,7 @@ import io.querator.queue.flow.SubqueueWindow;
 import io.querator.queue.inspect.Lineup.GroupWait;
 import io.querator.queue.inspect.Lineup.Tally;
 import io.querator.queue.memory.Lease;
+import io.querator.queue.suspend.Suspension;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
@@ -28,7 +29,8 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
   private static final int COMPARED_MAX = 500;
 
   /// The item that a group waits for; see [GroupWait].
-  private record Blocker(long key, ItemHead head, int attempt, @Nullable String client, long until) {}
+  private record Blocker(
+      long key, ItemHead head, int attempt, @Nullable String client, long until) {}
 
   /// Returns the keys of the blocked groups that have waiting items, oldest item first.
   List<Long> blocked() {
@@ -76,16 +78,14 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
   }
 
   private Optional<Blocker> parked(long key) {
-  return Optional.ofNullable(flow.groups.parked(Subqueue.of(Subqueue.PRIORITY_NORMAL, key)))
-     .map(job -> new Blocker(key, job, 1, null, job.delayedUntil()));
-}
+    return Optional.ofNullable(flow.groups.parked(Subqueue.of(Subqueue.PRIORITY_NORMAL, key)))
+        .map(job -> new Blocker(key, job, 1, null, job.delayedUntil()));
+  }
 
-private GroupWait waitFor(Blocker blocker, ItemFlow names) {
-    Tally waiting =
-        subqueues(blocker.key)
-            .map(this::tally)
-            .reduce(Tally.ZERO, Tally::and);
-    long behind = Math.max(0, waiting.items() - (blocker.client == null && blocker.head.isQueued() ? 1 : 0));
+  private GroupWait waitFor(Blocker blocker, ItemFlow names) {
+    Tally waiting = subqueues(blocker.key).map(this::tally).reduce(Tally.ZERO, Tally::and);
+    long behind =
+        Math.max(0, waiting.items() - (blocker.client == null && blocker.head.isQueued() ? 1 : 0));
     return new GroupWait(
         names.tenant(),
         names.group(),
@@ -94,13 +94,16 @@ private GroupWait waitFor(Blocker blocker, ItemFlow names) {
         blocker.client,
         Math.max(0, blocker.until - moves.now),
         new Tally(behind, waiting.more()),
-        suspension(blocker.head)); }
+        suspension(blocker.head));
+  }
 
-private @Nullable Suspension suspension(ItemHead head) {
-  long position = head.position();
-  return head.isQueued() ? flow.groups.suspended.at(position)
-    : Suspension.of(requireNonNull(moves.chain.extras(List.of(position)).get(position)).chain(), position);
-}
+  private @Nullable Suspension suspension(ItemHead head) {
+    long position = head.position();
+    return head.isQueued()
+        ? flow.groups.suspended.at(position)
+        : Suspension.of(
+            requireNonNull(moves.chain.extras(List.of(position)).get(position)).chain(), position);
+  }
 
   /// Counts the waiting rows of a subqueue.
   Tally tally(long number) {

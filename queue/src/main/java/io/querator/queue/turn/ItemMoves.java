@@ -1,6 +1,5 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.flow.ParkedJobs;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
@@ -11,6 +10,7 @@ import io.querator.queue.chain.ChainTurn;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.checkpoint.CheckpointTurn;
+import io.querator.queue.flow.ParkedJobs;
 import io.querator.queue.flow.TurnRows;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.loop.ItemTotals;
@@ -72,7 +72,7 @@ public final class ItemMoves {
   private final PartitionStore store;
   private @Nullable TurnRows rows;
   private @Nullable CheckpointTurn checkpoints;
-private @Nullable ParkedJobs parked;
+  private @Nullable ParkedJobs parked;
 
   /// The first row that this turn has queued for a transfer.
   @Nullable ItemHead firstOutgoing;
@@ -126,9 +126,14 @@ private @Nullable ParkedJobs parked;
     return checkpoints;
   }
 
-  public ParkedJobs parked() { if (parked == null) { parked = new ParkedJobs(this); } return parked; }
+  public ParkedJobs parked() {
+    if (parked == null) {
+      parked = new ParkedJobs(this);
+    }
+    return parked;
+  }
 
-public TurnRows rows() {
+  public TurnRows rows() {
     if (rows == null) {
       rows = new TurnRows(store, memory, changes);
     }
@@ -381,7 +386,7 @@ public TurnRows rows() {
   void split(ItemHead head, SplitRequest request) {
     chain.split(head, request);
     boolean needsJobFormat = request.isWait() || !request.gather().isEmpty();
-if (needsJobFormat) {
+    if (needsJobFormat) {
       useJobFormat();
     }
     boolean waits =
@@ -392,7 +397,8 @@ if (needsJobFormat) {
     long until = waits ? now + timeout : Command.AT_ONCE;
     long expireAt = Math.max(now, until) + settings.expireMicros();
     boolean mayPark = waits && needsJobFormat;
-if (head.hasGroup() && !(mayPark && parked().tryPark(head, trail.endedLease(head)))) { keepPlace(head, 0, until, expireAt, Failure.NONE);
+    if (head.hasGroup() && !(mayPark && parked().tryPark(head, trail.endedLease(head)))) {
+      keepPlace(head, 0, until, expireAt, Failure.NONE);
     } else if (waits) {
       // An item whose expiry time has passed gets a new one when it wakes.
       postpone(head, 0, until, now, Failure.NONE);

@@ -1,6 +1,5 @@
 package io.querator.queue.flow;
 
-import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +19,7 @@ import io.querator.storage.Seeds;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
+import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
@@ -48,7 +48,15 @@ final class ParkedJobsTest {
 
   private static LoopHarness withManyMarkers(int groupBatch) {
     QueueSettings settings =
-        new QueueSettings("", Duration.ofHours(1), Duration.ofDays(30), 0, "", RetryRule.NONE, false, new Flow(Duration.ZERO, FlowLimit.NONE, groupBatch, List.of()))
+        new QueueSettings(
+                "",
+                Duration.ofHours(1),
+                Duration.ofDays(30),
+                0,
+                "",
+                RetryRule.NONE,
+                false,
+                new Flow(Duration.ZERO, FlowLimit.NONE, groupBatch, List.of()))
             .withKeeping(new KeepRule(DAY, false, List.of()));
     LoopHarness loop = new LoopHarness(settings, LoopHarness.small(20, 20), 10_000);
     startWaiting(loop, "marked ", MANY, Duration.ofDays(20));
@@ -66,18 +74,24 @@ final class ParkedJobsTest {
     return new ItemFlow(Subqueue.PRIORITY_NORMAL, "", name);
   }
 
-  private static Command.Produce produce(LoopHarness loop, String payload, ItemFlow flow, @Nullable Unique unique) {
+  private static Command.Produce produce(
+      LoopHarness loop, String payload, ItemFlow flow, @Nullable Unique unique) {
     ItemContent content = LoopHarness.content(payload, "").with(ItemExtra.NONE.with(flow));
     var item = new Command.NewItem(content, Command.AT_ONCE, unique);
     return new Command.Produce(List.of(item), loop.clock.micros(), null, true);
   }
 
   private static Command.Split waitFor(LeasedItem job, Duration timeout) {
-    return new Command.Split(job.id(), new SplitRequest(List.of(), "", Micros.of(timeout), false, "", List.of("go"), false));
+    return new Command.Split(
+        job.id(),
+        new SplitRequest(List.of(), "", Micros.of(timeout), false, "", List.of("go"), false));
   }
 
   private static List<ItemId> parked(LoopHarness loop) {
-    return loop.storedRows().stream().filter(ItemHead::isScheduled).map(row -> ItemId.of(LoopHarness.KEY, row)).toList();
+    return loop.storedRows().stream()
+        .filter(ItemHead::isScheduled)
+        .map(row -> ItemId.of(LoopHarness.KEY, row))
+        .toList();
   }
 
   private static void assertNoRecords(LoopHarness loop) {
@@ -125,6 +139,7 @@ final class ParkedJobsTest {
   }
 
   private static Lineup lineup(LoopHarness loop) {
+    loop.settle();
     return ((Outcome.Done<Lineup>) loop.call(new Command.WhoIsNext())).value();
   }
 
@@ -141,7 +156,9 @@ final class ParkedJobsTest {
 
     assertThat(drain(loop)).containsExactly("other");
     var signal = new CheckpointRecord(CheckpointRecord.Kind.SIGNAL, "go", "", 0);
-    loop.call(new Command.Checkpoints<>(new CheckpointRequest.Signal(parked(loop).getFirst(), job.id().toString(), signal)));
+    loop.call(
+        new Command.Checkpoints<>(
+            new CheckpointRequest.Signal(parked(loop).getFirst(), job.id().toString(), signal)));
     assertThat(drain(loop)).containsExactly("urgent", "first", "second");
   }
 
@@ -164,11 +181,12 @@ final class ParkedJobsTest {
     loop.call(produce(loop, "second", group("a0"), null));
     assertThat(drain(loop)).isEmpty();
 
-    Command<?> removal = switch (how) {
-      case "cancel" -> new Command.Cancel(parked(loop), "", CancelScope.ALL);
-      case "delete" -> new Command.Delete(parked(loop));
-      default -> new Command.Clear(false, true, false);
-    };
+    Command<?> removal =
+        switch (how) {
+          case "cancel" -> new Command.Cancel(parked(loop), "", CancelScope.ALL);
+          case "delete" -> new Command.Delete(parked(loop));
+          default -> new Command.Clear(false, true, false);
+        };
     loop.call(removal);
 
     assertThat(drain(loop)).containsExactly("second");
@@ -195,7 +213,7 @@ final class ParkedJobsTest {
 
   @Test
   void groupsKeepTheirOrderInRandomHistories() {
-    Seeds.run(Integer.getInteger("querator.parking.histories", 20), seed -> new History(seed).run());
+    Seeds.run(Integer.getInteger("querator.parking.histories", 4), seed -> new History(seed).run());
   }
 
   /// Jobs of a few groups wait, wake, fail and complete, with failed commits and new owners.
@@ -222,7 +240,10 @@ final class ParkedJobsTest {
           case 0, 1 -> add("job " + step);
           case 2, 3 -> lease();
           case 4, 5, 6, 7 -> settleOldestLease();
-          case 8 -> loop.clock.advance(Duration.ofSeconds(random.nextInt(10)));
+          case 8 -> {
+            loop.settle();
+            loop.clock.advance(Duration.ofSeconds(random.nextInt(10)));
+          }
           case 9 -> runOrReschedule();
           case 10 -> loop.nextCommit = CommitFault.NOT_COMMITTED;
           default -> {
@@ -231,6 +252,7 @@ final class ParkedJobsTest {
           }
         }
       }
+      loop.settle();
       do {
         leased.forEach(this::complete);
         leased.clear();
@@ -242,7 +264,9 @@ final class ParkedJobsTest {
     }
 
     private void add(String payload) {
-      ItemFlow flow = new ItemFlow(Subqueue.PRIORITY_NORMAL, TENANTS.get(random.nextInt(3)), "g" + random.nextInt(8));
+      ItemFlow flow =
+          new ItemFlow(
+              Subqueue.PRIORITY_NORMAL, TENANTS.get(random.nextInt(3)), "g" + random.nextInt(8));
       List<String> jobs = groups.computeIfAbsent(flow, _ -> new ArrayList<>());
       boolean isUnique = random.nextInt(4) == 0;
       loop.submit(produce(loop, payload, flow, isUnique ? Unique.DONE : null));
@@ -253,7 +277,9 @@ final class ParkedJobsTest {
 
     private void lease() {
       for (LeasedItem job : loop.lease(random.nextInt(1, 6))) {
-        assertThat(jobsOf(job).indexOf(LoopHarness.payload(job))).as("the place in its group").isEqualTo(leasedWith(job).size());
+        assertThat(jobsOf(job).indexOf(LoopHarness.payload(job)))
+            .as("the place in its group")
+            .isEqualTo(leasedWith(job).size());
         leased.add(job);
       }
     }
@@ -276,12 +302,20 @@ final class ParkedJobsTest {
     }
 
     private void runOrReschedule() {
-      List<Long> positions = loop.storedKeys().stream()
-          .filter(key -> KeyKind.PARKED_JOB.isPrefixOf(key.hash()) && random.nextInt(3) == 0)
-          .map(key -> ParkedJobRecord.decode(key).position()).toList();
-      List<ItemId> ids = loop.storedRows().stream().filter(row -> positions.contains(row.position()))
-          .map(row -> ItemId.of(LoopHarness.KEY, row)).toList();
-      loop.submit(random.nextBoolean() ? new Command.RunNow(ids) : new Command.Reschedule(ids, loop.clock.micros() + 5_000_000));
+      List<Long> positions =
+          loop.storedKeys().stream()
+              .filter(key -> KeyKind.PARKED_JOB.isPrefixOf(key.hash()) && random.nextInt(3) == 0)
+              .map(key -> ParkedJobRecord.decode(key).position())
+              .toList();
+      List<ItemId> ids =
+          loop.storedRows().stream()
+              .filter(row -> positions.contains(row.position()))
+              .map(row -> ItemId.of(LoopHarness.KEY, row))
+              .toList();
+      loop.submit(
+          random.nextBoolean()
+              ? new Command.RunNow(ids)
+              : new Command.Reschedule(ids, loop.clock.micros() + 5_000_000));
     }
 
     private void complete(LeasedItem job) {

@@ -1,6 +1,5 @@
 package io.querator.queue.transfer;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -10,6 +9,7 @@ import io.querator.storage.Seeds;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,7 +33,9 @@ final class RepairModelTest {
   }
 
   @Test
-  @Tag("histories") void keepsAllInvariants() { Seeds.histories("querator.repair.histories", 50, seed -> run(seed, RepairDefect.NONE));
+  @Tag("histories")
+  void keepsAllInvariants() {
+    Seeds.histories("querator.repair.histories", 50, seed -> run(seed, RepairDefect.NONE));
   }
 
   @Test

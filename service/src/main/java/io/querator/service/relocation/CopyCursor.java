@@ -20,7 +20,9 @@ final class CopyCursor {
   }
 
   /// Includes the rows below the low-water mark. Must be called before the first page is read.
-  void rewind() { next = all.from(); }
+  void rewind() {
+    next = all.from();
+  }
 
   /// Records that all rows up to and including `position` have been read.
   void passed(long position) {

@@ -35,8 +35,8 @@ import java.util.random.RandomGenerator;
 /// later is reported afterwards, so no deletion is missed.
 ///
 /// Rows below the low-water mark count as deleted, and are not copied unless they are leased. In a
-/// partition that uses the job format they are copied too, because the checkpoints and the alias
-/// of a cleared job are deleted only together with its row.
+/// partition that uses the job format they are copied too, because the checkpoints and the alias of
+/// a cleared job are deleted only together with its row.
 public final class PartitionCopy implements AutoCloseable {
   private static final int PAGE_ITEMS = 5_000;
   private static final long PAGE_BYTES = 2L << 20;

@@ -1,8 +1,5 @@
 package io.querator.service.relocation;
 
-import io.querator.storage.state.LowWater;
-import io.querator.storage.state.JobFormatMark;
-import io.querator.storage.state.StateChanges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,8 +19,11 @@ import io.querator.storage.item.PageLimit;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.memory.MemoryPartitionStore;
+import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.LowWater;
+import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import java.lang.reflect.InvocationTargetException;
@@ -240,9 +240,13 @@ class PartitionCopyTest {
   void copiesClearedJobsSoThatTheirCheckpointsAreDeletedLater() {
     Opened first = open(source, SOURCE, 0);
     StoredItem cleared = Samples.item(first, 1, new byte[1]);
-    source.commit(List.of(Samples.batch(first).items(List.of(cleared))
-        .state(new StateChanges(List.of(new JobFormatMark().encode()), List.of()))
-        .lowWater(new LowWater(cleared.position() + 1, LowWater.NONE.notReady())).build()));
+    source.commit(
+        List.of(
+            Samples.batch(first)
+                .items(List.of(cleared))
+                .state(new StateChanges(List.of(new JobFormatMark().encode()), List.of()))
+                .lowWater(new LowWater(cleared.position() + 1, LowWater.NONE.notReady()))
+                .build()));
     Opened from = (Opened) source.reopen(first);
     Opened to = open(target, TARGET, 100);
     var copy = new PartitionCopy(source, from, target, to, memory(), new SplittableRandom(1));

@@ -32,8 +32,8 @@ public enum KeyKind implements StoredKind {
 
   /// See [io.querator.storage.state.checkpoint.DiscardRecord].
   DISCARDED_CHECKPOINTS('\0', 0xFFFF_FFF4),
-/// See [io.querator.storage.state.checkpoint.ParkedJobRecord].
-PARKED_JOB('h', 0xFFFF_FFF5),
+  /// See [io.querator.storage.state.checkpoint.ParkedJobRecord].
+  PARKED_JOB('h', 0xFFFF_FFF5),
 
   /// See [io.querator.storage.state.redrive.KeptJoinRecord].
   KEPT_JOIN('\0', 0xFFFF_FFF6),

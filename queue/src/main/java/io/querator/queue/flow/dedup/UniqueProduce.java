@@ -72,13 +72,16 @@ public final class UniqueProduce {
     leased.putAll(inGroups.leased);
     leased.putAll(withKeys.leased);
     List<ItemFlow> wanted = Stream.concat(byGroup.stream(), byKey.stream()).toList();
-if (memory.chains.hasParkedJobs) { moves.parked().find(wanted).forEach(this::addParked); }
-followKeys(wanted); }
+    if (memory.chains.hasParkedJobs) {
+      moves.parked().find(wanted).forEach(this::addParked);
+    }
+    followKeys(wanted);
+  }
 
-private void addParked(ItemFlow flow, ItemHead job) {
-  waiting.put(GroupSearch.group(flow), job);
-  waiting.putIfAbsent(flow.withPriority(Subqueue.PRIORITY_NORMAL), job);
-}
+  private void addParked(ItemFlow flow, ItemHead job) {
+    waiting.put(GroupSearch.group(flow), job);
+    waiting.putIfAbsent(flow.withPriority(Subqueue.PRIORITY_NORMAL), job);
+  }
 
   /// What an item has in common with its duplicates: tenant, group and unique key.
   private static ItemFlow identity(NewItem item) {

@@ -50,7 +50,7 @@ record CheckpointCalls(ChainCalls chains, String queue) {
   Checkpoint write(Leased job, String name, UnaryOperator<QueueCheckpointRequest.Builder> change) {
     var request = QueueCheckpointRequest.newBuilder().setQueueName(queue).setId(job.item().getId());
     request.setReleases(job.item().getReleases());
-return client().checkpoint(change.apply(request.setName(name)).build());
+    return client().checkpoint(change.apply(request.setName(name)).build());
   }
 
   Checkpoint signal(String id, String name, String value) {

@@ -11,6 +11,7 @@ import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueuesPutRequest;
@@ -231,11 +232,58 @@ class CheckpointsIT {
     CheckpointCalls calls = CheckpointCalls.on(JobNodes.Database.POSTGRES);
     String origin = calls.produce();
     Leased first = calls.lease();
-    calls.client().release(QueueReleaseRequest.newBuilder().setQueueName(calls.queue()).addIds(origin).build());
+    calls
+        .client()
+        .release(
+            QueueReleaseRequest.newBuilder().setQueueName(calls.queue()).addIds(origin).build());
     Leased second = calls.lease();
 
-    assertThatThrownBy(() -> calls.step(first, "a", "1")).hasMessageContaining("is not marked as leased");
+    assertThatThrownBy(() -> calls.step(first, "a", "1"))
+        .hasMessageContaining("is not marked as leased");
     assertThat(calls.step(second, "a", "2").getCreated()).isTrue();
+  }
+
+  @Test
+  void parkedJobsBlockTheirGroupsAfterARestart() {
+    // With this window, the jobs after the first 500 are parked.
+    try (TestServer server =
+        TestServer.start(
+            "--queue-partition-window-items=1000", "--queue-partition-refill-items=1000")) {
+      ChainCalls chains = new ChainCalls(server.client());
+      var before = new CheckpointCalls(chains, chains.keeping());
+      var produce = QueueProduceRequest.newBuilder().setQueueName(before.queue());
+      for (int i = 0; i < 500; i++) {
+        produce.addItemsBuilder().setGroup("group " + i);
+      }
+      before.client().produce(produce.build());
+      for (int i = 0; i < 25; i++) {
+        Parallel.map(
+            chains.lease(before.queue(), 20),
+            job -> {
+              before.waitFor(job, "1h");
+              return job;
+            });
+      }
+      var item = QueueProduceItem.newBuilder().setGroup("account");
+      String origin = chains.produce(before.queue(), item);
+      before.waitFor(before.lease(), "1h", "go");
+      assertThat(chains.figures(before.queue()).getScheduled()).isOne();
+      String next = chains.produce(before.queue(), item);
+
+      server.restart(() -> {});
+      var calls = new CheckpointCalls(new ChainCalls(server.client()), before.queue());
+      String other = calls.produce();
+
+      assertThat(calls.lease().item().getOrigin()).isEqualTo(other);
+      assertThat(calls.chains().state(calls.queue(), origin).getStatus())
+          .isEqualTo("waiting_for_signal");
+      calls.signal(origin, "go", "");
+      for (String expected : List.of(origin, next)) {
+        Leased job = calls.lease();
+        assertThat(job.item().getOrigin()).isEqualTo(expected);
+        calls.chains().complete(job, "");
+      }
+    }
   }
 
   @Test
