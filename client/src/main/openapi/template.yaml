@@ -995,7 +995,9 @@ calls:
     responses:
       two-changes: {"changes":[{"result":"updated","differences":["max_attempts: 10 -> 5"]},{"result":"created"}]}
     errors:
+      - $ref: '#/components/x-messages/transport'
       - 400 puts is invalid; give 1 to 50000 puts, each with one of queue, subscription, schedule and push
+      - 454 internal error, try your request again
   /v1/queues.create:
     tag: queues
     summary: Creates a queue.

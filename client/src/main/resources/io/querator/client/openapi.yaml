@@ -2008,7 +2008,9 @@ paths:
         '455': {$ref: '#/components/responses/NotUnderstood'}
         '500': {$ref: '#/components/responses/InternalError'}
       x-messages:
+        - $ref: '#/components/x-messages/transport'
         - 400 puts is invalid; give 1 to 50000 puts, each with one of queue, subscription, schedule and push
+        - 454 internal error, try your request again
   /v1/queues.create:
     post:
       tags: [queues]
