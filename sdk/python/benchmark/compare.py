@@ -12,22 +12,23 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from importlib.metadata import version
 from pathlib import Path
 from typing import NamedTuple
 
-from load import CONCURRENCY, PROGRESS
-from servers import Server, Servers, processor_seconds
+from load import CONCURRENCY, PROGRESS, STALL_SECONDS
+from servers import Server, Servers, processor_seconds, stop
 
 HERE = Path(__file__).resolve().parent
-STALL_SECONDS = 60
 PEER_WARM_UP_SECONDS = 1
 
 
 class Recipe(NamedTuple):
     title: str
     server: str
-    module: str
+    producer: str
     worker: str
     """The arguments of `python -m`."""
     prepare: str = ""
@@ -68,8 +69,8 @@ class Round(NamedTuple):
 class Side:
     """A producer process and a worker process, which stay up between rounds."""
 
-    def __init__(self, name: str, servers: Servers) -> None:
-        self.name, self.recipe, self._servers = name, RECIPES[name], servers
+    def __init__(self, name: str, recipe: Recipe, servers: Servers) -> None:
+        self.name, self.recipe, self._servers = name, recipe, servers
         self.rounds: list[Round] = []
         self._added = 0
         self._server: Server = getattr(servers, self.recipe.server)
@@ -78,7 +79,7 @@ class Side:
         if self.recipe.prepare and self._python(self.recipe.prepare).wait():
             servers.fail(name, "could not be prepared")
         self._worker = self._python(self.recipe.worker)
-        self._producer = self._python(self.recipe.module, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self._producer = self._python(self.recipe.producer, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
     def _python(self, arguments: str, **options: int) -> "subprocess.Popen[str]":
         environment = {
@@ -101,6 +102,10 @@ class Side:
         ended = self._await_last_job()
         used = (now - then for now, then in zip(self._processor_seconds(), before, strict=True))
         return Round(jobs / (ended - began), *(1e6 * each / jobs for each in used))
+
+    def stop(self) -> None:
+        stop(self._producer)
+        stop(self._worker)
 
     def _processor_seconds(self) -> list[float]:
         groups = ((self._producer.pid,), (self._worker.pid,), self._server.pids)
@@ -136,28 +141,45 @@ def report(sides: list[Side]) -> None:
             print(f"- {side.recipe.title}: {spread(ratios, 2)}")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="benchmark/run", description=__doc__)
+def parse_options(command: str, description: str, recipes: dict[str, Recipe]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog=command, description=description)
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--seconds", type=float, default=3, help="how long a round adds jobs; default: 3")
     parser.add_argument("--warm-up", type=float, default=30, help="seconds for the node's JVM; default: 30")
-    parser.add_argument("--sides", nargs="+", choices=RECIPES, default=list(RECIPES), help="default: all")
+    parser.add_argument("--sides", nargs="+", choices=recipes, default=list(recipes), help="default: all")
     options = parser.parse_args()
     if options.rounds < 1 or not options.seconds > 0 or not options.warm_up > 0:
         parser.error("--rounds, --seconds and --warm-up must be more than 0")
+    return options
+
+
+@contextmanager
+def started_servers() -> Iterator[Servers]:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # Stops the servers.
     with tempfile.TemporaryDirectory(prefix="querator-python-") as folder, Servers(Path(folder)) as servers:
         os.chmod(folder, 0o711)  # Under root, PostgreSQL runs as another user.
-        sides = [Side(name, servers) for name in dict.fromkeys(options.sides)]
-        own = [side for side in sides if side.recipe.server == "querator"]
-        for side in sides:
-            print(f"warming up {side.name}", file=sys.stderr)
-            side.run(options.warm_up / len(own) if side in own else PEER_WARM_UP_SECONDS)
-        for number in range(options.rounds):
-            for side in sides if number % 2 else reversed(sides):
-                side.rounds.append(side.run(options.seconds))
-                print(f"round {number + 1}, {side.name}: {side.rounds[-1].rate:,.0f} jobs/s", file=sys.stderr)
-        report(sides)
+        yield servers
+
+
+def compare(recipes: dict[str, Recipe], options: argparse.Namespace, servers: Servers) -> None:
+    sides = [Side(name, recipes[name], servers) for name in dict.fromkeys(options.sides)]
+    own = [side for side in sides if side.recipe.server == "querator"]
+    for side in sides:
+        print(f"warming up {side.name}", file=sys.stderr)
+        side.run(options.warm_up / len(own) if side in own else PEER_WARM_UP_SECONDS)
+    for number in range(options.rounds):
+        for side in sides if number % 2 else reversed(sides):
+            side.rounds.append(side.run(options.seconds))
+            print(f"round {number + 1}, {side.name}: {side.rounds[-1].rate:,.0f} jobs/s", file=sys.stderr)
+    report(sides)
+    for side in sides:
+        side.stop()
+
+
+def main() -> None:
+    options = parse_options("benchmark/run", __doc__, RECIPES)
+    with started_servers() as servers:
+        compare(RECIPES, options, servers)
 
 
 if __name__ == "__main__":

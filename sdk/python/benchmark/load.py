@@ -1,6 +1,7 @@
 """The load that all sides share: what the producer process does, and how the worker counts its jobs."""
 
 import asyncio
+import itertools
 import mmap
 import os
 import struct
@@ -12,6 +13,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 PRODUCERS = 16
 CONCURRENCY = 50
+STALL_SECONDS = 60
+STEPS = 5
+BACKLOG_MAX = 4 * CONCURRENCY
 PAYLOAD = "x" * 100
 PROGRESS = struct.Struct("qd")
 """The number of jobs done, and the time of the last one."""
@@ -34,6 +38,10 @@ class Counter:
             self._done += 1
             PROGRESS.pack_into(self._shared, 0, self._done, time.time())
 
+    def read(self) -> int:
+        """Returns the worker's count, also in another process."""
+        return int(PROGRESS.unpack_from(self._shared)[0])
+
 
 def produce_in_threads(add: Callable[[str], object]) -> None:
     """For each line of input, adds jobs for that many seconds, and prints how many."""
@@ -48,6 +56,21 @@ def produce_in_threads(add: Callable[[str], object]) -> None:
     with ThreadPoolExecutor(PRODUCERS) as pool:
         for seconds in sys.stdin:
             print(sum(pool.map(produce, [time.monotonic() + float(seconds)] * PRODUCERS)), flush=True)
+
+
+def produce_with_short_backlog(add: Callable[[str], object]) -> None:
+    """`produce_in_threads` for jobs that are added much faster than they run, so that rounds stay short."""
+    done, numbers = Counter(), itertools.count()
+
+    def add_when_needed(payload: str) -> None:
+        number, deadline = next(numbers), time.monotonic() + STALL_SECONDS
+        while number - done.read() >= BACKLOG_MAX:
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"the worker has stalled after {done.read()} jobs")
+            time.sleep(0.05)
+        add(payload)
+
+    produce_in_threads(add_when_needed)
 
 
 async def produce_in_tasks(add: Callable[[str], Awaitable[object]]) -> None:

@@ -55,7 +55,7 @@ class Servers(ExitStack):
         process = subprocess.Popen(
             command, env=inherited | env, stderr=log, text=True, start_new_session=True, **options
         )
-        self.callback(_stop, process)
+        self.callback(stop, process)
         return process
 
     def fail(self, name: str, problem: str) -> None:
@@ -84,7 +84,7 @@ class Servers(ExitStack):
 
     @cached_property
     def postgres(self) -> Server:
-        """The node's embedded PostgreSQL, so that Procrastinate has the same server and settings."""
+        """The node's embedded PostgreSQL, so that other libraries have the same server and settings."""
         _, postmaster = self.querator.pids
         password = quote((self.folder / "data/postgres/password").read_text().strip(), safe="")
         return Server(
@@ -151,7 +151,7 @@ def _listens(port: int) -> bool:
         return True
 
 
-def _stop(process: "subprocess.Popen[str]") -> None:
+def stop(process: "subprocess.Popen[str]") -> None:
     with suppress(ProcessLookupError, subprocess.TimeoutExpired):
         os.killpg(process.pid, signal.SIGTERM)
         process.wait(_STOP_SECONDS)
