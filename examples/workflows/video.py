@@ -1,23 +1,23 @@
 """Transcodes a thousand segments in parallel, and then joins them in order."""
 
-from querator import Client, Done, Item, NewItem, Reject, Split, Worker
+from querator import Tasks, current_item
+
+tasks = Tasks("videos", keep=3600)
 
 
-def video(item: Item[str]) -> Done | Split:
-    if item.step == 0:
-        return Split(NewItem(number, queue="segments") for number in range(1000))
-    if not item.parts.ok:
-        raise Reject(f"{item.parts.failed} segments failed")
-    files = [part.result for part in item.parts]
-    return Done(f"{item.payload}: {len(files)} segments, {files[0]} to {files[-1]}")
+@tasks.task
+def segment(number: int) -> str:
+    return f"{number}.ts"
 
 
-def segment(item: Item[int]) -> Done:
-    return Done(f"{item.payload}.ts")
+@tasks.task
+def video(name: str) -> str:
+    def stitch(files: list[str]) -> str:
+        return f"{name}: {len(files)} segments, {files[0]} to {files[-1]}"
+
+    parts = (segment.item(number) for number in range(1000))
+    return current_item().gather("segments", parts, combine=stitch, require_success=True)
 
 
-with Client() as client:
-    client.put_queue("videos", keep=3600)
-    client.put_queue("segments")
-    with Worker("videos", video), Worker("segments", segment, concurrency=50):
-        print(client.result("videos", client.produce("videos", "holiday").id))
+with tasks.worker(concurrency=50):
+    print(video.enqueue("holiday").result())

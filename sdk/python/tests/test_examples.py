@@ -3,6 +3,7 @@
 import asyncio
 import os
 import re
+import subprocess
 import sys
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -19,6 +20,13 @@ EXAMPLES = PACKAGE.parents[1] / "examples"
 
 def run(test):
     return asyncio.run(asyncio.wait_for(test, 120))
+
+
+def stdout_of(url, *arguments):
+    environment = os.environ | {"QUERATOR_URL": url}
+    return subprocess.check_output(
+        [sys.executable, "-u", *arguments], env=environment, text=True, timeout=120
+    )
 
 
 @asynccontextmanager
@@ -70,29 +78,37 @@ def test_guide(url, client, queue, tmp_path):
     ],
 )
 def test_workflows(url, program, printed):
-    async def output():
-        async with python(EXAMPLES / "workflows" / program, QUERATOR_URL=url) as process:
-            return (await process.communicate())[0].decode()
-
-    text = run(output())
+    text = stdout_of(url, EXAMPLES / "workflows" / program)
     assert re.fullmatch(printed, text), text
 
 
 def test_order_saga(url):
-    async def output():
-        async with python(EXAMPLES / "order-saga/saga.py", QUERATOR_URL=url) as process:
-            return (await process.communicate())[0].decode()
+    text = stdout_of(url, EXAMPLES / "order-saga/saga.py")
+    steps = {name: re.findall(f"{name}: (.*)", text) for name in ("book", "lamp", "piano", "yacht")}
+    assert steps == {
+        "book": ["reserved", "charged", "shipped", "delivered"],
+        "lamp": ["reserved", "charged", "refunded", "back in stock", "undone (no such address)"],
+        "piano": ["reserved", "charged", "shipped", "delivered"],
+        "yacht": ["reserved", "back in stock", "undone (not approved)"],
+    }
 
-    text = run(output())
-    assert re.findall("book: (.*)", text) == ["reserved", "charged", "carrier busy", "shipped"]
-    assert re.findall("piano: (.*)", text) == ["reserved", "card declined", "back in stock"]
-    assert re.findall("lamp: (.*)", text) == [
-        "reserved",
-        "charged",
-        "no such address",
-        "refunded",
-        "back in stock",
-    ]
+
+def test_training_resumes_to_the_same_weights(url):
+    _, after_kill = stdout_of(url, EXAMPLES / "training/training.py").split("was killed in epoch 13")
+    assert re.search(r"starting with (\d+)", after_kill)[1] == "12"
+    assert int(re.search(r"accuracy on new points: (\d+)%", after_kill)[1]) >= 90
+    assert "same weights as without the crash: True" in after_kill
+
+
+@pytest.mark.parametrize(
+    "page", ["README.md", "docs/guides/workflows.md", "docs/getting-started/migrating.md"]
+)
+def test_first_program_of_page(url, client, queue, page):
+    text = (EXAMPLES.parent / page).read_text("utf-8")
+    source, printed = re.search(r"```python\n(.*?)```\s*```text\n(.*?)```", text, re.DOTALL).groups()
+    source = re.sub(r'Tasks\("\w+"', f'Tasks("{queue}-new"', source)
+    assert stdout_of(url, "-c", source) == printed
+    client.delete_queue(f"{queue}-new", force=True)
 
 
 class Mailbox(asyncio.Queue):

@@ -45,6 +45,18 @@ final class PrintedCommandsTest {
     assertThat(unused).as("outdated lines in %s", Claim.FILE).isEmpty();
   }
 
+  @Test
+  void theInstallationPageHasTheFirstCommandOfEachSdk() throws IOException {
+    List<String> installs = new ArrayList<>();
+    for (String sdk : List.of("python", "typescript", "java")) {
+      installs.add(PrintedCommand.on("sdk/" + sdk + "/README.md").getFirst().text());
+    }
+
+    assertThat(Claim.commands(PrintedCommandsTest.class, "docs/getting-started/install.md"))
+        .extracting(PrintedCommand::text)
+        .isEqualTo(installs);
+  }
+
   /// A runner reads a page by its name, or asks for all pages that it has claimed.
   @Test
   void everyRunnerExistsAndReadsItsPages() throws IOException {
