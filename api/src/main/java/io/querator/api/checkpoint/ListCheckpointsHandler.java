@@ -27,6 +27,7 @@ import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
@@ -111,8 +112,10 @@ final class ListCheckpointsHandler
     Opened opened = open.opened();
     Optional<List<CheckpointRecord>> page =
         new CheckpointReader(open.store(), opened).page(index, from, from + count);
-    // A former owner could leave out a step, which the worker would then run again.
-    if (!open.store().superseded(Map.of(opened.key(), opened.epoch())).isEmpty()) {
+    // A former owner could leave out a step, which the worker would then run again. The owner
+    // itself raises the epoch after a database error, so the epoch in `opened` may be outdated.
+    Epoch current = new Epoch(open.stats().epoch());
+    if (!open.store().superseded(Map.of(opened.key(), current)).isEmpty()) {
       throw new MovedException(slot.index());
     }
     QueueCheckpointsResponse.Builder response = QueueCheckpointsResponse.newBuilder();
