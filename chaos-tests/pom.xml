@@ -60,6 +60,13 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- The Java SDK encodes the checkpoints of the sagas with it. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- For the SQS clients. They are optional, so that the modules which use this one do not get them. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

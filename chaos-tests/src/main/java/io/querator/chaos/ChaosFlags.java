@@ -108,7 +108,8 @@ final class ChaosFlags {
       paramLabel = "PERCENT",
       description =
           "the share of the full rate at which clients add items, 5 to 100; default 100. "
-              + "With 0, the run has only the --orders, --webhooks and --workflows that you ask for")
+              + "With 0, the run has only the --orders, --webhooks, --workflows, --jobs and "
+              + "--sagas that you ask for")
   private int load = 100;
 
   @Option(
@@ -157,6 +158,22 @@ final class ChaosFlags {
               + "processes are killed, 0 to 200000; default 1 a second. The default is 0 with "
               + "--quick, --replicated or --upgrade-from")
   private @Nullable Integer workflows;
+
+  @Option(
+      names = "--jobs",
+      paramLabel = "N",
+      description =
+          "how many jobs clients start, and then cancel, retry, split or redrive, 0 to 200000; "
+              + "default 0")
+  private int jobs;
+
+  @Option(
+      names = "--sagas",
+      paramLabel = "N",
+      description =
+          "how many sagas with checkpoints and approvals clients start, while worker processes "
+              + "are killed, 0 to 200000; default 0")
+  private int sagas;
 
   @Option(
       names = "--report",
@@ -235,7 +252,9 @@ final class ChaosFlags {
         new OrderRoute(pgpool, topic),
         requireNonNullElse(sqs, newFeatures),
         requireNonNullElse(webhooks, pushes ? (int) time.toSeconds() * WEBHOOKS_PER_SECOND : 0),
-        requireNonNullElse(workflows, newFeatures ? (int) time.toSeconds() : 0));
+        requireNonNullElse(workflows, newFeatures ? (int) time.toSeconds() : 0),
+        jobs,
+        sagas);
   }
 
   private static Path olderJar(Path root, String name) {

@@ -7,6 +7,8 @@ import io.querator.chaos.fault.Injector;
 import io.querator.chaos.fault.Plan;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
+import io.querator.chaos.job.CancelWorkload;
+import io.querator.chaos.job.SagaWorkload;
 import io.querator.chaos.network.Host;
 import io.querator.chaos.network.Namespace;
 import io.querator.chaos.outbox.OrderWorkload;
@@ -131,6 +133,18 @@ public final class ChaosRun {
                     cluster.balancer().uri(),
                     options.report().resolve("workers"),
                     history,
+                    startNanos);
+        CancelWorkload jobs =
+            options.jobs() == 0
+                ? null
+                : new CancelWorkload(cluster.balancer().uri(), history, startNanos);
+        SagaWorkload sagas =
+            options.sagas() == 0
+                ? null
+                : new SagaWorkload(
+                    cluster.balancer().uri(),
+                    options.report().resolve("workers"),
+                    history,
                     startNanos)) {
       workload.prepare();
       if (sqs != null) {
@@ -144,6 +158,12 @@ public final class ChaosRun {
       }
       if (workflows != null) {
         workflows.start(options.workflows(), options.time(), options.seed());
+      }
+      if (sagas != null) {
+        sagas.start(options.sagas(), options.time(), options.seed());
+      }
+      if (jobs != null) {
+        jobs.start(options.jobs(), options.time(), options.seed());
       }
       workload.start();
       CountDownLatch end = new CountDownLatch(1);
@@ -165,6 +185,9 @@ public final class ChaosRun {
         end.countDown();
       }
       await(watching);
+      if (jobs != null) {
+        jobs.beginDrain();
+      }
       if (sqs != null) {
         progress.accept("waiting for the last SQS messages");
         sqs.finish();
@@ -182,6 +205,14 @@ public final class ChaosRun {
       if (workflows != null) {
         progress.accept("waiting for the last workflows");
         workflows.finish();
+      }
+      if (sagas != null) {
+        progress.accept("waiting for the last sagas");
+        sagas.finish();
+      }
+      if (jobs != null) {
+        progress.accept("waiting for the last jobs");
+        jobs.finish();
       }
       watcher.recordLosses();
       watcher.recordLastFailovers();

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @param sqs whether the run has SQS clients
 /// @param webhooks how many items the cluster pushes to a web server of the run; may be 0
 /// @param workflows how many workflows clients start; may be 0
+/// @param jobs how many jobs clients start, and then cancel or redrive; may be 0
+/// @param sagas how many sagas with checkpoints clients start; may be 0
 public record Options(
     Storage storage,
     @Nullable Storage second,
@@ -45,7 +47,9 @@ public record Options(
     OrderRoute route,
     boolean sqs,
     int webhooks,
-    int workflows) {
+    int workflows,
+    int jobs,
+    int sagas) {
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 7;
   private static final int LOAD_MIN = 5;
@@ -67,9 +71,10 @@ public record Options(
     if (loadPercent != 0 && (loadPercent < LOAD_MIN || loadPercent > LOAD_MAX)) {
       throw new UsageException("--load must be " + LOAD_MIN + " to " + LOAD_MAX + ", or 0");
     }
-    if (loadPercent == 0 && (sqs || (orders == 0 && webhooks == 0 && workflows == 0))) {
+    if (loadPercent == 0
+        && (sqs || (orders == 0 && webhooks == 0 && workflows == 0 && jobs == 0 && sagas == 0))) {
       throw new UsageException(
-          "--load 0 needs --orders, --webhooks or --workflows, and cannot be combined with --sqs");
+          "--load 0 needs --orders, --webhooks, --workflows, --jobs or --sagas, and cannot be combined with --sqs");
     }
     if (storage instanceof Storage.Replicated && (second != null || namespaces)) {
       throw new UsageException("--replicated cannot be combined with --second or --namespaces");
@@ -97,13 +102,9 @@ public record Options(
       throw new UsageException(
           "--webhooks cannot be combined with --replicated, --upgrade-from or --namespaces");
     }
-    if (workflows < 0 || workflows > WORKFLOWS_MAX) {
-      throw new UsageException("--workflows must be 0 to " + WORKFLOWS_MAX);
-    }
-    if (workflows > 0 && !fitsNewFeatures(storage, jars)) {
-      throw new UsageException(
-          "--workflows cannot be combined with --replicated or --upgrade-from");
-    }
+    checkCount("--workflows", workflows, storage, jars);
+    checkCount("--jobs", jobs, storage, jars);
+    checkCount("--sagas", sagas, storage, jars);
     for (FaultKind kind : faults) {
       if (kind.needsReplicas() && !(storage instanceof Storage.Replicated)) {
         throw new UsageException(kind.text() + " needs --replicated");
@@ -117,6 +118,15 @@ public record Options(
       if (!fits(kind, storage, second)) {
         throw new UsageException(kind.text() + " cannot be done to --storage " + storage.text());
       }
+    }
+  }
+
+  private static void checkCount(String option, int count, Storage storage, Jars jars) {
+    if (count < 0 || count > WORKFLOWS_MAX) {
+      throw new UsageException(option + " must be 0 to " + WORKFLOWS_MAX);
+    }
+    if (count > 0 && !fitsNewFeatures(storage, jars)) {
+      throw new UsageException(option + " cannot be combined with --replicated or --upgrade-from");
     }
   }
 
@@ -134,8 +144,8 @@ public record Options(
     return storage instanceof Storage.Own && storage.isStoppable() && !jars.isMixed();
   }
 
-  /// Whether a run can have SQS clients and workflows. Their rules do not allow for lost commits,
-  /// and older versions support neither.
+  /// Whether a run can have SQS clients, workflows, jobs and sagas. Their rules do not allow for
+  /// lost commits, and older versions do not support them.
   static boolean fitsNewFeatures(Storage storage, Jars jars) {
     return !(storage instanceof Storage.Replicated) && !jars.isMixed();
   }

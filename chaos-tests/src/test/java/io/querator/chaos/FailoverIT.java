@@ -78,6 +78,8 @@ final class FailoverIT {
             OrderRoute.DIRECT,
             false,
             0,
+            0,
+            0,
             0);
 
     Report report = ChaosRun.of(options, System.out::println);

@@ -45,7 +45,9 @@ class OptionsTest {
                 OrderRoute.DIRECT,
                 true,
                 6_000,
-                300));
+                300,
+                0,
+                0));
   }
 
   @Test
@@ -67,7 +69,9 @@ class OptionsTest {
                 OrderRoute.DIRECT,
                 true,
                 24_000,
-                1_200));
+                1_200,
+                0,
+                0));
     assertThat(of("--namespaces --second mysql").faults())
         .isEqualTo(FaultKind.all().stream().filter(kind -> !kind.needsReplicas()).toList());
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);
@@ -94,6 +98,14 @@ class OptionsTest {
     assertThatThrownBy(() -> of("--workflows 7 --replicated"))
         .hasMessageContaining("--workflows cannot");
     assertThatThrownBy(() -> of("--workflows -1")).hasMessage("--workflows must be 0 to 200000");
+  }
+
+  @Test
+  void startJobsAndSagasOnRequest() {
+    assertThat(of("--load 0 --jobs 7").jobs()).isEqualTo(7);
+    assertThat(of("--load 0 --sagas 8").sagas()).isEqualTo(8);
+    assertThatThrownBy(() -> of("--jobs 7 --replicated")).hasMessageContaining("--jobs cannot");
+    assertThatThrownBy(() -> of("--sagas -1")).hasMessage("--sagas must be 0 to 200000");
   }
 
   @Test

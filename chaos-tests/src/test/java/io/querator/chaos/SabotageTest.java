@@ -29,6 +29,8 @@ class SabotageTest {
     List<String> before = new ArrayList<>();
     for (String line : Files.readAllLines(patch)) {
       if (line.startsWith("--- a/")) {
+        assertThat(source).contains(String.join("\n", before));
+        before.clear();
         source = Files.readString(ROOT.resolve(line.substring("--- a/".length())));
       } else if (line.startsWith("@@")) {
         assertThat(source).contains(String.join("\n", before));

@@ -3,6 +3,8 @@ package io.querator.chaos.check;
 import io.querator.chaos.history.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /// Says which rules a history breaks. It knows nothing of the run but what its entries tell.
 public final class Checker {
@@ -12,7 +14,9 @@ public final class Checker {
   ///
   /// @param bursts how many short histories were searched for an order
   /// @param overrunNanos how long after its request timeout the latest call has ended
-  public record Verdict(List<Violation> violations, long bursts, long overrunNanos) {}
+  /// @param cases how many cases each rule about cancels, redrives and sagas has checked
+  public record Verdict(
+      List<Violation> violations, long bursts, long overrunNanos, Map<Rule, Long> cases) {}
 
   /// @throws IllegalStateException if it is not a whole history
   public static Verdict check(List<Entry> recorded) {
@@ -36,11 +40,27 @@ public final class Checker {
     violations.addAll(WaitRules.check(workflows));
     violations.addAll(SubscriptionRule.check(workflows));
     violations.addAll(WorkflowRestRule.check(workflows));
+    List<Findings> jobs = checkJobs(history, evidence);
+    jobs.forEach(findings -> violations.addAll(findings.violations()));
     violations.addAll(TimeRule.check(evidence));
     violations.addAll(StateRules.check(evidence));
     violations.addAll(Linearizability.check(evidence));
     violations.addAll(RollbackRules.check(recorded));
     return new Verdict(
-        List.copyOf(violations), Linearizability.known(evidence), TimeRule.longestNanos(evidence));
+        List.copyOf(violations),
+        Linearizability.known(evidence),
+        TimeRule.longestNanos(evidence),
+        jobs.stream().collect(Collectors.toUnmodifiableMap(Findings::rule, Findings::cases)));
+  }
+
+  private static List<Findings> checkJobs(List<Entry> history, Evidence evidence) {
+    List<JobEvidence> jobs = JobEvidence.of(history);
+    List<Findings> findings = new ArrayList<>(CancelRules.check(jobs));
+    findings.add(CancelledGroupRule.check(jobs));
+    findings.add(CancelledPartsRule.check(jobs, history, evidence));
+    findings.add(LatestOutcomeRule.check(jobs, evidence.clocksMoved()));
+    findings.addAll(StepRules.check(jobs));
+    findings.addAll(SagaRules.check(jobs));
+    return findings;
   }
 }

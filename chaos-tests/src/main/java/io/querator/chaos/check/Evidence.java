@@ -117,6 +117,7 @@ final class Evidence {
       case Entry.Backlog _ -> {} // see BacklogRule
       case Entry.Change _ -> {} // only counted in the report
       case Entry.Workflow _ -> {} // see WorkflowEvidence
+      case Entry.JobControl _ -> {} // see JobEvidence
     }
   }
 

@@ -8,9 +8,23 @@ import java.util.List;
 final class Findings {
   private final Rule rule;
   private final List<Violation> violations = new ArrayList<>();
+  private long cases;
 
   Findings(Rule rule) {
     this.rule = rule;
+  }
+
+  Rule rule() {
+    return rule;
+  }
+
+  /// Counts a situation in which the rule could have been violated.
+  void countCase() {
+    cases++;
+  }
+
+  long cases() {
+    return cases;
   }
 
   void add(String text, Entry... evidence) {

@@ -161,6 +161,7 @@ final class Item {
           Entry.Webhook _,
           Entry.Subscriber _,
           Entry.Backlog _,
+          Entry.JobControl _,
           Entry.Workflow _,
           Entry.Rest _,
           Entry.Scheduled _,

@@ -66,13 +66,41 @@ public enum Rule {
   /// In the end, no item of a workflow is unfinished or outgoing, and `kept` equals the number of
   /// kept items that are listed.
   WORKFLOWS_COME_TO_REST,
+  /// No lease call that begins after an accepted cancel gets the job.
+  A_CANCELLED_JOB_IS_NOT_DELIVERED,
+  /// A cancelled job has no follow-ups, and no parts from a split that began after the cancel.
+  A_CANCELLED_JOB_ADDS_NOTHING,
+  /// No subscription copies a cancelled job.
+  A_CANCELLED_JOB_IS_NOT_COPIED,
+  /// A job does not wait in the dead-letter queue after an accepted cancel.
+  A_CANCELLED_JOB_IS_NOT_DEAD_LETTERED,
+  /// No other job of its group is leased while a cancelled job is leased.
+  A_CANCELLED_JOB_KEEPS_ITS_GROUP,
+  /// A job whose cancel was accepted is never completed, and has no other end than `cancelled`.
+  A_CANCEL_IS_FINAL,
+  /// When a cancellation has left its queue, no part at any depth is delivered, completed or split.
+  A_CANCEL_REACHES_ALL_PARTS,
+  /// `queue.wait` never reports a death that a redrive has superseded, or a kept job as `gone`.
+  A_WAIT_REPORTS_THE_LATEST_OUTCOME,
+  /// No later attempt runs a step whose checkpoint was stored.
+  A_STORED_STEP_NEVER_RUNS_AGAIN,
+  /// A redrive repeats no stored step, not even if the job's checkpoints have been deleted.
+  A_REDRIVE_REPEATS_NO_STEP,
+  /// All attempts get the same value for a step, and that value is still stored in the end.
+  A_CHECKPOINT_KEEPS_ITS_VALUE,
+  /// A worker whose lease has ended cannot write a checkpoint.
+  ONLY_THE_HOLDER_WRITES_CHECKPOINTS,
+  /// The sender and all attempts see the same signal or timeout, and a signal ends the wait.
+  NO_SIGNAL_IS_LOST,
+  /// Each saga ends, and has either charged an approved order or released it.
+  AN_ORDER_IS_CHARGED_OR_RELEASED,
   /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
   /// the way, or the machine stands still.
   A_CALL_ENDS_IN_TIME,
   /// Counters are told, and equal what is listed.
   COUNTERS_ARE_EXACT,
-  /// In the end, every item that is listed can be leased and completed, and no order or webhook is
-  /// left.
+  /// In the end, every item that is listed can be leased and completed, and no order, webhook or
+  /// job is left.
   QUEUES_RUN_EMPTY,
   /// An id is never given to two different items, not even after the database lost commits.
   AN_ID_NAMES_ONE_ITEM,

@@ -49,6 +49,20 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = WaitAnswer.class, name = "wait"),
   @JsonSubTypes.Type(value = WorkerKill.class, name = "worker-kill"),
   @JsonSubTypes.Type(value = WorkflowRest.class, name = "workflow-rest"),
+  @JsonSubTypes.Type(value = Entry.NothingOutgoing.class, name = "nothing-outgoing"),
+  @JsonSubTypes.Type(value = JobEntry.Delivery.class, name = "job-delivery"),
+  @JsonSubTypes.Type(value = JobEntry.Settlement.class, name = "job-settlement"),
+  @JsonSubTypes.Type(value = JobEntry.Cancel.class, name = "job-cancel"),
+  @JsonSubTypes.Type(value = JobEntry.Answer.class, name = "job-answer"),
+  @JsonSubTypes.Type(value = JobEntry.DeadLetter.class, name = "job-dead-letter"),
+  @JsonSubTypes.Type(value = JobEntry.Redrive.class, name = "job-redrive"),
+  @JsonSubTypes.Type(value = JobEntry.Deletion.class, name = "job-deletion"),
+  @JsonSubTypes.Type(value = SagaEntry.Order.class, name = "saga-order"),
+  @JsonSubTypes.Type(value = SagaEntry.Run.class, name = "saga-run"),
+  @JsonSubTypes.Type(value = SagaEntry.Read.class, name = "saga-read"),
+  @JsonSubTypes.Type(value = SagaEntry.Signal.class, name = "saga-signal"),
+  @JsonSubTypes.Type(value = SagaEntry.LateWrite.class, name = "saga-late-write"),
+  @JsonSubTypes.Type(value = SagaEntry.Stored.class, name = "saga-stored"),
 })
 public sealed interface Entry {
   /// What the names of queues begin with that are only written to, to see when they do not serve.
@@ -350,6 +364,14 @@ public sealed interface Entry {
   /// The entries about workflows, which have rules of their own.
   sealed interface Workflow extends Entry
       permits WorkflowStart, Attempt, WaitAnswer, WorkerKill, WorkflowRest {}
+
+  /// The entries about cancels, redrives and sagas, which have rules of their own.
+  sealed interface JobControl extends Entry permits JobEntry, NothingOutgoing {
+    Span span();
+  }
+
+  /// All partitions of a queue have reported that they have no parts or cancellations left to send.
+  record NothingOutgoing(Span span, String queue) implements JobControl {}
 
   /// What was in a partition after the last call.
   ///

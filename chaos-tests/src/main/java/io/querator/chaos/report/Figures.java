@@ -37,6 +37,9 @@ public record Figures(
     SqsCounts sqs,
     WebhookCounts webhooks,
     WorkflowCounts workflows,
+    JobCounts jobs,
+    SagaCounts sagas,
+    Coverage coverage,
     ChangeCounts changes,
     List<Service.Gaps> gaps) {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -67,6 +70,9 @@ public record Figures(
         SqsCounts.of(history),
         WebhookCounts.of(history),
         WorkflowCounts.of(history),
+        JobCounts.of(history),
+        SagaCounts.of(history),
+        Coverage.of(verdict.cases()),
         ChangeCounts.of(history),
         new Service(history).byKind(faults));
   }
@@ -132,6 +138,7 @@ public record Figures(
             Entry.Backlog _,
             Entry.Change _,
             Entry.Workflow _,
+            Entry.JobControl _,
             Entry.Rest _ -> {}
       }
     }
@@ -187,7 +194,14 @@ public record Figures(
         unknown,
         bursts,
         overrun,
-        orders.line() + sqs.line() + webhooks.line() + workflows.line() + changes.line(),
+        orders.line()
+            + sqs.line()
+            + webhooks.line()
+            + workflows.line()
+            + jobs.line()
+            + sagas.line()
+            + changes.line()
+            + coverage.lines(),
         gaps.stream().map(one -> "\n  " + one.text()).collect(Collectors.joining()));
   }
 }

@@ -103,6 +103,7 @@ final class Page {
           Entry.Backlog _,
           Entry.Change _,
           Entry.Workflow _,
+          Entry.JobControl _,
           Entry.Rest _ -> {}
     }
   }
@@ -259,6 +260,7 @@ final class Page {
           case WorkflowStart start -> start.span();
           case Attempt attempt -> attempt.span();
           case WaitAnswer answer -> answer.span();
+          case Entry.JobControl one -> one.span();
           case WorkerKill kill -> kill.span();
           case Entry.Change change -> change.span();
           case Entry.Orders _,

@@ -36,10 +36,10 @@ public record WorkflowCounts(
             .sum(),
         all(history, WaitAnswer.class).count(),
         all(history, Attempt.class).filter(attempt -> attempt.result() == Result.FAILED).count(),
-        all(history, WorkerKill.class).count());
+        all(history, WorkerKill.class).filter(kill -> !kill.ranSagas()).count());
   }
 
-  private static <T> Stream<T> all(List<Entry> history, Class<T> kind) {
+  static <T> Stream<T> all(List<Entry> history, Class<T> kind) {
     return history.stream().filter(kind::isInstance).map(kind::cast);
   }
 

@@ -35,8 +35,7 @@ final class WorkerMain {
     this.startNanos = startNanos;
   }
 
-  /// @param arguments the URL of the nodes, the worker's name, the file for its attempts, and the
-  ///   [System#nanoTime] at which the run began. On Linux and macOS, all processes share that clock
+  /// @param arguments see [io.querator.chaos.workload.WorkerProcesses]
   public static void main(String[] arguments) throws IOException {
     WorkerMain main =
         new WorkerMain(

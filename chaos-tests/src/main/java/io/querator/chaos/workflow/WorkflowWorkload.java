@@ -1,10 +1,10 @@
 package io.querator.chaos.workflow;
 
 import io.querator.chaos.history.History;
-import io.querator.chaos.history.WorkerKill;
 import io.querator.chaos.history.WorkflowStart;
 import io.querator.chaos.workload.SetUp;
 import io.querator.chaos.workload.Tasks;
+import io.querator.chaos.workload.WorkerProcesses;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
@@ -14,31 +14,23 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /// Starts workflows of the five [Programs], and waits for their results. The items are handled by
-/// two [WorkerProcess]es, which are killed in turn, and by a [LateWorker] for each queue. Used by
+/// two [WorkerProcesses], which are killed in turn, and by a [LateWorker] for each queue. Used by
 /// one thread.
 public final class WorkflowWorkload implements AutoCloseable {
-  private static final int PROCESSES = 2;
-  private static final int KILL_PAUSE_MIN_MILLIS = 10_000;
-  private static final int KILL_PAUSE_MAX_MILLIS = 20_000;
   private static final Duration REPARTITION_PAUSE = Duration.ofSeconds(13);
   private static final int PARTITIONS_MAX = 3;
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(2);
 
-  private final URI nodes;
-  private final Path directory;
-  private final long startNanos;
   private final QueratorClient client;
   private final History history;
   private final WorkflowCalls calls;
@@ -57,19 +49,20 @@ public final class WorkflowWorkload implements AutoCloseable {
   private final Tasks attempts = new Tasks();
   private final Tasks waiters = new Tasks();
 
-  /// The oldest is first.
-  private final Deque<WorkerProcess> processes = new ConcurrentLinkedDeque<>();
-
+  private final WorkerProcesses processes;
   private final Queue<WorkflowStart> started = new ConcurrentLinkedQueue<>();
 
   /// @param directory for the logs of the worker processes; created
   /// @param startNanos the [System#nanoTime] at which the run began
   public WorkflowWorkload(URI nodes, Path directory, History history, long startNanos)
       throws IOException {
-    this.nodes = nodes;
-    this.directory = Files.createDirectories(directory);
     this.history = history;
-    this.startNanos = startNanos;
+    processes =
+        new WorkerProcesses(
+            new WorkerProcesses.Program(
+                WorkerMain.class, "w", nodes, Files.createDirectories(directory)),
+            history,
+            startNanos);
     client =
         new QueratorClient(
             ClientSettings.builder(List.of(nodes)).callTimeout(CALL_TIMEOUT).build());
@@ -83,39 +76,17 @@ public final class WorkflowWorkload implements AutoCloseable {
     WorkflowQueues.ALL.forEach(
         queue -> SetUp.createQueue(client, WorkflowQueues.definition(queue).build()));
     topic.subscribe();
-    for (int i = 1; i <= PROCESSES; i++) {
-      startProcess(i);
-    }
+    processes.start();
     SplittableRandom seeds = new SplittableRandom(seed);
     for (String queue : WorkflowQueues.WORKED) {
       RandomGenerator random = seeds.split();
       lateWorkers.start(() -> new LateWorker(calls, queue, attempts, end).work(random, stop));
     }
     RandomGenerator kills = seeds.split();
-    drivers.start(() -> killProcesses(kills));
+    drivers.start(() -> processes.killInTurn(kills, end));
     drivers.start(() -> repartition(seeds));
     drivers.start(() -> topic.subscribeMore(time, end));
     drivers.start(() -> startWorkflows(count, time.dividedBy(count)));
-  }
-
-  private void startProcess(int number) throws IOException {
-    processes.add(WorkerProcess.start(nodes, "w" + number, directory, startNanos));
-  }
-
-  private void killProcesses(RandomGenerator random) throws IOException, InterruptedException {
-    int number = PROCESSES;
-    while (!end.await(
-        random.nextInt(KILL_PAUSE_MIN_MILLIS, KILL_PAUSE_MAX_MILLIS), TimeUnit.MILLISECONDS)) {
-      if (processes.getLast().isStarting()) {
-        // On a slow machine, no worker would otherwise live long enough to work.
-        continue;
-      }
-      long start = calls.clock().getAsLong();
-      WorkerProcess oldest = processes.remove();
-      oldest.kill().forEach(history::add);
-      history.add(new WorkerKill(calls.since(start), oldest.name()));
-      startProcess(++number);
-    }
   }
 
   private void repartition(RandomGenerator random) throws InterruptedException {
@@ -183,9 +154,7 @@ public final class WorkflowWorkload implements AutoCloseable {
     FinalState state = new FinalState(client, topic);
     state.awaitRest(Duration.ofNanos(deadline - System.nanoTime()));
     stop.countDown();
-    while (!processes.isEmpty()) {
-      processes.remove().kill().forEach(history::add);
-    }
+    processes.finish();
     lateWorkers.finish(Duration.ZERO);
     attempts.finish(DRAIN_TIMEOUT);
     started.forEach(calls::askOnce);
@@ -196,7 +165,7 @@ public final class WorkflowWorkload implements AutoCloseable {
   public void close() {
     end.countDown();
     List.of(drivers, lateWorkers, attempts, waiters).forEach(Tasks::close);
-    processes.forEach(worker -> worker.process().destroyForcibly());
+    processes.close();
     client.close();
   }
 }

@@ -18,7 +18,8 @@ import java.util.random.RandomGenerator;
 ///
 /// @param clock nanoseconds since the run began
 public record Operator(QueratorClient client, History history, LongSupplier clock) {
-  private static final int PARTITIONS_MAX = 4;
+  public static final int PARTITIONS_MAX = 4;
+
   private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// A group of virtual threads, which remembers the first failure. Safe for use by many threads.
 public final class Tasks implements AutoCloseable {
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+  private final Semaphore ended = new Semaphore(0);
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
   @FunctionalInterface
@@ -32,6 +35,7 @@ public final class Tasks implements AutoCloseable {
       failure.compareAndSet(null, e);
     } finally {
       running.remove(Thread.currentThread());
+      ended.release();
     }
   }
 
@@ -51,6 +55,15 @@ public final class Tasks implements AutoCloseable {
     if (first != null) {
       throw new IllegalStateException("a client has failed", first);
     }
+  }
+
+  /// Like [#finish], but waits as long as at least one task ends in each period of `patience`.
+  public void finishUnlessStuck(Duration patience) throws InterruptedException {
+    while (!running.isEmpty() && ended.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+      ended.drainPermits();
+    }
+    close();
+    finish(Duration.ZERO);
   }
 
   @Override

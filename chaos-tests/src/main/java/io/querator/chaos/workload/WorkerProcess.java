@@ -1,4 +1,4 @@
-package io.querator.chaos.workflow;
+package io.querator.chaos.workload;
 
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
@@ -8,13 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A running [WorkerMain].
+/// One of the [WorkerProcesses].
 ///
 /// @param attempts the file in which it records its attempts
 record WorkerProcess(String name, Process process, Path attempts) {
   /// @param directory gets the file of the attempts, and the worker's log
   /// @param startNanos the [System#nanoTime] at which the run began
-  static WorkerProcess start(URI nodes, String name, Path directory, long startNanos)
+  static WorkerProcess start(Class<?> main, URI nodes, String name, Path directory, long startNanos)
       throws IOException {
     Path attempts = Files.writeString(directory.resolve(name + ".jsonl"), "");
     Process process =
@@ -27,7 +27,7 @@ record WorkerProcess(String name, Process process, Path attempts) {
                 "-Dlogback.configurationFile=logback-chaos.xml",
                 "-cp",
                 System.getProperty("java.class.path"),
-                WorkerMain.class.getName(),
+                main.getName(),
                 nodes.toString(),
                 name,
                 attempts.toString(),
