@@ -23,8 +23,12 @@ const GONE = 'This queue does not have the item';
 /** The history and the tree of parts already show these reasons. */
 const SHOWN_BELOW = new Set(['parts', 'was_redriven']);
 
-/** Replaces advice that is meant for users of the API. @type {Record<string, string>} */
-const ADVICE = { part_dead: 'Fix the cause, and then retry the failed parts.', part_blocked: 'Expand those parts below to find the cause.' };
+/** Replaces advice that is meant for users of the command line. @type {Record<string, string>} */
+const ADVICE = {
+  part_dead: 'Fix the cause, and then retry the failed parts.',
+  part_blocked: 'Expand those parts below to find the cause.',
+  part_missing: 'Stop waiting to continue without those parts, or cancel the job.',
+};
 
 /** @param {Job} job */
 function explanation({ state, item, lacksProgress, reasons: [first, ...others] }) {

@@ -89,7 +89,7 @@ const matters = (perSecond, line) => Math.abs(perSecond) >= 0.05 * Math.max(1, l
 /** @param {QueueOverview} line @param {typeof OCCASIONAL[number]} state */
 function occasional(line, state) {
   const notes = {
-    waiting_for_parts: line.blocked_joins ? html`<b class="warn">${number(line.blocked_joins)} blocked</b>` : 'none blocked',
+    waiting_for_parts: line.blocked_joins ? html`<b class="warn">(${number(line.blocked_joins)} blocked)</b>` : '(none blocked)',
     waiting_for_signal: 'without a worker',
     sleeping: 'between two steps',
     cancelled: 'since start or failover',

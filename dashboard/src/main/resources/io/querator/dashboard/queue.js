@@ -29,6 +29,9 @@ const BLOCKING = new Set(['paused', 'storage_away', 'not_served', 'no_consumer',
 /** The lists that have the items of reasons. @type {Record<string, string>} */
 const LISTS = { leased: 'leased', retrying: 'retrying', scheduled: 'delayed', topic: 'kept', waiting_for_parts: 'waiting_for_parts', waiting_for_signal: 'waiting_for_signal', sleeping: 'sleeping' };
 
+/** Reasons whose advice is a command, which a link replaces here. */
+const LINKED = new Set(['join_blocked', 'schedule_blocked', 'waiting_for_parts', 'waiting_for_signal']);
+
 /** Reasons whose like are in the tables below. */
 const TABLED = new Set(['tenant_paused', 'tenant_limit', 'group', 'endpoint_resting', 'endpoint_failing']);
 
@@ -44,7 +47,7 @@ const reasons = (why, queue) => html`<section class=${why.reasons.some(reason =>
   <h2 id="why">${why.answer}</h2>
   ${fails(why) ? failures(why.line, why.info) : nothing}
   <ol>${told(why).map(
-    reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${visible(reason.text)} <b>${reason.code.startsWith('waiting_for') && LISTS[reason.code] ? nothing : visible(reason.advice)}</b>
+    reason => html`<li class=${STATES[reason.code] ?? 'waiting'}>${visible(reason.text)} <b>${LINKED.has(reason.code) ? nothing : visible(reason.advice)}</b>
       ${reason.id ? html`<a href=${link(['item', queue, reason.id])}>Open the job</a>` : nothing}
       ${LISTS[reason.code] ? html`<a href=${link(['queue', queue, LISTS[reason.code]])}>${reason.code === 'topic' ? 'See the kept items' : 'See them'}</a>` : nothing}</li>`,
   )}</ol>
