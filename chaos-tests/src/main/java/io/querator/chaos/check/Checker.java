@@ -58,7 +58,7 @@ public final class Checker {
     List<Findings> findings = new ArrayList<>(CancelRules.check(jobs));
     findings.add(CancelledGroupRule.check(jobs));
     findings.add(CancelledPartsRule.check(jobs, history, evidence));
-    findings.add(LatestOutcomeRule.check(jobs, evidence.clocksMoved()));
+    findings.add(LatestOutcomeRule.check(jobs));
     findings.addAll(StepRules.check(jobs));
     findings.addAll(SagaRules.check(jobs));
     return findings;

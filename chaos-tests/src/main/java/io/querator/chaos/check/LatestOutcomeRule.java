@@ -12,7 +12,7 @@ import java.util.List;
 final class LatestOutcomeRule {
   private LatestOutcomeRule() {}
 
-  static Findings check(List<JobEvidence> jobs, boolean clocksMoved) {
+  static Findings check(List<JobEvidence> jobs) {
     Findings findings = new Findings(Rule.A_WAIT_REPORTS_THE_LATEST_OUTCOME);
     for (JobEvidence job : jobs.stream().filter(one -> !one.has(Deletion.class)).toList()) {
       if (job.all(Answer.class).anyMatch(answer -> answer.status().equals(JobEntry.GONE))) {
@@ -23,7 +23,7 @@ final class LatestOutcomeRule {
         Answer death = same.getFirst();
         List<Answer> later =
             job.after(death.span(), JobEntry.class)
-                .filter(entry -> supersedes(entry, death, clocksMoved))
+                .filter(entry -> supersedes(entry, death))
                 .limit(1)
                 .flatMap(proof -> job.after(proof.span(), Answer.class))
                 .toList();
@@ -36,12 +36,11 @@ final class LatestOutcomeRule {
     return findings;
   }
 
-  private static boolean supersedes(JobEntry later, Answer death, boolean clocksMoved) {
+  private static boolean supersedes(JobEntry later, Answer death) {
     return switch (later) {
       case Delivery _ -> true;
       case Answer answer -> !answer.id().equals(death.id());
-      // A redrive skips a dead letter that seems to be newer than the request.
-      case Redrive redrive -> redrive.moved() && !clocksMoved;
+      case Redrive redrive -> redrive.moved();
       default -> false;
     };
   }

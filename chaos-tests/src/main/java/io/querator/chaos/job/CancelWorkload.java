@@ -43,6 +43,8 @@ public final class CancelWorkload implements AutoCloseable {
   /// The jobs of one produce. In half of the calls, they form a group.
   private static final int BATCH = 3;
 
+  private static final int PRODUCERS_MAX = 5;
+  private static final int ATTEMPTS_MAX = 30;
   private static final int PLAIN_ONE_IN = 3;
   private static final int CANCELLED_ONE_IN = 5;
   private static final int CANCEL_DELAY_MAX_MILLIS = 2_000;
@@ -110,6 +112,8 @@ public final class CancelWorkload implements AutoCloseable {
               .setGroup(random.nextBoolean() ? "group-" + first : "")
               .build();
       List<QueueProduceItem> items = Collections.nCopies(Math.min(BATCH, count - first), item);
+      producers.awaitFewerThan(PRODUCERS_MAX);
+      attempts.awaitFewerThan(ATTEMPTS_MAX);
       producers.start(() -> produce(items, random));
       boolean _ = end.await(pause.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -134,7 +138,8 @@ public final class CancelWorkload implements AutoCloseable {
     while (!end.await(REPARTITION_MILLIS, TimeUnit.MILLISECONDS)) {
       calls
           .operator()
-          .repartition(REPARTITIONED.get(random.nextInt(REPARTITIONED.size())).text, random);
+          .repartition(
+              REPARTITIONED.get(random.nextInt(REPARTITIONED.size())).definition(), random);
     }
   }
 
@@ -205,7 +210,7 @@ public final class CancelWorkload implements AutoCloseable {
   /// Waits until the queues are empty, and asks for the outcome of each kept job.
   public void finish() throws InterruptedException {
     end.countDown();
-    untilEnd.finish(DRAIN_TIMEOUT);
+    untilEnd.finish();
     producers.finish(DRAIN_TIMEOUT);
     awaitEmpty().forEach(queue -> calls.history().add(new Entry.Backlog(queue.text)));
     stop.countDown();

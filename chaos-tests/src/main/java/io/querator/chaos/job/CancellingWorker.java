@@ -63,9 +63,9 @@ final class CancellingWorker {
   private static final int PARTS = 2;
   private static final int CANCELLED_ONE_IN = 4;
   private static final int RACED_ONE_IN = 10;
-  private static final int ENDLESS_ENDS_ONE_IN = 3;
+  private static final int ENDLESS_DELIVERIES = 15;
   private static final int CANCEL_DELAY_MAX_MILLIS = 3_000;
-  private static final Duration LINGER = Duration.ofMillis(700);
+  private static final Duration LINGER = Duration.ofMillis(1_500);
   private static final String DELAY = "1s";
 
   private final JobCalls calls;
@@ -144,8 +144,7 @@ final class CancellingWorker {
       maybeCancel(held, random);
     }
     Action action =
-        allowed(
-            isRandom ? ACTIONS.get(random.nextInt(ACTIONS.size())) : Action.COMPLETE, held, random);
+        allowed(isRandom ? ACTIONS.get(random.nextInt(ACTIONS.size())) : Action.COMPLETE, held);
     String partKind =
         held.isEndless() ? ENDLESS_PART : PART_KINDS.get(random.nextInt(PART_KINDS.size()));
     long start = calls.now();
@@ -188,15 +187,14 @@ final class CancellingWorker {
   }
 
   /// Replaces an action that this item cannot take with a retry.
-  private Action allowed(Action action, Held held, RandomGenerator random) {
+  private Action allowed(Action action, Held held) {
     boolean isAllowed =
         switch (action) {
           case SPLIT -> queue != JobQueue.SUBPARTS;
           case WAIT -> queue.keeps;
           // An endless part that a cancel has missed must not keep the run from ending.
           case COMPLETE ->
-              !held.isEndless()
-                  || (end.getCount() == 0 && random.nextInt(ENDLESS_ENDS_ONE_IN) == 0);
+              !held.isEndless() || (end.getCount() == 0 && held.number() > ENDLESS_DELIVERIES);
           case RETRY, RELEASE, REJECT, ABANDON -> true;
         };
     return isAllowed ? action : Action.RETRY;

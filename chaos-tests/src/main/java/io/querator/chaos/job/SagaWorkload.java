@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -45,6 +44,8 @@ public final class SagaWorkload implements AutoCloseable {
   private static final int REPARTITION_MILLIS = 11_000;
   private static final int REDRIVE_PAUSE_MILLIS = 2_000;
   private static final int READERS = 8;
+  private static final int SAGAS_MAX = 80;
+  private static final Duration HEAD_START = Duration.ofSeconds(2);
 
   /// The run stops waiting for the last sagas when none has ended for this long.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -57,6 +58,9 @@ public final class SagaWorkload implements AutoCloseable {
 
   /// Open when the faults are over.
   private final CountDownLatch end = new CountDownLatch(1);
+
+  /// On a slow machine, this opens long after [#end].
+  private final CountDownLatch allStarted = new CountDownLatch(1);
 
   private final Tasks untilEnd = new Tasks();
   private final Tasks sagas = new Tasks();
@@ -90,7 +94,7 @@ public final class SagaWorkload implements AutoCloseable {
     RandomGenerator kills = seeds.split();
     RandomGenerator changes = seeds.split();
     redriver.start(redrives::work);
-    untilEnd.start(() -> processes.killInTurn(kills, end));
+    untilEnd.start(() -> processes.killInTurn(kills, allStarted));
     untilEnd.start(() -> repartition(changes));
     untilEnd.start(() -> startAll(count, time.dividedBy(count), seeds));
   }
@@ -98,7 +102,7 @@ public final class SagaWorkload implements AutoCloseable {
   /// A job cannot be resumed in a draining partition, so the last change makes all of them active.
   private void repartition(RandomGenerator random) throws InterruptedException {
     while (!end.await(REPARTITION_MILLIS, TimeUnit.MILLISECONDS)) {
-      calls.operator().repartition(QUEUE.text, random);
+      calls.operator().repartition(QUEUE.definition(), random);
     }
     QueueInfo all =
         QUEUE.definition().toBuilder().setRequestedPartitions(Operator.PARTITIONS_MAX).build();
@@ -109,12 +113,16 @@ public final class SagaWorkload implements AutoCloseable {
 
   private void startAll(int count, Duration pause, SplittableRandom seeds)
       throws InterruptedException {
+    long start = calls.now();
     for (int number = 0; number < count; number++) {
       SagaPlan plan = new SagaPlan(number);
       RandomGenerator random = seeds.split();
+      sagas.awaitFewerThan(SAGAS_MAX);
       sagas.start(() -> follow(plan, random));
-      boolean _ = end.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+      boolean _ =
+          end.await(start + (number + 1) * pause.toNanos() - calls.now(), TimeUnit.NANOSECONDS);
     }
+    allStarted.countDown();
   }
 
   private void follow(SagaPlan plan, RandomGenerator random)
@@ -133,6 +141,7 @@ public final class SagaWorkload implements AutoCloseable {
     if (plan.trouble() == Trouble.RESUMED) {
       repair(job, plan);
     }
+    Thread.sleep(HEAD_START); // Waiting for a running job costs the nodes a read for each change.
     JobEntry.Answer last = calls.awaitEnd(QUEUE, job);
     if (plan.trouble() == Trouble.FORGOTTEN && last.dead()) {
       forgetAndRedrive(job);
@@ -231,20 +240,13 @@ public final class SagaWorkload implements AutoCloseable {
   /// left for the checker to find.
   public void finish() throws IOException, InterruptedException {
     end.countDown();
-    untilEnd.finishUnlessStuck(PATIENCE);
+    untilEnd.finish();
     sagas.finishUnlessStuck(PATIENCE);
     redriver.finish(Duration.ZERO);
     processes.finish();
-    Semaphore readers = new Semaphore(READERS);
     for (String job : kept) {
-      readers.acquire();
-      sagas.start(() -> {
-        try {
-          recordFinalState(job);
-        } finally {
-          readers.release();
-        }
-      });
+      sagas.awaitFewerThan(READERS);
+      sagas.start(() -> recordFinalState(job));
     }
     sagas.finishUnlessStuck(PATIENCE);
   }

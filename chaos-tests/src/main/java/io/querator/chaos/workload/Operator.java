@@ -44,12 +44,15 @@ public record Operator(QueratorClient client, History history, LongSupplier cloc
 
   /// Asks once for a random partition count. The call may fail, because any count is fine.
   public void repartition(String queue, RandomGenerator random) {
+    repartition(QueueInfo.newBuilder().setQueueName(queue).build(), random);
+  }
+
+  /// Like the method above, but sends the whole definition. An update without `dead_queue` would
+  /// remove the dead-letter queue.
+  public void repartition(QueueInfo queue, RandomGenerator random) {
     QueueInfo update =
-        QueueInfo.newBuilder()
-            .setQueueName(queue)
-            .setRequestedPartitions(random.nextInt(1, PARTITIONS_MAX + 1))
-            .build();
-    attempt(queue, Setting.PARTITIONS, nodes -> nodes.updateQueue(update));
+        queue.toBuilder().setRequestedPartitions(random.nextInt(1, PARTITIONS_MAX + 1)).build();
+    attempt(queue.getQueueName(), Setting.PARTITIONS, nodes -> nodes.updateQueue(update));
   }
 
   private Entry.Change attempt(String queue, Setting setting, Consumer<QueratorClient> call) {

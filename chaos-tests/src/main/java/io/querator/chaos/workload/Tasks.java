@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A group of virtual threads, which remembers the first failure. Safe for use by many threads.
 public final class Tasks implements AutoCloseable {
+  private static final Duration THROTTLE = Duration.ofSeconds(1);
+
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private final Semaphore ended = new Semaphore(0);
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
@@ -54,6 +56,24 @@ public final class Tasks implements AutoCloseable {
     Exception first = failure.get();
     if (first != null) {
       throw new IllegalStateException("a client has failed", first);
+    }
+  }
+
+  /// Waits for tasks that limit their own time.
+  public void finish() throws InterruptedException {
+    for (Thread thread : Set.copyOf(running)) {
+      thread.join();
+    }
+    finish(Duration.ZERO);
+  }
+
+  /// Slows down a client that starts tasks faster than they end, because their retries would keep
+  /// the cluster from recovering. It waits for at most a second, since some tasks may never end.
+  public void awaitFewerThan(int tasks) throws InterruptedException {
+    long deadline = System.nanoTime() + THROTTLE.toNanos();
+    while (running.size() >= tasks
+        && ended.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      ended.drainPermits();
     }
   }
 
