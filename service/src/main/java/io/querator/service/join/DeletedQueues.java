@@ -45,7 +45,7 @@ final class DeletedQueues {
     ItemChain.Split split = join.split();
     Map<Long, String> gone =
         split.targets().anchors().stream()
-            .filter(anchor -> deleted.computeIfAbsent(anchor, this::isDeleted))
+            .filter(anchor -> deleted.computeIfAbsent(anchor, _ -> isDeleted(anchor, join)))
             .collect(
                 Collectors.toMap(
                     anchor -> anchor, anchor -> join.queueName(anchor, service.queues())));
@@ -86,11 +86,9 @@ final class DeletedQueues {
   }
 
   /// This node may not have heard of a new queue yet, so the catalogue must confirm the absence.
-  private boolean isDeleted(long anchor) {
-    return !isKnown(anchor) && service.catchUp(CATALOGUE_TIMEOUT) && !isKnown(anchor);
-  }
-
-  private boolean isKnown(long anchor) {
-    return service.queues().all().stream().anyMatch(queue -> queue.anchor().bits() == anchor);
+  private boolean isDeleted(long anchor, OpenJoin join) {
+    return !join.targets(service.queues()).containsKey(anchor)
+        && service.catchUp(CATALOGUE_TIMEOUT)
+        && !join.targets(service.queues()).containsKey(anchor);
   }
 }

@@ -30,6 +30,10 @@ public final class JoinWatch implements OwnerTask {
   /// The pause after a round is at least so many times as long as the round was.
   private static final int PAUSE_FACTOR = 10;
 
+  /// The parts of a deleted queue must fail within a minute, however long the rounds are.
+  private static final long REMOVAL_PAUSE_MICROS_MAX = 30_000_000;
+
+  private static final long SHARED_PAUSE_MICROS_MAX = 60_000_000;
   private static final int ROUNDS_MAX = 4;
   private static final Logger log = LoggerFactory.getLogger(JoinWatch.class);
 
@@ -69,15 +73,20 @@ public final class JoinWatch implements OwnerTask {
 
       private long removals = service.queues().removals();
 
+      /// The time of the next round if a queue has been deleted.
+      private long afterRemoval;
+
       @Override
       public Optional<Duration> step() {
         if (!hasJoins(slot)) {
           return Optional.empty();
         }
-        if (now() >= nextRound || removals != service.queues().removals()) {
+        if (now() >= nextRound
+            || (now() >= afterRemoval && removals != service.queues().removals())) {
           removals = service.queues().removals();
-          long pause = Math.max(PAUSE_MICROS_MIN, PAUSE_FACTOR * examine(queue, slot));
-          nextRound = now() + pause;
+          long pause = pauseAfter(examine(queue, slot), findings.size());
+          nextRound = now() + Math.max(PAUSE_MICROS_MIN, pause);
+          afterRemoval = now() + Math.min(REMOVAL_PAUSE_MICROS_MAX, pause);
         }
         return Optional.of(interval());
       }
@@ -87,6 +96,13 @@ public final class JoinWatch implements OwnerTask {
         findings.remove(slot.key());
       }
     };
+  }
+
+  /// With many partitions, the pauses grow so that all rounds together take half of the time.
+  private static long pauseAfter(long roundMicros, int partitions) {
+    return Math.max(
+        PAUSE_FACTOR * roundMicros,
+        Math.min(SHARED_PAUSE_MICROS_MAX, 2 * roundMicros * partitions));
   }
 
   /// Runs one round, and returns how many microseconds it took.
