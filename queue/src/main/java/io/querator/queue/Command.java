@@ -372,10 +372,18 @@ public sealed interface Command<R> {
   /// which parts in this partition have sent parts, or empty if the sender must try again later.
   ///
   /// @param onlyWithParts whether a partition that has never had parts ignores the command
-  record CancelParts(List<Cancellation> cancellations, boolean onlyWithParts)
+  /// @param nestedQueues queues that the partition returns from now on, in place of a partition
+  ///   that is being removed
+  record CancelParts(
+      List<Cancellation> cancellations, boolean onlyWithParts, List<String> nestedQueues)
       implements Command<Optional<List<String>>> {
     public CancelParts {
       cancellations = List.copyOf(cancellations);
+      nestedQueues = List.copyOf(nestedQueues);
+    }
+
+    public CancelParts(List<Cancellation> cancellations, boolean onlyWithParts) {
+      this(cancellations, onlyWithParts, List.of());
     }
 
     @Override

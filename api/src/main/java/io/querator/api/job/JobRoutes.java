@@ -26,6 +26,8 @@ public record JobRoutes(NodeService service) {
   public static final String LONGER_TIMEOUT = "give a longer request_timeout";
   private static final String USE_FIND = "ask storage/items.find for its present id";
 
+  private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(2);
+
   /// Whether all nodes can answer the `locate` methods. The other methods always work.
   public boolean isSupported() {
     return service.clusterSupports(Release.V0_4);
@@ -34,7 +36,7 @@ public record JobRoutes(NodeService service) {
   /// Returns the jobs that exist, by the given origins or current ids.
   public Map<ItemId, Job> locate(
       ServedQueue queue, Collection<ItemId> ids, RequestContext context, Duration timeout) {
-    Placed<Map<ItemId, Job>> found = service.jobs().locate(queue, ids, deadline(context, timeout));
+    Placed<Map<ItemId, Job>> found = locate(queue, ids, deadline(context, timeout));
     return value(found.partition(), found.outcome());
   }
 
@@ -43,8 +45,7 @@ public record JobRoutes(NodeService service) {
       ServedQueue queue, String id, String alias, RequestContext context, Duration timeout) {
     long deadline = deadline(context, timeout);
     if (alias.isEmpty()) {
-      Placed<Map<ItemId, Job>> found =
-          service.jobs().locate(queue, List.of(ItemSearches.id(id)), deadline);
+      Placed<Map<ItemId, Job>> found = locate(queue, List.of(ItemSearches.id(id)), deadline);
       return ItemSearches.value(found.partition(), found.outcome(), LONGER_TIMEOUT)
           .values()
           .stream()
@@ -53,6 +54,22 @@ public record JobRoutes(NodeService service) {
     AliasFields.checkLookup(id, alias, queue);
     Placed<Optional<Job>> found = service.jobs().locate(queue, alias, deadline);
     return Refusals.value(found.partition(), found.outcome());
+  }
+
+  /// An unknown id may be from a partition that another node has just added. This node then reads
+  /// the catalogue, as it does for an unknown queue.
+  private Placed<Map<ItemId, Job>> locate(
+      ServedQueue queue, Collection<ItemId> ids, long deadline) {
+    List<ItemId> foreign =
+        ids.stream().filter(id -> queue.partition(id.partition()) == null).toList();
+    Placed<Map<ItemId, Job>> found = service.jobs().locate(queue, ids, deadline);
+    boolean hasNewPartition =
+        found.outcome() instanceof Outcome.Done<Map<ItemId, Job>>(var jobs)
+            && !jobs.keySet().containsAll(foreign)
+            && !service.peers().others().isEmpty()
+            && service.catchUp(CATALOGUE_TIMEOUT)
+            && foreign.stream().anyMatch(id -> queue.partition(id.partition()) != null);
+    return hasNewPartition ? service.jobs().locate(queue, ids, deadline) : found;
   }
 
   /// Returns the only partition that can have the job. The job need not exist there.

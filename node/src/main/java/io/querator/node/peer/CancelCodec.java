@@ -29,7 +29,8 @@ final class CancelCodec {
     Wire.CancelParts.Builder message =
         Wire.CancelParts.newBuilder()
             .setPartition(partition)
-            .setOnlyWithParts(command.onlyWithParts());
+            .setOnlyWithParts(command.onlyWithParts())
+            .addAllNestedQueues(command.nestedQueues());
     command.cancellations().forEach(one -> message.addCancellations(message(one)));
     return message.build();
   }
@@ -64,7 +65,8 @@ final class CancelCodec {
   static Command.CancelParts command(Wire.CancelParts message) {
     return new Command.CancelParts(
         message.getCancellationsList().stream().map(CancelCodec::cancellation).toList(),
-        message.getOnlyWithParts());
+        message.getOnlyWithParts(),
+        message.getNestedQueuesList());
   }
 
   static CancelResult result(Wire.CommandOutcome outcome) {

@@ -7,6 +7,7 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.PartQueues;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.cancel.CancelScope;
@@ -17,23 +18,55 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Takes cancellations to all partitions that may have parts of their jobs. A repeated delivery is
-/// harmless, so it needs no numbered batch. All methods block, and any thread may call them.
-public record CancelDelivery(CancelTargets targets) {
+/// harmless, so it needs no numbered batch. All methods block. Used by one thread.
+public final class CancelDelivery {
+  /// Only asks a partition for the queues to which its parts have sent parts. It needs no commit.
+  private static final Command.CancelParts QUESTION = new Command.CancelParts(List.of(), false);
+
+  private final CancelTargets targets;
+  private final Set<Address> failed = new LinkedHashSet<>();
+
+  public record Address(String queue, PartitionKey partition) {}
+
   /// Records with the same route are sent together.
-  private record Route(CancelScope scope, List<String> queues, boolean anyQueue) {}
+  private record Route(CancelScope scope, List<String> queues) {}
+
+  public CancelDelivery(CancelTargets targets) {
+    this.targets = targets;
+  }
+
+  /// Returns the partitions that have not accepted a delivery so far.
+  List<Address> failed() {
+    return List.copyOf(failed);
+  }
+
+  /// Whether one of `partitions` responds, or no longer exists.
+  boolean reachesAny(List<Address> partitions) {
+    return targets
+        .executeAll(
+            partitions.stream()
+                .map(one -> new CancelTargets.Request<>(one.queue(), one.partition(), QUESTION))
+                .toList())
+        .stream()
+        .anyMatch(outcome ->
+            outcome instanceof Outcome.Done<?>
+                || outcome.equals(new Outcome.NotExecuted<>(Outcome.Reason.DELETED)));
+  }
 
   /// Returns the keys of the records that have reached all their partitions.
   List<StateKey> deliver(List<OutgoingCancellation> records) {
     Map<Route, List<OutgoingCancellation>> byRoute = new LinkedHashMap<>();
     for (OutgoingCancellation one : records) {
-      Route route = new Route(one.cancellation().scope(), one.queues(), one.anyQueue());
+      Route route = new Route(one.cancellation().scope(), one.queues());
       byRoute.computeIfAbsent(route, _ -> new ArrayList<>()).add(one);
     }
     List<StateKey> delivered = new ArrayList<>();
@@ -51,16 +84,27 @@ public record CancelDelivery(CancelTargets targets) {
   private boolean deliver(Route route, List<Cancellation> cancellations) {
     Set<String> queues = new TreeSet<>(route.queues());
     Set<PartitionKey> visited = new HashSet<>();
+    Set<PartitionKey> visitedUnlisted = new HashSet<>();
     boolean succeeded = true;
     boolean isCurrent = false;
     while (true) {
       List<CancelTargets.Request<Optional<List<String>>>> requests = new ArrayList<>();
-      for (String name : route.anyQueue() ? targets.queueNames() : queues) {
-        CancelTargets.Target queue = targets.queue(name);
-        if (queue != null && (queues.contains(name) || queue.isIn(route.scope()))) {
-          List<Cancellation> allowed = queue.isIn(route.scope()) ? cancellations : List.of();
-          requests.addAll(
-              requests(queue, new Command.CancelParts(allowed, !queues.contains(name)), visited));
+      for (CancelTargets.Target queue : existing(queues)) {
+        requests.addAll(
+            requests(
+                queue,
+                queue.isIn(route.scope())
+                    ? new Command.CancelParts(cancellations, false)
+                    : QUESTION,
+                visited));
+      }
+      // There may be thousands of other queues, so they come last.
+      if (requests.isEmpty() && queues.contains(PartQueues.ANY)) {
+        for (CancelTargets.Target queue : existing(targets.queueNames())) {
+          if (!queues.contains(queue.settings().queue()) && queue.isIn(route.scope())) {
+            requests.addAll(
+                requests(queue, new Command.CancelParts(cancellations, true), visitedUnlisted));
+          }
         }
       }
       if (!requests.isEmpty()) {
@@ -88,7 +132,7 @@ public record CancelDelivery(CancelTargets targets) {
       for (String name : List.copyOf(queues)) {
         CancelTargets.Target queue = targets.queue(name);
         if (queue != null && queue.isIn(scope)) {
-          send(requests(queue, new Command.CancelParts(List.of(), false), visited), queues);
+          send(requests(queue, QUESTION, visited), queues);
         } else if (queue != null) {
           skipped.add(name);
         }
@@ -143,6 +187,28 @@ public record CancelDelivery(CancelTargets targets) {
         || send(List.of(new CancelTargets.Request<>(name, partition, command)), new HashSet<>());
   }
 
+  /// Tells partition 0 to which queues the parts in a drained partition have sent parts. Those
+  /// parts may still be running.
+  ///
+  /// @return false if the partition must not be removed yet
+  public boolean prepareRemoval(String name, PartitionKey partition) {
+    CancelTargets.Target queue = targets.queue(name);
+    Set<String> nested = new TreeSet<>();
+    if (queue == null
+        || !send(List.of(new CancelTargets.Request<>(name, partition, QUESTION)), nested)) {
+      return false;
+    }
+    Command.CancelParts command = new Command.CancelParts(List.of(), false, List.copyOf(nested));
+    return nested.isEmpty()
+        || send(
+            List.of(new CancelTargets.Request<>(name, queue.partitions().getFirst(), command)),
+            nested);
+  }
+
+  private List<CancelTargets.Target> existing(Collection<String> names) {
+    return names.stream().flatMap(name -> Stream.ofNullable(targets.queue(name))).toList();
+  }
+
   private static <R> List<CancelTargets.Request<R>> requests(
       CancelTargets.Target queue, Command<R> command, Set<PartitionKey> visited) {
     return queue.partitions().stream()
@@ -155,11 +221,13 @@ public record CancelDelivery(CancelTargets targets) {
   private boolean send(
       List<CancelTargets.Request<Optional<List<String>>>> requests, Set<String> queues) {
     boolean succeeded = true;
-    for (Outcome<Optional<List<String>>> outcome : targets.executeAll(requests)) {
-      if (outcome instanceof Outcome.Done<Optional<List<String>>>(var nested)
+    List<Outcome<Optional<List<String>>>> outcomes = targets.executeAll(requests);
+    for (int i = 0; i < requests.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Done<Optional<List<String>>>(var nested)
           && nested.isPresent()) {
         queues.addAll(nested.get());
       } else {
+        failed.add(new Address(requests.get(i).queue(), requests.get(i).partition()));
         succeeded = false;
       }
     }

@@ -13,6 +13,7 @@ import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
+import io.querator.storage.item.PartQueues;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.cancel.CancelMark;
@@ -24,8 +25,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Adds cancellations to a turn. Owned by the partition loop; lives for one turn.
@@ -36,8 +40,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In a partition in which nothing is cancelled, nothing is read or written.
 public final class CancelTurn {
-  /// The rows after the one that is asked for, whose `extra` the same query reads.
-  private static final int READ_AHEAD = 250;
+  // One query reads the `extra` of consecutive rows. It reads many only while they are asked for in
+  // that order, which is rarely the case with tenants or groups.
+  private static final int READ_AHEAD_MIN = 8;
+  private static final int READ_AHEAD_MAX = 256;
 
   private final PartitionStore store;
   private final ItemMoves moves;
@@ -71,38 +77,45 @@ public final class CancelTurn {
   /// @param stored the rows that were prefetched for the turn's commands, by position
   public CancelResult cancel(Command.Cancel command, Map<Long, ItemHead> stored) {
     Cancellation cause = new Cancellation(List.of(), command.reason(), command.scope());
-    Map<Long, ItemExtra> extras = extras(command.ids().stream().map(ItemId::position).toList());
-    List<CancelResult.State> states = new ArrayList<>();
-    List<String> partQueues = new ArrayList<>();
+    List<ItemHead> rows =
+        command.ids().stream()
+            .distinct()
+            .filter(id -> id.partition().equals(memory.key()))
+            .flatMap(id -> Stream.ofNullable(stored.get(id.position())).filter(id::names))
+            .toList();
+    Map<ItemId, CancelResult.State> states = new HashMap<>();
+    Set<String> partQueues = new TreeSet<>();
     List<Long> leased = new ArrayList<>();
-    for (ItemId id : command.ids()) {
-      ItemExtra extra = requireNonNull(extras.get(id.position()));
-      if (extra.chain().part() != null && extra.chain().part().required()) {
-        memory.chains.use(); // In a dead-letter queue, this may be the first item that must report.
-      }
-      CancelResult.State state = cancel(id, stored.get(id.position()), extra, command.reason());
-      states.add(state);
-      if (state == CancelResult.State.CANCELLING) {
-        leased.add(id.position());
-      }
-      if (state != CancelResult.State.MOVED) {
-        cascade().add(extra, cause);
-        partQueues.addAll(Cascade.partQueues(extra.chain()));
-      }
-    }
+    moves.chain.withExtras(
+        rows,
+        (row, extra) -> {
+          CancelResult.State state = cancel(row, extra, command.reason());
+          states.put(ItemId.of(memory.key(), row), state);
+          if (state == CancelResult.State.CANCELLING) {
+            leased.add(row.position());
+          }
+          if (state != CancelResult.State.MOVED) {
+            cascade().add(extra, cause);
+            partQueues.addAll(extra.chain().partQueues());
+          }
+        });
     mark(leased, command.reason());
-    return new CancelResult(states, partQueues);
+    return new CancelResult(
+        command.ids().stream()
+            .map(id -> states.getOrDefault(id, CancelResult.State.MOVED))
+            .toList(),
+        List.copyOf(partQueues));
   }
 
-  private CancelResult.State cancel(
-      ItemId id, @Nullable ItemHead row, ItemExtra extra, String reason) {
-    if (row == null || !id.partition().equals(memory.key()) || !id.names(row)) {
-      return CancelResult.State.MOVED;
+  private CancelResult.State cancel(ItemHead row, ItemExtra extra, String reason) {
+    if (extra.chain().part() != null && extra.chain().part().required()) {
+      memory.chains.use(); // In a dead-letter queue, this may be the first item that must report.
     }
     if (Position.number(row.position()) > memory.lastNumber()) {
       // The reload will find out that this owner has been replaced.
       throw new StorageException.Unavailable(
-          "item " + id + " was written by a newer owner of partition " + memory.key(), null);
+          "row " + row.position() + " was written by a newer owner of partition " + memory.key(),
+          null);
     }
     if (memory.leases.holds(row.position())) {
       return CancelResult.State.CANCELLING;
@@ -143,6 +156,21 @@ public final class CancelTurn {
     Tombstone tombstone = new Tombstone(memory.nextLease(), cancellation, unsentOnly);
     moves.changes.putState(tombstone.encode());
     cancels.tombstones.add(tombstone);
+  }
+
+  /// Records that parts of this queue have sent parts to `queues`, which cancellations then visit.
+  public void addNestedQueues(List<String> queues) {
+    List<String> before = memory.chains.nestedQueues();
+    List<String> after = PartQueues.bounded(Stream.concat(queues.stream(), before.stream()));
+    if (after.contains(PartQueues.ANY) && !before.contains(PartQueues.ANY)) {
+      // Deleted queues make room.
+      after =
+          PartQueues.bounded(
+              Stream.concat(
+                  queues.stream(), before.stream().filter(name -> targets.queue(name) != null)));
+    }
+    memory.chains.use();
+    memory.chains.nestedQueues(after);
   }
 
   // The checks for parts that the sweeps have not reached yet
@@ -232,19 +260,13 @@ public final class CancelTurn {
     Move move = moves.changes.movedTo(item.position());
     long position = move == null ? item.position() : move.from();
     if (!readAhead.containsKey(position)) {
-      readAhead = extras(LongStream.rangeClosed(position, position + READ_AHEAD).boxed().toList());
+      int rows =
+          readAhead.containsKey(position - 1)
+              ? Math.min(READ_AHEAD_MAX, 4 * readAhead.size())
+              : READ_AHEAD_MIN;
+      readAhead = moves.chain.extras(LongStream.range(position, position + rows).boxed().toList());
     }
     return requireNonNull(readAhead.get(position));
-  }
-
-  /// Reads the `extra` of one page of stored rows. The result has an entry for each position.
-  Map<Long, ItemExtra> extras(List<Long> positions) {
-    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().distinct().toArray();
-    Map<Long, byte[]> stored =
-        sorted.length == 0 ? Map.of() : store.extras(memory.opened(), sorted);
-    Map<Long, ItemExtra> extras = new HashMap<>();
-    positions.forEach(position -> extras.put(position, ItemExtra.decode(stored.get(position))));
-    return extras;
   }
 
   /// Divides ids or positions into pages that fit into one record.

@@ -1,7 +1,5 @@
 package io.querator.queue.cancel;
 
-import static java.util.Objects.requireNonNull;
-
 import io.querator.queue.Command;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.Transfer;
@@ -9,7 +7,6 @@ import io.querator.queue.transfer.TransferEvent;
 import io.querator.queue.transfer.TransferLane;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.PartitionStore;
-import io.querator.storage.item.ItemAttributes;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -32,9 +29,6 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
   /// A [CancelledJobRecord] has no room for the caller's reason.
   private static final String LATE_REASON = "its workflow was cancelled";
 
-  /// Reading no more than this does not wait for memory behind large items.
-  private static final long UNRESERVED_BYTES_MAX = 256 << 10;
-
   /// Returns the cancellations for parts that arrive after the tombstones of their jobs are gone.
   static List<Cancellation> ofLateParts(List<String> jobs) {
     return CancelTurn.pages(jobs).stream()
@@ -49,6 +43,9 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
   /// Executes a [Command.CancelParts].
   public Optional<List<String>> accept(Command.CancelParts command) {
     PartitionMemory memory = moves.memory;
+    if (!command.nestedQueues().isEmpty()) {
+      moves.cancels.addNestedQueues(command.nestedQueues());
+    }
     boolean hasParts = memory.chains.isInUse();
     boolean added = false;
     boolean full = false;
@@ -95,11 +92,11 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
         page.add(head);
       }
       if (page.size() == PartSweep.PAGE_ROWS) {
-        withExtras(page, check);
+        moves.chain.withExtras(page, check);
         page.clear();
       }
     });
-    withExtras(page, check);
+    moves.chain.withExtras(page, check);
     byReason.forEach((reason, positions) ->
         CancelTurn.pages(positions).forEach(some -> moves.cancels.mark(some, reason)));
   }
@@ -148,13 +145,15 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
     Tombstones tombstones = cancels().tombstones;
     if (!tombstones.isEmpty()) {
       tombstones.swept(
-          tombstones.unsent.step(store, moves, rows -> withExtras(rows, this::sweepUnsent)));
+          tombstones.unsent.step(
+              store, moves, rows -> moves.chain.withExtras(rows, this::sweepUnsent)));
       tombstones.swept(
           tombstones.items.step(
               store,
               moves,
               rows ->
-                  withExtras(rows.stream().filter(moves.rows()::waits).toList(), this::sweepItem)));
+                  moves.chain.withExtras(
+                      rows.stream().filter(moves.rows()::waits).toList(), this::sweepItem)));
     }
   }
 
@@ -168,23 +167,6 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
     Tombstone tombstone = cancels().tombstones.ofItem(extra);
     if (tombstone != null && !moves.changes.isFull()) {
       moves.cancels.endWaiting(head, extra, tombstone);
-    }
-  }
-
-  private void withExtras(List<ItemHead> page, BiConsumer<ItemHead, ItemExtra> action) {
-    long bytes =
-        page.stream()
-            .mapToLong(head -> Math.min(head.sizeBytes(), ItemAttributes.SMALL_EXTRA_BYTES))
-            .sum();
-    boolean reserves = bytes > UNRESERVED_BYTES_MAX;
-    if (reserves) {
-      moves.budget.reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
-    }
-    Map<Long, ItemExtra> extras =
-        moves.cancels.extras(page.stream().map(ItemHead::position).toList());
-    page.forEach(head -> action.accept(head, requireNonNull(extras.get(head.position()))));
-    if (reserves) {
-      moves.budget.release(2 * bytes);
     }
   }
 }

@@ -1,19 +1,18 @@
 package io.querator.queue.cancel;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
+import io.querator.queue.turn.RowCursor;
 import io.querator.storage.PartitionStore;
-import io.querator.storage.item.ChainRows;
-import io.querator.storage.item.Due;
-import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
-import io.querator.storage.item.Position;
-import io.querator.storage.item.PositionRange;
-import io.querator.storage.item.Subqueue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the partition's items, or its outgoing rows, one page in each turn. One *round* over the
 /// rows serves all tombstones that existed when it began. Owned by the partition loop.
@@ -26,8 +25,7 @@ final class PartSweep {
   private static final long PAGE_PAUSE_MICROS = 20_000;
   private static final long RETRY_MICROS = 500_000;
 
-  private final boolean readsReadyRows;
-  private final DueRange range;
+  private final Function<PartitionMemory, RowCursor> rows;
 
   // The numbers of the tombstones of the current round, and of those that wait for the next.
   private final Set<Long> current = new HashSet<>();
@@ -37,26 +35,18 @@ final class PartSweep {
   private long nextPage = Long.MIN_VALUE;
   private int idlePages;
 
-  /// The round ignores rows with a higher position number, so that it ends in a growing queue.
-  private long lastNumber;
+  private @Nullable RowCursor round;
 
-  private PositionRange readyRows = new PositionRange(0, -1);
-  private Due after;
-
-  private PartSweep(boolean readsReadyRows, DueRange range) {
-    this.readsReadyRows = readsReadyRows;
-    this.range = range;
-    after = range.after();
+  private PartSweep(Function<PartitionMemory, RowCursor> rows) {
+    this.rows = rows;
   }
 
-  /// The index of due times passes over the kept rows, of which there may be millions.
   static PartSweep ofItems() {
-    return new PartSweep(true, new DueRange(Due.FIRST, Subqueue.LAST));
+    return new PartSweep(memory -> RowCursor.ofItems(memory.marks().ready(), memory.lastNumber()));
   }
 
   static PartSweep ofUnsentParts() {
-    return new PartSweep(
-        false, new DueRange(new Due(ChainRows.MIN, Long.MIN_VALUE), ChainRows.LANES_MAX));
+    return new PartSweep(memory -> RowCursor.ofOutgoing(memory.lastNumber()));
   }
 
   void add(long tombstone) {
@@ -96,16 +86,16 @@ final class PartSweep {
       beginRound(memory);
     }
     int max = Math.min(PAGE_ROWS, memory.limits.chunkItems());
-    List<ItemHead> page =
-        readyRows.isEmpty()
-            ? store.due(memory.opened(), after, range.until(), max)
-            : store.heads(memory.opened(), readyRows, max);
+    RowCursor cursor = requireNonNull(round);
+    List<ItemHead> page = cursor.read(store, memory.opened(), max);
     long before = moves.totals.cancelled;
     cancel.accept(
-        page.stream().filter(row -> !isNew(row) && !moves.changes.takes(row.position())).toList());
+        page.stream()
+            .filter(row -> cursor.covers(row) && !moves.changes.takes(row.position()))
+            .toList());
     idlePages = moves.totals.cancelled == before ? idlePages + 1 : 0;
     nextPage = idlePages > QUICK_PAGES ? moves.now + PAGE_PAUSE_MICROS : Long.MIN_VALUE;
-    if (moves.changes.isFull() || advance(page, page.size() == max)) {
+    if (moves.changes.isFull() || cursor.advance(page, max)) {
       return Set.of();
     }
     Set<Long> ended = Set.copyOf(current);
@@ -117,26 +107,6 @@ final class PartSweep {
     current.addAll(waiting);
     waiting.clear();
     idlePages = 0;
-    lastNumber = memory.lastNumber();
-    readyRows = new PositionRange(memory.marks().ready(), readsReadyRows ? lastNumber : -1);
-    after = range.after();
-  }
-
-  private boolean isNew(ItemHead row) {
-    return Position.number(row.position()) > lastNumber;
-  }
-
-  /// Moves beyond `page`, and returns whether the round has further pages.
-  private boolean advance(List<ItemHead> page, boolean isFull) {
-    if (!readyRows.isEmpty()) {
-      readyRows =
-          new PositionRange((isFull ? page.getLast().position() : lastNumber) + 1, lastNumber);
-      return true;
-    }
-    if (isFull) {
-      Due last = page.getLast().due();
-      after = isNew(page.getLast()) ? new Due(last.dueAt() + 1, Long.MIN_VALUE) : last;
-    }
-    return isFull && after.dueAt() <= range.until();
+    round = rows.apply(memory);
   }
 }

@@ -16,14 +16,12 @@ import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a partition remembers about its [ChainRows]. Its size does not depend on the number of kept
 /// items or joins. Owned by the partition loop.
 
 public final class ChainMemory {
-  private static final int NESTED_QUEUES_MAX = 32;
 
   public final SuspendedItems suspended;
   public final ItemWatches watches = new ItemWatches();
@@ -33,6 +31,7 @@ public final class ChainMemory {
   final KeptSweep keptSweep = new KeptSweep();
   final JoinSweep joinSweep = new JoinSweep();
   final KeptJoins keptJoins = new KeptJoins();
+  final LocationBackfill locations = new LocationBackfill();
 
   /// Whether the partition may have [ParkedJobs]. If not, no turn looks for any.
   public boolean hasParkedJobs;
@@ -46,7 +45,6 @@ public final class ChainMemory {
   long finishedJoins;
   long definedAt;
   private List<String> nestedQueues = List.of();
-  private long locatedFrom;
 
   private final PartitionMemory memory;
   private boolean inUse;
@@ -75,7 +73,7 @@ public final class ChainMemory {
       finishedJoins = summary.finishedJoins();
       definedAt = summary.definedAt();
       nestedQueues = summary.nestedQueues();
-      locatedFrom = summary.locatedFrom();
+      locations.load(summary.locatedFrom());
       cleared.subqueues = summary.clearedSubqueues();
       cleared.notQueued = summary.clearedNotQueued();
       if (outgoing > 0) {
@@ -101,15 +99,6 @@ public final class ChainMemory {
     memory.expect(ChainRows.MIN);
   }
 
-  /// Records whether the rows that the current turn writes get locations.
-  void writesLocations(boolean writes) {
-    if (!writes) {
-      locatedFrom = 0;
-    } else if (locatedFrom == 0) {
-      locatedFrom = memory.lastNumber() + 1;
-    }
-  }
-
   void writeSummary(TurnChanges changes) {
     ChainSummary summary =
         new ChainSummary(
@@ -123,7 +112,7 @@ public final class ChainMemory {
             cleared.subqueues,
             cleared.notQueued,
             nestedQueues,
-            locatedFrom);
+            locations.from());
     if (!summary.equals(stored)) {
       stored = summary;
       changes.putState(summary.encode());
@@ -141,13 +130,8 @@ public final class ChainMemory {
     return nestedQueues;
   }
 
-  /// Records that a part sends `parts`. Beyond the limit, the least recent queues are forgotten.
-  void nested(List<FollowUp> parts) {
-    nestedQueues =
-        Stream.concat(parts.stream().map(part -> part.target().queue()), nestedQueues.stream())
-            .distinct()
-            .limit(NESTED_QUEUES_MAX)
-            .toList();
+  public void nestedQueues(List<String> queues) {
+    nestedQueues = queues;
   }
 
   public boolean hasKeptItems() {
@@ -162,11 +146,12 @@ public final class ChainMemory {
     if (settings.keeping().topic() && !settings.paused() && memory.ready() > 0) {
       return Long.MIN_VALUE;
     }
-    if (keptJoins.isDue(this)) {
+    if (keptJoins.isDue(this) || (settings.keeping().keeps() && locations.from() == 0)) {
       return Long.MIN_VALUE;
     }
     long next = joinSweep.nextStep(this);
     next = Math.min(next, suspended.nextStep());
+    next = Math.min(next, locations.nextStep());
     if (isOutdated(settings)) {
       return next;
     }

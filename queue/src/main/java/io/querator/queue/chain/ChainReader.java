@@ -16,9 +16,7 @@ import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
-import io.querator.storage.state.LocationRecord;
 import io.querator.storage.state.PartReport;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,14 +26,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/// Reads kept items, joins and the locations of moved items from the store. All methods block, and
-/// any thread may call them.
+/// Reads kept items and joins from the store. All methods block, and any thread may call them.
 
 public record ChainReader(PartitionStore store, Opened opened) {
   /// A small page is enough, because kept items rarely have the same due time.
   private static final PageLimit KEPT_PAGE = new PageLimit(4, 16 << 10, 16 << 10);
-
-  private static final int LOCATIONS_PAGE = 8;
 
   private static final long RESULTS_BYTES_MAX = 4 << 20;
 
@@ -58,22 +53,6 @@ public record ChainReader(PartitionStore store, Opened opened) {
     return row.hasContent()
         ? row.extra()
         : ItemExtra.decode(store.extras(opened, new long[] {row.position()}).get(row.position()));
-  }
-
-  /// Returns where the items are whose first id is `origin`, if they have moved since the queue
-  /// began to keep items, or since they first split.
-  public List<LocationRecord> locations(String origin) {
-    KeyEntry start = LocationRecord.start(origin);
-    List<KeyEntry> page = store.keysAfter(opened, start, LOCATIONS_PAGE);
-    List<KeyEntry> rows = new ArrayList<>(page);
-    while (page.size() == LOCATIONS_PAGE && page.getLast().hash().high() == start.hash().high()) {
-      page = store.keysAfter(opened, page.getLast(), LOCATIONS_PAGE);
-      rows.addAll(page);
-    }
-    return rows.stream()
-        .filter(row -> LocationRecord.isFor(origin, row))
-        .map(LocationRecord::decode)
-        .toList();
   }
 
   /// Reads joins in one query.

@@ -25,8 +25,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Adds kept items, follow-ups and joins to a turn. Owned by the partition loop; lives for one
@@ -64,7 +66,7 @@ public final class ChainTurn {
     memory = moves.memory;
     chains = memory.chains;
     aliases = new Aliases(moves);
-    chains.writesLocations(moves.settings.keeping().keeps());
+    chains.locations.beginTurn(moves.settings.keeping().keeps(), memory.lastNumber());
     if (moves.settings.keeping().keeps()) {
       chains.use();
     }
@@ -230,6 +232,7 @@ public final class ChainTurn {
       return;
     }
     chains.suspended.step(store, moves.now);
+    chains.locations.step(store, moves);
     if (!chains.isOutdated(moves.settings)) {
       chains.definedAt = moves.settings.scope().version();
       chains.subscriptions.step(moves, reader(), targets);
@@ -270,13 +273,7 @@ public final class ChainTurn {
             .filter(one -> one.getValue().extra == null)
             .map(Map.Entry::getKey)
             .toList();
-    long bytes =
-        departures.values().stream()
-            .mapToLong(one -> Math.min(one.head.sizeBytes(), ItemAttributes.SMALL_EXTRA_BYTES))
-            .sum();
-    if (bytes > UNRESERVED_BYTES_MAX) {
-      moves.budget.reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
-    }
+    reserveExtras(departures.values().stream().map(one -> one.head));
     extras(unread)
         .forEach((position, extra) -> requireNonNull(departures.get(position)).extra = extra);
     if (memory.checkpoints.isInUse()) {
@@ -337,7 +334,7 @@ public final class ChainTurn {
 
   /// Reads the `extra` of stored rows, by position. Blocks.
   public Map<Long, ItemExtra> extras(List<Long> positions) {
-    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().toArray();
+    long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().distinct().toArray();
     Map<Long, ItemExtra> extras = new HashMap<>();
     for (int from = 0; from < sorted.length; from += EXTRAS_MAX) {
       long[] page = Arrays.copyOfRange(sorted, from, Math.min(sorted.length, from + EXTRAS_MAX));
@@ -347,6 +344,28 @@ public final class ChainTurn {
       }
     }
     return extras;
+  }
+
+  /// Passes one page of stored rows to `action` with their `extra`, within the turn's memory.
+  /// Blocks.
+  public void withExtras(List<ItemHead> page, BiConsumer<ItemHead, ItemExtra> action) {
+    long reserved = reserveExtras(page.stream());
+    Map<Long, ItemExtra> extras = extras(page.stream().map(ItemHead::position).toList());
+    page.forEach(head -> action.accept(head, requireNonNull(extras.get(head.position()))));
+    if (reserved > 0) {
+      moves.budget.release(reserved);
+    }
+  }
+
+  /// Reserves the memory for reading the `extra` of `rows`, and returns its size. May block.
+  private long reserveExtras(Stream<ItemHead> rows) {
+    long bytes =
+        rows.mapToLong(row -> Math.min(row.sizeBytes(), ItemAttributes.SMALL_EXTRA_BYTES)).sum();
+    if (bytes <= UNRESERVED_BYTES_MAX) {
+      return 0;
+    }
+    moves.budget.reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
+    return 2 * bytes;
   }
 
   public ChainReader reader() {

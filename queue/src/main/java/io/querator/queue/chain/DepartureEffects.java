@@ -13,6 +13,7 @@ import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
+import io.querator.storage.item.PartQueues;
 import io.querator.storage.item.PartTargets;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.JoinRecord;
@@ -137,7 +138,7 @@ final class DepartureEffects {
     List<FollowUp> parts = request.parts();
     List<String> ancestors = departure.extra().partOf();
     if (!ancestors.isEmpty()) {
-      memory.chains.nested(parts);
+      moves.cancels.addNestedQueues(parts.stream().map(part -> part.target().queue()).toList());
     }
     if (!parts.isEmpty()) {
       joins.put(
@@ -152,25 +153,28 @@ final class DepartureEffects {
               memory.key().bits(), position, i, request.requireSuccess(), ancestors));
     }
     int step = chain.step() + 1;
-    List<String> earlier = chain.split() == null ? List.of() : chain.split().queues();
+    // The list starts again if it is incomplete or too long.
+    boolean isListed = !chain.partQueues().contains(PartQueues.ANY);
+    List<String> earlier = chain.split() == null || !isListed ? List.of() : chain.split().queues();
     List<String> queues =
         Stream.concat(earlier.stream(), parts.stream().map(part -> part.target().queue()))
             .distinct()
             .toList();
     ItemChain after =
-        chain.with(
-            new ItemChain.Split(
-                step,
-                request.memo(),
-                position,
-                parts.size(),
-                0,
-                0,
-                queues,
-                request.requireSuccess(),
-                request.gather(),
-                PartTargets.of(
-                    position, parts.stream().map(part -> part.anchor().bits()).toList())));
+        (isListed ? chain : chain.rememberingPartQueues())
+            .with(
+                new ItemChain.Split(
+                    step,
+                    request.memo(),
+                    position,
+                    parts.size(),
+                    0,
+                    0,
+                    queues,
+                    request.requireSuccess(),
+                    request.gather(),
+                    PartTargets.of(
+                        position, parts.stream().map(part -> part.anchor().bits()).toList())));
     return new JobHistory(after).split(moves.now, parts.size());
   }
 

@@ -72,10 +72,11 @@ public final class IncomingItems {
     List<ItemId> ids = produce.wantsIds() ? new ArrayList<>(items.size()) : List.of();
     long createdAt = Math.max(moves.now, produce.arrivedAt());
     if (produce.hasUnique()) {
-      Produced answer = new UniqueProduce(moves, this, items).add(createdAt);
+      UniqueProduce unique = new UniqueProduce(moves, this, items);
+      Produced answer = unique.add(createdAt);
       if (key != null) {
         int scheduled = (int) items.stream().filter(this::isScheduled).count();
-        new UniqueAnswers(moves, produce, key).write(answer, scheduled);
+        new UniqueAnswers(moves, produce, key).write(answer, scheduled, unique.localIds());
       }
       return answer;
     }

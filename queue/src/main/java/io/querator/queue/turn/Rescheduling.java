@@ -4,9 +4,6 @@ import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.suspend.Suspension;
-import io.querator.storage.PartitionStore;
-import io.querator.storage.item.Heads;
-import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
@@ -23,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes [Command.Reschedule]. An item is treated as if it had been produced for the new time,
 /// except that an item of a group that has already started stays first in its group. Owned by the
 /// partition loop; lives for one command.
-record Rescheduling(PartitionStore store, ItemMoves moves, RemovalCommands rows) {
-  private static final long PAGE_BYTES = 1 << 20;
+record Rescheduling(ItemMoves moves, RemovalCommands rows) {
 
   /// What a move needs to know from an item's `extra`.
   private record Candidate(ItemHead head, ItemFlow flow, boolean hasStarted) {}
@@ -56,19 +52,22 @@ record Rescheduling(PartitionStore store, ItemMoves moves, RemovalCommands rows)
   /// Leaves out the suspended items, because their joins and waits are tied to their positions.
   private List<Candidate> read(List<ItemHead> heads) {
     List<Candidate> candidates = new ArrayList<>();
-    for (List<ItemHead> page : Heads.pages(heads, PAGE_BYTES)) {
-      Map<Long, byte[]> extras = store.extras(moves.memory.opened(), Heads.positions(page));
-      for (ItemHead head : page) {
-        byte[] extra = extras.get(head.position());
-        ItemChain chain = ItemExtra.decode(extra).chain();
-        boolean wasSuspended = Suspension.of(chain, head.position()) != null;
-        if (!wasSuspended || !isDelayed(head)) {
-          boolean hasStarted =
-              head.attempts() > 0 || chain.step() > 0 || wasSuspended || blocksGroup(head);
-          candidates.add(new Candidate(head, ItemExtra.waitsWith(extra), hasStarted));
-        }
-      }
-    }
+    moves.chain.withExtras(
+        heads,
+        (head, extra) -> {
+          boolean wasSuspended = Suspension.of(extra.chain(), head.position()) != null;
+          if (!wasSuspended || !isDelayed(head)) {
+            boolean hasStarted =
+                head.attempts() > 0
+                    || extra.chain().step() > 0
+                    || wasSuspended
+                    || blocksGroup(head);
+            // A dead letter does not wait in its group.
+            ItemFlow flow =
+                extra.death().equals(ItemExtra.Death.NONE) ? extra.flow() : ItemFlow.PLAIN;
+            candidates.add(new Candidate(head, flow, hasStarted));
+          }
+        });
     return candidates;
   }
 
@@ -84,11 +83,7 @@ record Rescheduling(PartitionStore store, ItemMoves moves, RemovalCommands rows)
     ItemHead head = item.head;
     boolean hasMarker =
         head.hasGroup() && moves.memory.flow().groups.place(head.position()) != head.position();
-    if (head.isQueued()) {
-      rows.takeFromWindow(head);
-    } else if (moves.memory.delayed.remove(head.position()) == null) {
-      moves.memory.touchRange();
-    }
+    rows.takeUnleased(head);
     if (hasMarker && item.hasStarted) {
       moves.delayGroup(head, at);
     } else {

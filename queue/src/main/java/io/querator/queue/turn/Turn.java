@@ -323,8 +323,7 @@ public final class Turn {
           case Command.Schedules<?>(var request) -> cron().answer(request);
           case Command.Clear clear -> removals.clear(clear);
           case Command.ClearPage page -> removals.clear(page);
-          case Command.Reschedule reschedule ->
-              new Rescheduling(store, moves, removals).run(reschedule);
+          case Command.Reschedule reschedule -> new Rescheduling(moves, removals).run(reschedule);
           case Command.RunNow run -> new EarlyRuns(this, moves, removals).run(run);
           case Command.Delete delete -> removals.delete(delete);
           case Command.Redrive redrive -> removals.redrive(redrive);

@@ -14,6 +14,7 @@ import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.PartQueues;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -168,7 +169,7 @@ final class CancelTest {
 
     assertThat(queue.storedState(StateKind.OUTGOING_CANCELLATION))
         .singleElement()
-        .matches(entry -> OutgoingCancellation.decode(entry).anyQueue());
+        .matches(entry -> OutgoingCancellation.decode(entry).queues().contains(PartQueues.ANY));
   }
 
   @Test

@@ -33,6 +33,7 @@ import io.querator.storage.item.RowState;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.ChainSummary;
+import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LocationRecord;
 import io.querator.storage.state.StateChanges;
@@ -437,10 +438,13 @@ final class ChainHistory {
   }
 
   private static void checkLocations(SimulatedPartition partition) {
+    List<KeyEntry> keys = partition.keys();
     for (StoredItem row : partition.rows()) {
       String origin = row.extra().origin();
       if (!origin.isEmpty() && row.head().isItem() && row.head().dueAt() != ItemHead.NEVER) {
-        assertThat(partition.chains().locations(origin))
+        long high = LocationRecord.start(origin).hash().high();
+        assertThat(
+                keys.stream().filter(key -> key.hash().high() == high).map(LocationRecord::decode))
             .as("the location of a moved item")
             .containsExactly(new LocationRecord(row.position(), row.head().placedAt()));
       }

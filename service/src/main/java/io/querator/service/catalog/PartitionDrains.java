@@ -5,6 +5,7 @@ import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
+import io.querator.queue.cancel.CancelDelivery;
 import io.querator.queue.cancel.OutgoingCancellations;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.loop.Seal;
@@ -146,7 +147,9 @@ public final class PartitionDrains implements OwnerTask {
     }
     ReceiptCheck receipts = ReceiptCheck.read(partition.store(), partition.opened());
     if (!receipts.isSettled(sender -> transfers.hasSettled(sender, slot.key()))
-        || !receipts.areOutboxesSettled(transfers::isClosed)) {
+        || !receipts.areOutboxesSettled(transfers::isClosed)
+        || (partition.usesChains()
+            && !new CancelDelivery(transfers).prepareRemoval(queue.name(), slot.key()))) {
       return;
     }
     pause(slot);

@@ -1,5 +1,7 @@
 package io.querator.service.job;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.queue.ItemId;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
@@ -54,9 +56,12 @@ record JobIndexes(PartitionStore store, Opened opened) {
       }
       KeyEntry last = page.getLast();
       after = candidates(starts, last).isEmpty() ? starts.higherKey(last) : last;
-      // Large pages do not help if the wanted keys are far apart.
-      size =
-          Math.clamp(positions.size() - before > 1 ? 2 * size : size / 2, ROWS_PER_JOB, KEYS_MAX);
+      starts
+          .headMap(requireNonNull(starts.floorKey(last)), candidates(starts, last).isEmpty())
+          .clear();
+      // Large pages do not help if the wanted keys are far apart, or if few of them are left.
+      int wanted = positions.size() - before > 1 ? 2 * size : size / 2;
+      size = Math.clamp(Math.min(wanted, ROWS_PER_JOB * starts.size()), ROWS_PER_JOB, KEYS_MAX);
     }
     return positions;
   }

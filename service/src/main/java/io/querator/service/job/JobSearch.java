@@ -24,8 +24,8 @@ import java.util.stream.Gatherers;
 ///
 /// 1. An id contains a position, so a job that has not moved is read directly.
 /// 2. With `keep`, or after a split, indexes lead to a job's current row and to its kept record.
-/// 3. Any other job needs a scan. With `keep`, that covers only the rows that are older than this
-///    setting, and those that are being sent to another queue.
+/// 3. Any other job needs a scan. With `keep`, that covers only the rows that are being sent to
+///    another queue, and older rows until the partition has added their locations.
 final class JobSearch {
   /// As the start of a scan, this turns scanning off.
   static final long NO_SCAN = Long.MAX_VALUE;
@@ -37,6 +37,9 @@ final class JobSearch {
   final JobRows rows;
   private final JobIndexes indexes;
   private final ScanLimit limit;
+
+  /// See [JobIndexes#lastUnindexed].
+  private long lastUnindexed = Long.MAX_VALUE;
 
   JobSearch(JobRows rows, ScanLimit limit) {
     this.rows = rows;
@@ -118,6 +121,10 @@ final class JobSearch {
     Set<Long> seen = new HashSet<>();
     int unchanged = 0;
     while (rows.hasIndexes() && !progress.isDone() && unchanged < 2) {
+      if (unchanged == 1) {
+        // This precedes the last round, which then sees the locations that were added in between.
+        lastUnindexed = indexes.lastUnindexed();
+      }
       Set<Long> positions = indexes.locations(progress.missing);
       if (seen.addAll(positions)) {
         checkTime();
@@ -139,11 +146,11 @@ final class JobSearch {
     // A job that came from another partition can be at any position.
     long first =
         origins.stream()
-            .mapToLong(id -> isOwn(id) ? Position.number(id.position()) : 0)
+            .mapToLong(id -> isOwn(id) ? Position.number(id.position()) : 1)
             .min()
             .orElseThrow();
-    long last = rows.hasIndexes() ? indexes.lastUnindexed() : Long.MAX_VALUE;
-    PositionRange numbers = new PositionRange(Math.max(first, scanFrom), last);
+
+    PositionRange numbers = new PositionRange(Math.max(first, scanFrom), lastUnindexed);
     OriginSearch search = new OriginSearch(rows.store, rows.opened, origins, numbers, limit);
     while (!progress.isDone()) {
       List<Long> positions = LookupException.value(rows.slot.index(), search.more());
@@ -152,7 +159,7 @@ final class JobSearch {
       }
       progress.add(rows.at(positions));
     }
-    if (last != Long.MAX_VALUE) {
+    if (lastUnindexed != Long.MAX_VALUE) {
       scanLeaving(progress);
     }
     return !numbers.isEmpty();

@@ -100,9 +100,10 @@ class JobLocatorTest {
   }
 
   @Test
-  void scansOnlyTheRowsThatAreOlderThanKeep() {
+  void needsNoScanForRowsThatAreOlderThanKeep() {
     ServedQueue queue = create(PLAIN);
     List<ItemId> old = produce(queue, 2, "");
+    produce(queue, 400, "");
     call(queue, new Command.Delete(old.subList(0, 1)));
     delay(queue, old);
     configure(queue, KEEPING);
@@ -259,5 +260,23 @@ class JobLocatorTest {
       case Map<?, ?> map -> map.size();
       default -> 1;
     };
+  }
+
+  @Test
+  void findsJobsWhileAndAfterTheirLocationsAreAdded() {
+    ServedQueue queue = create(PLAIN);
+    List<ItemId> ids = produce(queue, 1_200, "");
+    delay(queue, ids);
+    Partition partition = requireNonNull(slot(queue).partitionNow());
+
+    configure(queue, KEEPING);
+
+    assertThat(locate(queue, ids)).hasSameSizeAs(ids);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> new JobIndexes(store, partition.opened()).lastUnindexed() == 0);
+    assertThat(locate(queue, ids)).hasSameSizeAs(ids);
+    value(service.node.jobs().in(queue, slot(queue), service.soon()).delete(ids));
+    assertThat(store.keysAfter(partition.opened(), null, 1)).isEmpty();
   }
 }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param events the last splits, deaths and redrives, oldest first
 /// @param lastWait the item's last wait for signals or for a time, or null. See [#waitAt]
 /// @param hadCheckpoints whether a dead letter had checkpoints in the queue in which it died
+/// @param earlierQueues the [#partQueues] that `split` does not list, such as those from before a
+///   restart
 public record ItemChain(
     @Nullable Parent parent,
     @Nullable Part part,
@@ -33,17 +35,19 @@ public record ItemChain(
     @Nullable Send send,
     List<Event> events,
     @Nullable Wait lastWait,
-    boolean hadCheckpoints) {
+    boolean hadCheckpoints,
+    List<String> earlierQueues) {
   public static final ItemChain NONE =
-      new ItemChain(null, null, null, List.of(), null, null, List.of(), null, false);
+      new ItemChain(null, null, null, List.of(), null, null, List.of(), null, false, List.of());
 
   private static final String FIELD = "chain";
   private static final int FAILURES_MAX = 10;
-  public static final int EVENTS_MAX = 20;
+  private static final int EVENTS_MAX = 20;
 
   public ItemChain {
     failures = List.copyOf(failures);
     events = List.copyOf(events);
+    earlierQueues = List.copyOf(earlierQueues);
   }
 
   /// The item whose completion, split or subscription has created this item.
@@ -55,13 +59,19 @@ public record ItemChain(
   /// @param join the position at which the parent waits for its parts
   /// @param number the index among the parts, from 0
   /// @param required whether the join keeps waiting for the part while it is a dead letter
-  /// @param ancestors the [ItemExtra#partOf] of the parent. Version 0.3.0 did not store them
+  /// @param ancestors the [ItemExtra#partOf] of the parent. Of a long list, the nearest ones and
+  ///   the root are kept. Version 0.3.0 did not store them
   public record Part(
       long partition, long join, int number, boolean required, List<String> ancestors) {
     private static final int ANCESTORS_MAX = 8;
 
     public Part {
-      ancestors = ancestors.stream().limit(ANCESTORS_MAX).toList();
+      ancestors =
+          ancestors.size() <= ANCESTORS_MAX
+              ? List.copyOf(ancestors)
+              : Stream.concat(
+                      ancestors.stream().limit(ANCESTORS_MAX), Stream.of(ancestors.getLast()))
+                  .toList();
     }
 
     /// Creates a part of an item that is not a part itself.
@@ -192,19 +202,22 @@ public record ItemChain(
 
   /// Returns the chain of a row that is sent to another partition.
   public static ItemChain sent(@Nullable Parent parent, @Nullable Part part, Send send) {
-    return new ItemChain(parent, part, null, List.of(), null, send, List.of(), null, false);
+    return new ItemChain(
+        parent, part, null, List.of(), null, send, List.of(), null, false, List.of());
   }
 
   /// Returns the chain of a sent item in its target queue.
   public ItemChain arrived() {
-    return new ItemChain(parent, part, null, List.of(), null, null, List.of(), null, false);
+    return new ItemChain(
+        parent, part, null, List.of(), null, null, List.of(), null, false, List.of());
   }
 
   /// Returns the chain of a redriven item that starts again at step 0. Only a required part is
   /// still a part.
   public ItemChain revived() {
     Part required = part != null && part.required() ? part : null;
-    return new ItemChain(parent, required, null, failures, null, null, events, null, false);
+    return new ItemChain(
+        parent, required, null, failures, null, null, events, null, false, partQueues());
   }
 
   /// Returns the chain of a redriven item that continues at the step at which it died.
@@ -219,39 +232,85 @@ public record ItemChain(
 
   public ItemChain with(Split given) {
     return new ItemChain(
-        parent, part, given, failures, ending, send, events, lastWait, hadCheckpoints);
+        parent,
+        part,
+        given,
+        failures,
+        ending,
+        send,
+        events,
+        lastWait,
+        hadCheckpoints,
+        earlierQueues);
   }
 
   public ItemChain with(Ending given) {
     return new ItemChain(
-        parent, part, split, failures, given, send, events, lastWait, hadCheckpoints);
+        parent,
+        part,
+        split,
+        failures,
+        given,
+        send,
+        events,
+        lastWait,
+        hadCheckpoints,
+        earlierQueues);
   }
 
   public ItemChain with(Wait given) {
     return new ItemChain(
-        parent, part, split, failures, ending, send, events, given, hadCheckpoints);
+        parent, part, split, failures, ending, send, events, given, hadCheckpoints, earlierQueues);
   }
 
   /// Returns a copy in which [#hadCheckpoints] is true.
   public ItemChain withCheckpoints() {
-    return new ItemChain(parent, part, split, failures, ending, send, events, lastWait, true);
+    return new ItemChain(
+        parent, part, split, failures, ending, send, events, lastWait, true, earlierQueues);
   }
 
   public ItemChain plus(Failure failure) {
     List<Failure> last = append(failures, failure, FAILURES_MAX);
-    return new ItemChain(parent, part, split, last, ending, send, events, lastWait, hadCheckpoints);
+    return new ItemChain(
+        parent, part, split, last, ending, send, events, lastWait, hadCheckpoints, earlierQueues);
   }
 
   public ItemChain plus(Event event) {
     List<Event> last = append(events, event, EVENTS_MAX);
     return new ItemChain(
-        parent, part, split, failures, ending, send, last, lastWait, hadCheckpoints);
+        parent, part, split, failures, ending, send, last, lastWait, hadCheckpoints, earlierQueues);
   }
 
   private static <T> List<T> append(List<T> list, T last, int max) {
     return Stream.concat(list.stream(), Stream.of(last))
         .skip(Math.max(0, list.size() + 1 - max))
         .toList();
+  }
+
+  /// Returns the queues to which the job has ever sent parts. See [PartQueues].
+  public List<String> partQueues() {
+    if (split == null) {
+      return earlierQueues;
+    }
+    List<String> unlisted =
+        split.targets().equals(PartTargets.UNKNOWN) ? List.of(PartQueues.ANY) : List.of();
+    return PartQueues.bounded(
+        Stream.of(split.queues(), earlierQueues, unlisted).flatMap(List::stream));
+  }
+
+  /// Returns a copy that keeps its [#partQueues] even if its next split does not list them.
+  public ItemChain rememberingPartQueues() {
+    return new ItemChain(
+        parent,
+        part,
+        split,
+        failures,
+        ending,
+        send,
+        events,
+        lastWait,
+        hadCheckpoints,
+        partQueues());
   }
 
   /// Returns how often the item has split.

@@ -13,6 +13,23 @@ public record IdPairRecord(Item even, Item odd) {
   /// @param duplicate whether the id is that of an item which existed before
   public record Item(int second, long serial, boolean duplicate) {}
 
+  /// The origin of a duplicated item that was redriven from another partition. Its pair has no room
+  /// for a partition, and therefore holds the item's current id.
+  public record Origin(int second, long partition, long serial) {
+    /// @param item the index in the request
+    public static KeyHash hash(long number, int item) {
+      return KeyKind.ID_PAIR.hash(number + "/" + item);
+    }
+
+    public static Origin decode(KeyEntry row) {
+      return new Origin((int) row.first(), row.request().high(), row.request().low());
+    }
+
+    public KeyEntry encode(KeyHash hash, int minute) {
+      return new KeyEntry(hash, minute, new KeyHash(partition, serial), second, 0);
+    }
+  }
+
   /// The hashes of a response's pairs, which are neighbours in the index.
   ///
   /// @param number the [IdempotencyRecord#first] of the request

@@ -66,13 +66,13 @@ record FirstIds(ItemMoves moves) {
   }
 
   /// @param ids of items that are in the queue
-  /// @return the first ids of those that have moved within this partition
+  /// @return the first ids of those that have moved
   Map<ItemId, ItemId> ofRows(List<ItemId> ids) {
     Map<Long, String> origins = moves.rows().origins(ids.stream().map(ItemId::position).toList());
     Map<ItemId, ItemId> first = new HashMap<>();
     for (ItemId id : ids) {
       String origin = origins.getOrDefault(id.position(), "");
-      if (!origin.isEmpty() && ItemId.parse(origin).partition().equals(id.partition())) {
+      if (!origin.isEmpty()) {
         first.put(id, ItemId.parse(origin));
       }
     }

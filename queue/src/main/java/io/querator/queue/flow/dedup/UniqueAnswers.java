@@ -7,12 +7,14 @@ import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
 import io.querator.queue.turn.IdempotentPositions;
 import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.state.IdPairRecord;
 import io.querator.storage.state.IdempotencyRecord;
 import io.querator.storage.state.IdempotencyRecord.Delayed;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,8 +27,9 @@ import java.util.Set;
 /// which hold the ids.
 public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
   /// @param scheduled how many of the items are delayed
-  public void write(Produced answer, int scheduled) {
-    List<ItemId> ids = answer.ids();
+  /// @param localIds see [UniqueProduce#localIds]
+  public void write(Produced answer, int scheduled, Map<ItemId, ItemId> localIds) {
+    List<ItemId> ids = answer.ids().stream().map(id -> localIds.getOrDefault(id, id)).toList();
     List<NewItem> items = produce.newItems();
     KeyEntry entry =
         IdempotentPositions.entry(key, items, ids.getFirst().position(), scheduled, moves);
@@ -42,8 +45,36 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
         new IdempotencyRecord(key.request(), minute, number, ids.size(), Delayed.UNKNOWN, 0)
             .encode(key.key()));
     if (produce.wantsIds()) {
-      writePairs(answer, hashes(number), minute);
+      writePairs(new Produced(answer.result(), ids, answer.duplicates()), hashes(number), minute);
+      writeOrigins(answer, number, minute);
     }
+  }
+
+  private void writeOrigins(Produced answer, long number, int minute) {
+    for (int item : answer.duplicates()) {
+      ItemId id = answer.ids().get(item);
+      if (!id.partition().equals(moves.memory.key())) {
+        moves.changes.addKey(
+            new IdPairRecord.Origin(id.second(), id.partition().bits(), id.serial())
+                .encode(IdPairRecord.Origin.hash(number, item), minute));
+      }
+    }
+  }
+
+  /// Puts what [#writeOrigins] has stored into `ids`. Blocks.
+  private void readOrigins(List<ItemId> ids, List<Integer> duplicates, long number, int minute) {
+    Map<KeyHash, Integer> items = new HashMap<>();
+    duplicates.forEach(item -> items.put(IdPairRecord.Origin.hash(number, item), item));
+    Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(minute, items.keySet());
+    items.forEach((hash, item) -> {
+      KeyEntry row = stored.getOrDefault(hash, moves.changes.added(hash));
+      if (row != null) {
+        IdPairRecord.Origin origin = IdPairRecord.Origin.decode(row);
+        ids.set(
+            item,
+            new ItemId(origin.second(), new PartitionKey(origin.partition()), origin.serial()));
+      }
+    });
   }
 
   private void writePairs(Produced answer, List<KeyHash> hashes, int minute) {
@@ -88,6 +119,9 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
       if (answer.duplicate()) {
         duplicates.add(item);
       }
+    }
+    if (moves.settings.keeping().keeps() && !duplicates.isEmpty()) {
+      readOrigins(ids, duplicates, request.first(), entry.minute());
     }
     return new Produced(Produced.Result.REPEATED, ids, duplicates);
   }

@@ -6,6 +6,7 @@ import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.KeyKind;
@@ -67,9 +68,18 @@ public final class UniqueKeys {
             : now + windowMicros;
     if (old != null) {
       moves.changes.removeKey(old.hash());
+      if (isRedriven(head, moves)) {
+        new FirstIds(moves).remember(UniqueRecord.decode(old), head);
+        new FirstIds(moves).shorten(UniqueRecord.decode(old), head);
+      }
     }
     write(UniqueRecord.hashes(flow).getFirst(), head, until, moves);
     return until;
+  }
+
+  private static boolean isRedriven(ItemHead head, ItemMoves moves) {
+    StoredItem item = head.sourceId().isEmpty() ? null : moves.changes.inserted(head.position());
+    return item != null && !item.extra().origin().isEmpty();
   }
 
   /// Returns the keys that point to delayed items that are about to become due, by position.

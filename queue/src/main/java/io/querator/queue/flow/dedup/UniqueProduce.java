@@ -15,6 +15,7 @@ import io.querator.queue.turn.RemovalCommands;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -49,6 +50,7 @@ public final class UniqueProduce {
   private final Map<ItemFlow, ItemHead> leased = new HashMap<>();
   private final List<ItemId> ids = new ArrayList<>();
   private final List<Integer> duplicates = new ArrayList<>();
+  private final Map<ItemId, ItemId> localIds = new HashMap<>();
 
   /// Looks up the existing items that `items` could duplicate. Blocks.
   public UniqueProduce(ItemMoves moves, IncomingItems incoming, List<NewItem> items) {
@@ -76,6 +78,9 @@ public final class UniqueProduce {
       moves.parked().find(wanted).forEach(this::addParked);
     }
     followKeys(wanted);
+    // A cancelled item will not be completed, so it must not take the place of a new one.
+    leased.values().removeIf(head -> memory.cancels.leases.isCancelled(head.position()));
+    waiting.values().removeIf(head -> moves.cancels.isCancelled(StoredItem.withoutContent(head)));
   }
 
   private void addParked(ItemFlow flow, ItemHead job) {
@@ -169,6 +174,16 @@ public final class UniqueProduce {
     Map<ItemId, ItemId> first = new HashMap<>(finder.ofRows(inQueue));
     first.putAll(finder.ofKeys(inPeriod));
     ids.replaceAll(id -> first.getOrDefault(id, id));
+    first.forEach((id, origin) -> {
+      if (!origin.partition().equals(memory.key())) {
+        localIds.put(origin, id);
+      }
+    });
+  }
+
+  /// Returns the current ids for those ids in the result that another partition has issued.
+  public Map<ItemId, ItemId> localIds() {
+    return localIds;
   }
 
   /// Returns the id of the existing item that a new item would duplicate, or null.

@@ -8,10 +8,9 @@ import java.util.List;
 
 /// A cancellation that has not reached all partitions that may have parts of its jobs.
 ///
-/// @param queues the queues to which the jobs are known to have sent parts
-/// @param anyQueue whether they may also have sent parts to other queues
-public record OutgoingCancellation(
-    long number, Cancellation cancellation, List<String> queues, boolean anyQueue) {
+/// @param queues the queues to which the jobs have sent parts. See
+///   [io.querator.storage.item.PartQueues]
+public record OutgoingCancellation(long number, Cancellation cancellation, List<String> queues) {
   public OutgoingCancellation {
     queues = List.copyOf(queues);
   }

@@ -102,7 +102,8 @@ final class ReleasedVersionIT {
   @Test
   void version030IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
     try (TestCluster cluster =
-        cluster(Release.V0_3_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
+            cluster(Release.V0_3_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW);
+        UpgradedJobs jobs = new UpgradedJobs(cluster)) {
       TestQueue queue = cluster.queue(PARTITIONS);
       FeatureQueues features = new FeatureQueues(cluster.api("a"));
       ChainQueues chains = new ChainQueues(cluster.api("a"));
@@ -114,13 +115,16 @@ final class ReleasedVersionIT {
       upgradeUnderLoad(
           cluster,
           queue,
-          name ->
-              assertThat(cluster.api(name).get("/metrics").text())
-                  .containsPattern("queue_build_info.version=\"(?!0\\.3\\.0)"));
+          name -> {
+            assertThat(cluster.api(name).get("/metrics").text())
+                .containsPattern("queue_build_info.version=\"(?!0\\.3\\.0)");
+            jobs.useThroughEachNode();
+          });
 
       features.finish();
       chains.finish();
       connectors.finish();
+      jobs.finish();
     }
   }
 

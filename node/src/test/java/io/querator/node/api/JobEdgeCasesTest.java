@@ -1,0 +1,182 @@
+package io.querator.node.api;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.querator.service.routing.PartitionSlot;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Cancels and duplicates in combination with redrives and removed partitions.
+class JobEdgeCasesTest {
+  @AutoClose private final TestNode node = new TestNode();
+
+  private JsonNode call(String call, String queue, String fields) {
+    return post(call, "{'queue_name':'%s',%s}".formatted(queue, fields));
+  }
+
+  private JsonNode post(String call, String json) {
+    TestNode.Answer answer =
+        node.postWith("/v1/" + call, json, "Accept", "application/json;fields=all");
+    assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
+    return answer.body();
+  }
+
+  private void create(String fields, String... queues) {
+    Stream.of(queues).forEach(queue -> call("queues.put", queue, "'lease_timeout':'1h'," + fields));
+  }
+
+  private String produce(String queue, String item) {
+    return call("queue.produce", queue, "'items':[{" + item + "}]").at("/ids/0").asText();
+  }
+
+  private record Leased(String queue, int partition, String id) {}
+
+  private Leased lease(String queue) {
+    JsonNode answer =
+        call("queue.lease", queue, "'client_id':'w','batch_size':1,'request_timeout':'1m'");
+    return new Leased(queue, answer.path("partition").asInt(), answer.at("/items/0/id").asText());
+  }
+
+  /// @param fields has `ID` in place of the item's id
+  private JsonNode on(Leased item, String call, String fields) {
+    return call(
+        call, item.queue, "'partition':" + item.partition + "," + fields.replace("ID", item.id));
+  }
+
+  private void split(Leased item, Stream<String> parts) {
+    on(item, "queue.split", "'id':'ID','parts':" + parts.toList());
+  }
+
+  private static String to(String queue) {
+    return "{'queue_name':'" + queue + "'}";
+  }
+
+  /// Lets a job continue although its parts are open.
+  private Leased withoutParts(Leased item) {
+    call("storage/items.run", item.queue, "'ids':['" + item.id + "']");
+    return lease(item.queue);
+  }
+
+  private Leased rejectAndRedrive(Leased item, String origin, String target) {
+    on(item, "queue.retry", "'items':[{'id':'ID','dead':true}]");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> call("queue.explain", item.queue, "'id':''").at("/figures/dead").asInt() == 1);
+    post(
+        "queue.redrive",
+        "{'dead_queue':'%s-dead','ids':['%s'],'to':'%s'}".formatted(item.queue, origin, target));
+    return lease(target);
+  }
+
+  private void cancelAndAwait(String job, Leased part) {
+    call("queue.cancel", "jobs", "'ids':['" + job + "']");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() ->
+            call("queue.explain", "jobs", "'id':''").at("/figures/outgoing").asInt() == 0
+                && on(part, "queue.extend", "'ids':['ID'],'check_only':true")
+                    .at("/items/0/cancelled")
+                    .asBoolean());
+  }
+
+  private List<PartitionSlot> partitions(String queue) {
+    return requireNonNull(node.service().queues().find(queue)).partitions();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'group':'g'", "'unique_key':'k'"})
+  void addsAUniqueJobAgainWhileItIsBeingCancelled(String key) {
+    create("'keep':'1h'", "jobs");
+    String first = produce("jobs", key + ",'unique':'done'");
+    Leased running = lease("jobs");
+    call("queue.cancel", "jobs", "'ids':['" + first + "']");
+
+    String second = produce("jobs", key + ",'unique':'done'");
+
+    assertThat(second).isNotEqualTo(first).isEqualTo(produce("jobs", key + ",'unique':'done'"));
+    on(running, "queue.release", "'ids':['ID']");
+    assertThat(lease("jobs").id).isEqualTo(second);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"other,done", "jobs,1h"})
+  void answersADuplicateOfARedrivenJobWithItsOrigin(String target, String unique) {
+    create("'keep':'1h'", "jobs", "other");
+    String item = "'unique_key':'k','unique':'" + unique + "'";
+    String origin = produce("jobs", item);
+    rejectAndRedrive(lease("jobs"), origin, target);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(
+              call("queue.produce", target, "'idempotency_key':'i','items':[{" + item + "}]")
+                  .at("/ids/0")
+                  .asText())
+          .isEqualTo(origin);
+    }
+  }
+
+  @Test
+  void cancelsThePartsFromBeforeARestartWithoutVisitingOtherQueues() {
+    create("'keep':'1h'", "jobs", "parts", "other");
+    String job = produce("jobs", "");
+    Leased parent = lease("jobs");
+    split(parent, Stream.of(to("parts")));
+    rejectAndRedrive(withoutParts(parent), job, "jobs");
+
+    cancelAndAwait(job, lease("parts"));
+
+    assertThat(requireNonNull(partitions("other").getFirst().partitionNow()).usesJobFormat())
+        .isFalse();
+  }
+
+  @Test
+  void cancelsThePartsOfAnEndedPartThatUsedMoreQueuesThanCanBeListed() {
+    String[] leaves =
+        IntStream.range(0, 40).mapToObj(i -> "q".repeat(250) + i).toArray(String[]::new);
+    create("'keep':'0s'", leaves);
+    create("'keep':'0s'", "jobs", "parts");
+    String job = produce("jobs", "");
+    split(lease("jobs"), Stream.of(to("parts")));
+    Leased part = lease("parts");
+    split(part, Stream.of(leaves).map(JobEdgeCasesTest::to));
+    on(withoutParts(part), "queue.complete", "'request_timeout':'1m','ids':['ID']");
+
+    cancelAndAwait(job, lease(leaves[39]));
+  }
+
+  @Test
+  void cancelsThePartsOfAnEndedPartWhosePartitionWasRemoved() {
+    create("'keep':'0s'", "jobs", "leaves");
+    create("'requested_partitions':2", "parts");
+    String job = produce("jobs", "");
+    Leased part = partInSecondPartition();
+    split(part, Stream.of(to("leaves")));
+    on(withoutParts(part), "queue.complete", "'request_timeout':'1m','ids':['ID']");
+    create("'requested_partitions':1", "parts");
+    await().atMost(Duration.ofMinutes(1)).until(() -> partitions("parts").size() == 1);
+
+    cancelAndAwait(job, lease("leaves"));
+  }
+
+  /// Splits the job again and again, until the tenant of its part belongs to partition 1.
+  private Leased partInSecondPartition() {
+    for (int tenant = 0; ; tenant++) {
+      split(lease("jobs"), Stream.of("{'queue_name':'parts','tenant':'t" + tenant + "'}"));
+      Leased part = lease("parts");
+      if (part.partition == 1) {
+        return part;
+      }
+      on(part, "queue.complete", "'request_timeout':'1m','ids':['ID']");
+    }
+  }
+}
