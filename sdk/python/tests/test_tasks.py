@@ -138,12 +138,20 @@ def test_wrong_definitions_fail_at_import():
     for function, options, message in [
         (lambda: 1, {"name": "invoice"}, "'test_tasks' already has a task named 'invoice'"),
         (lambda *numbers: 1, {"name": "x"}, "by name"),
-        (lambda day: 1, {"name": "x", "cron": "@daily"}, "missing a required argument: 'day'"),
+        (lambda day: 1, {"name": "x", "cron": "@daily"}, "missing a required argument: 'day'.*arguments="),
+        (lambda day: 1, {"name": "x", "cron": "@daily", "arguments": (1,)}, "given by name"),
         (takes_item, {}, "current_item"),
         (takes_set, {}, "wrong type for 'numbers'"),
     ]:
         with pytest.raises((TypeError, ValueError), match=message):
             tasks.task(**options)(function)
+
+
+def test_errors_name_the_replacements_for_celery_methods(simulation):
+    with pytest.raises(AttributeError, match="'delay'; use enqueue"):
+        invoice.delay(1)
+    with pytest.raises(AttributeError, match="'revoke'; use cancel"):
+        invoice.enqueue(1).revoke()
 
 
 def test_a_producer_creates_a_queue_and_only_a_worker_changes_it(client, missing):

@@ -6,6 +6,7 @@ import inspect
 import logging
 import re
 import sys
+from typing import Any
 
 from ._errors import QueratorError
 from ._tasks import Tasks
@@ -23,10 +24,12 @@ def main() -> None:
         help="one or more Tasks such as shop:tasks, a Worker, or a function that returns either",
     )
     parser.add_argument("--concurrency", type=int, help="how many tasks run at a time (default: 10)")
-    arguments = parser.parse_args()
-    loaded = [_load(each, parser) for each in arguments.targets]
+    parser.add_argument("--grace", type=float, help="seconds that tasks get after a stop (default: 25)")
+    parser.add_argument("--max-runtime", type=float, help="seconds until a task is cancelled and retried")
+    options = {name: each for name, each in vars(parser.parse_args()).items() if each is not None}
+    loaded = [_load(each, parser) for each in options.pop("targets")]
     try:
-        worker = _worker_of(loaded, arguments.concurrency)
+        worker = _worker_of(loaded, options)
         worker._require_startable()
     except (ValueError, RuntimeError) as error:
         parser.error(str(error))
@@ -41,11 +44,11 @@ def main() -> None:
     log.info("worker stopped: %s", worker.counts)
 
 
-def _worker_of(loaded: list[Worker | Tasks], concurrency: int | None) -> Worker:
+def _worker_of(loaded: list[Worker | Tasks], options: dict[str, Any]) -> Worker:
     tasks = [each for each in loaded if isinstance(each, Tasks)]
     if tasks == loaded:
-        return Tasks.worker(*tasks) if concurrency is None else Tasks.worker(*tasks, concurrency=concurrency)
-    if len(loaded) > 1 or concurrency is not None or not isinstance(loaded[0], Worker):
+        return Tasks.worker(*tasks, **options)
+    if len(loaded) > 1 or options or not isinstance(loaded[0], Worker):
         raise ValueError("a Worker has its own queues and concurrency, so it must be the only argument")
     return loaded[0]
 

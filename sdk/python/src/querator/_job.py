@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from ._tasks import Tasks
 
 R_co = TypeVar("R_co", covariant=True)
+_FROM_CELERY = {"get": "result()", "state": "status()", "ready": "status()", "revoke": "cancel()"}
 
 
 class Job(Generic[R_co]):
@@ -36,6 +37,12 @@ class Job(Generic[R_co]):
         self.queue, self.id, self.alias, self.duplicate = tasks.queue, job_id, alias, duplicate
         self._tasks = tasks
         self._returns = returns
+
+    if not TYPE_CHECKING:  # Type checkers would otherwise accept every attribute.
+
+        def __getattr__(self, name: str) -> object:
+            advice = f"; use {_FROM_CELERY[name]}" if name in _FROM_CELERY else ""
+            raise AttributeError(f"'Job' object has no attribute {name!r}{advice}")
 
     def __repr__(self) -> str:
         return f"<Job {self.id or self.alias!r} in {self.queue!r}>"

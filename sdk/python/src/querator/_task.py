@@ -31,6 +31,14 @@ P = ParamSpec("P")
 R = TypeVar("R")
 R_co = TypeVar("R_co", covariant=True)
 _Output = Done | Split | Coroutine[Any, Any, Done | Split]
+_FROM_CELERY = {
+    "delay": "enqueue(...)",
+    "apply_async": "using(delay=...).enqueue(...)",
+    "s": "item(...)",
+    "si": "item(...)",
+    "request": "current_item()",
+    "retry": "raise RetryLater(seconds)",
+}
 
 
 @dataclass(frozen=True)
@@ -57,6 +65,12 @@ class Task(Generic[P, R_co]):
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R_co:
         return self._function(*args, **kwargs)
+
+    if not TYPE_CHECKING:  # Type checkers would otherwise accept every attribute.
+
+        def __getattr__(self, name: str) -> object:
+            advice = f"; use {_FROM_CELERY[name]}" if name in _FROM_CELERY else ""
+            raise AttributeError(f"'Task' object has no attribute {name!r}{advice}")
 
     def __repr__(self) -> str:
         return f"<Task {self.name!r} in {self._tasks.queue!r}>"

@@ -131,11 +131,16 @@ class Tasks:
         is_periodic = bool(cron) or every is not None
         if (time_zone or arguments) and not is_periodic:
             raise ValueError("time_zone and arguments belong to a schedule; also give cron or every")
+        if not isinstance(arguments, Mapping | None):
+            raise TypeError("arguments must be given by name, as in arguments={'days': 30}")
 
         def register(function: Callable[P, R]) -> Task[P, R]:
             task = Task(self, self._free_name(name, function), function, retries)
             if is_periodic:
-                item = task._item((), dict(arguments or {}))
+                try:
+                    item = task._item((), dict(arguments or {}))
+                except TypeError as error:
+                    raise TypeError(f"{error}; a periodic task gets them from arguments={{...}}") from None
                 self._declaration.schedules.append(
                     Schedule(task.name, item, cron=cron, every=every, time_zone=time_zone, note=SCHEDULE_NOTE)
                 )
