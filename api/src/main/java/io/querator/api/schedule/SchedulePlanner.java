@@ -41,11 +41,11 @@ final class SchedulePlanner implements Planner<Schedule> {
   @Override
   public PlannedChange plan(Schedule request, Draft draft, CallAccess access) {
     QueueRecord queue = draft.existing(request.getQueueName(), access);
-    ScheduleDefinition wanted = handlers.checked(request, queue, access);
     if (!queue.name().equals(currentQueue)) {
       load(queue.name());
     }
-    ScheduleDefinition old = schedules.get(wanted.name());
+    ScheduleDefinition old = schedules.get(request.getName());
+    ScheduleDefinition wanted = handlers.checked(withStoredUrl(request, old), queue, access);
     if (old != null && request.getKeepPaused() && !request.hasPaused()) {
       wanted = wanted.withPaused(old.paused());
     }
@@ -54,21 +54,35 @@ final class SchedulePlanner implements Planner<Schedule> {
         || (old == null && schedules.size() >= CronRequest.SCHEDULES_MAX)) {
       throw ScheduleHandlers.noRoom();
     }
-    PlannedChange change = compare(old, wanted);
+    PlannedChange change = compare(old, wanted, request);
     bytes = total;
     schedules.put(wanted.name(), wanted);
     return change;
   }
 
-  /// The credentials in `push-header-` headers are never shown. As in the plan of `push.put`, `...`
-  /// can stand for them if nothing changes.
+  /// A hidden `push-url` would not pass the check against the queue's push settings.
+  private static Schedule withStoredUrl(Schedule request, @Nullable ScheduleDefinition old) {
+    if (old == null || !isHidden(request, Webhook.URL_HEADER)) {
+      return request;
+    }
+    String url = message(old).getItem().getHeadersOrDefault(Webhook.URL_HEADER, Changes.HIDDEN);
+    Schedule.Builder complete = request.toBuilder();
+    complete.getItemBuilder().putHeaders(Webhook.URL_HEADER, url);
+    return complete.build();
+  }
+
+  private static boolean isHidden(Schedule schedule, String header) {
+    return schedule.getItem().getHeadersOrDefault(header, "").equals(Changes.HIDDEN);
+  }
+
+  /// The credentials in `push-url` and `push-header-` headers are never shown. As in the plan of
+  /// `push.put`, `...` can stand for them if nothing changes.
   private static PlannedChange compare(
-      @Nullable ScheduleDefinition old, ScheduleDefinition wanted) {
+      @Nullable ScheduleDefinition old, ScheduleDefinition wanted, Schedule request) {
     Schedule after = message(wanted);
     Schedule before = old == null ? Schedule.getDefaultInstance() : message(old);
-    Predicate<String> isHidden =
-        name -> after.getItem().getHeadersOrDefault(name, "").equals(Changes.HIDDEN);
-    if (hide(before, isHidden).equals(after)) {
+    Predicate<String> isHidden = name -> isHidden(request, name);
+    if (hide(before, isHidden).equals(hide(after, isHidden))) {
       return Changes.UNCHANGED;
     }
     if (credentials(after).keySet().stream().anyMatch(isHidden)) {
@@ -85,7 +99,10 @@ final class SchedulePlanner implements Planner<Schedule> {
 
   private static Map<String, String> credentials(Schedule schedule) {
     Map<String, String> headers = new HashMap<>(schedule.getItem().getHeadersMap());
-    headers.keySet().removeIf(name -> !name.startsWith(Webhook.HEADER_PREFIX));
+    headers
+        .keySet()
+        .removeIf(
+            name -> !name.startsWith(Webhook.HEADER_PREFIX) && !name.equals(Webhook.URL_HEADER));
     return headers;
   }
 

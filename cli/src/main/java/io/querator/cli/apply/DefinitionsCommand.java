@@ -119,7 +119,8 @@ public final class DefinitionsCommand extends NodeCommand {
   private ObjectNode schedule(Schedule schedule) {
     ObjectNode keys = keys(schedule);
     schedule.getItem().getHeadersMap().keySet().stream()
-        .filter(header -> header.startsWith(Webhook.HEADER_PREFIX))
+        .filter(
+            header -> header.startsWith(Webhook.HEADER_PREFIX) || header.equals(Webhook.URL_HEADER))
         .sorted()
         .forEach(header ->
             keys.withObject("/item/headers")

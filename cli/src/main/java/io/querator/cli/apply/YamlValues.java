@@ -5,6 +5,7 @@ import io.querator.cli.yaml.YamlText;
 import io.querator.client.Nearest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,10 @@ final class YamlValues {
   private final YamlText text;
   private final Map<String, String> environment;
   private final Mistakes mistakes;
+
+  /// Generated JSON can have thousands of mistakes in one long line, which is scanned only once.
+  private final Map<Integer, String> adviceByLine = new HashMap<>();
+
   private long expanded;
 
   YamlValues(YamlText text, Map<String, String> environment, Mistakes mistakes) {
@@ -119,7 +124,7 @@ final class YamlValues {
         list.value() instanceof SequenceNode sequence
             ? sequence.getValue().stream().map(node -> entry(list.key(), node)).toList()
             : isEmpty(list.value()) ? List.of() : List.of(list);
-    count(list, elements.size() * NODE_SIZE);
+    count(list, Math.max(1, elements.size()) * NODE_SIZE);
     return elements;
   }
 
@@ -194,7 +199,7 @@ final class YamlValues {
   }
 
   void report(Entry entry, String problem) {
-    mistakes.add(entry.line(), problem + text.advice(entry.line()));
+    mistakes.add(entry.line(), problem + adviceByLine.computeIfAbsent(entry.line(), text::advice));
   }
 
   void reportUnknown(Entry entry, Collection<String> known) {

@@ -105,6 +105,13 @@ final class DefinitionsFileTest {
   }
 
   @Test
+  void countsEmptyMergesTowardsTheBound() {
+    String text = "x-a: &a\n" + "  <<:\n".repeat(1500) + "queues:\n" + "  <<: *a\n".repeat(1500);
+
+    assertThatThrownBy(() -> read(text)).hasMessageContaining("too large");
+  }
+
+  @Test
   void boundsWhatAliasesExpandTo() {
     StringBuilder text = new StringBuilder("x-0: &a0 {}\n");
     for (int i = 1; i < 10; i++) {

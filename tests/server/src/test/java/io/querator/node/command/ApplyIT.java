@@ -147,6 +147,39 @@ final class ApplyIT {
     }
   }
 
+  @Test
+  void hidesThePushUrlOfASchedule() {
+    String file =
+        """
+        queues:
+          hooks:
+            push: {prefixes: "${HOOK}/"}
+            schedules:
+              leap:
+                cron: 0 0 29 2 *
+                item: {tenant: a, headers: {push-url: "${HOOK}/${TOKEN}"}}
+        """;
+    try (TestServer node = start("--push-allow=127.0.0.1/32")) {
+      User user = admin(node);
+      apply(user, file).with(0);
+      assertThat(apply(user.with("TOKEN", "hush2"), file).with(0).out())
+          .contains("item.headers: changed")
+          .doesNotContain("hush");
+
+      String printed = user.ok("definitions").out();
+      assertThat(printed).doesNotContain("hush");
+      assertThat(apply(user, printed).with(0).out()).startsWith("0 created, 0 updated");
+      assertThat(apply(user, printed.replace("0 0 29", "5 0 29")).with(1).err())
+          .contains("needs their real values");
+      assertThat(
+              apply(user.with("HOOK", hook + "/other"), file.replace("${HOOK}/${TOKEN}", "..."))
+                  .with(1)
+                  .err())
+          .contains("push-url")
+          .doesNotContain("hush");
+    }
+  }
+
   /// In each file, `;` is a line break.
   @ParameterizedTest
   @CsvSource(
