@@ -103,7 +103,8 @@ final class ReleasedVersionIT {
   void version030IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
     try (TestCluster cluster =
             cluster(Release.V0_3_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW);
-        UpgradedJobs jobs = new UpgradedJobs(cluster)) {
+        QueratorClient before = QueratorClient.to(cluster.node("a").uri())) {
+      UpgradedJobs jobs = new UpgradedJobs(new ChainCalls(before));
       TestQueue queue = cluster.queue(PARTITIONS);
       FeatureQueues features = new FeatureQueues(cluster.api("a"));
       ChainQueues chains = new ChainQueues(cluster.api("a"));
@@ -118,13 +119,15 @@ final class ReleasedVersionIT {
           name -> {
             assertThat(cluster.api(name).get("/metrics").text())
                 .containsPattern("queue_build_info.version=\"(?!0\\.3\\.0)");
-            jobs.useThroughEachNode();
+            jobs.useThroughEachNode(cluster);
           });
 
       features.finish();
       chains.finish();
       connectors.finish();
-      jobs.finish();
+      try (QueratorClient after = QueratorClient.to(cluster.node("c").uri())) {
+        jobs.finish(new ChainCalls(after));
+      }
     }
   }
 

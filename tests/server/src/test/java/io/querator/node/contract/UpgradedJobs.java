@@ -14,12 +14,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Jobs that version 0.3.0 has split or redriven, and that are used during and after an upgrade.
-final class UpgradedJobs implements AutoCloseable {
+final class UpgradedJobs {
   private static final int PARTITIONS = 3;
 
-  private final TestCluster cluster;
-  private final ChainCalls calls;
-  private final LookupQueue jobs;
+  /// Each of three nodes is used after each of three upgrades.
+  private static final int USES = 9;
+
+  private final String queue;
   private final String parent;
   private final String redriven;
   private final Leased runningPart;
@@ -31,36 +32,33 @@ final class UpgradedJobs implements AutoCloseable {
   private final List<List<String>> spare = new ArrayList<>();
 
   /// All nodes must still run version 0.3.0.
-  UpgradedJobs(TestCluster cluster) {
-    this.cluster = cluster;
-    calls = JobNodes.calls(cluster);
-    jobs = LookupQueue.create(calls, PARTITIONS, true);
+  UpgradedJobs(ChainCalls calls) {
+    LookupQueue jobs = LookupQueue.create(calls, PARTITIONS, true);
+    queue = jobs.name();
     CancelCalls cancels = new CancelCalls(calls);
     String parts = calls.queue();
     String leaves = calls.queue(request -> request.setLeaseTimeout("1h"));
     parent = jobs.add(0, "");
-    cancels.split(calls.lease(jobs.name()), parts, 2, false);
+    cancels.split(calls.lease(queue), parts, 2, false);
     cancels.split(calls.lease(parts), leaves, 2, false);
     runningPart = calls.lease(leaves);
 
     redriven = jobs.add(1, "");
-    calls.fail(calls.lease(jobs.name()), "broken", true);
-    cancels.awaitFigures(jobs.name() + "-dead", line -> line.getWaiting() == 1);
-    calls
-        .client()
-        .redrive(QueueRedriveRequest.newBuilder().setDeadQueue(jobs.name() + "-dead").build());
-    cancels.awaitFigures(jobs.name(), line -> line.getWaiting() == 1);
+    calls.fail(calls.lease(queue), "broken", true);
+    cancels.awaitFigures(queue + "-dead", line -> line.getWaiting() == 1);
+    calls.client().redrive(QueueRedriveRequest.newBuilder().setDeadQueue(queue + "-dead").build());
+    cancels.awaitFigures(queue, line -> line.getWaiting() == 1);
     waiting = IntStream.range(0, PARTITIONS).mapToObj(i -> jobs.add(i, "")).toList();
-    int uses = cluster.names().size() * cluster.names().size();
+
     IntStream.range(0, PARTITIONS)
         .forEach(i ->
             spare.add(
-                new ArrayList<>(Stream.generate(() -> jobs.add(i, "")).limit(uses).toList())));
+                new ArrayList<>(Stream.generate(() -> jobs.add(i, "")).limit(USES).toList())));
   }
 
   /// Sends the released calls about a job through each node, whichever version owns the job.
-  void useThroughEachNode() {
-    cluster.awaitServing(new TestQueue(cluster.api(), jobs.name()), PARTITIONS);
+  void useThroughEachNode(TestCluster cluster) {
+    cluster.awaitServing(new TestQueue(cluster.api(), queue), PARTITIONS);
     for (String node : cluster.names()) {
       try (QueratorClient client = QueratorClient.to(cluster.node(node).uri())) {
         IntStream.range(0, PARTITIONS).forEach(i -> use(new ChainCalls(client), i));
@@ -73,44 +71,39 @@ final class UpgradedJobs implements AutoCloseable {
     // A partition that is moving to another node has another explanation.
     await()
         .atMost(CancelCalls.PATIENCE)
-        .until(() -> node.explain(jobs.name(), id).getReasons(0).getCode(), "waiting"::equals);
-    assertThat(node.state(jobs.name(), id).getState()).isEqualTo("waiting");
-    assertThat(node.parts(jobs.name(), id)).isEmpty();
-    assertThat(new LookupQueue(node, jobs.name()).run("", List.of(id)).getSkippedList())
+        .until(() -> node.explain(queue, id).getReasons(0).getCode(), "waiting"::equals);
+    assertThat(node.state(queue, id).getState()).isEqualTo("waiting");
+    assertThat(node.parts(queue, id)).isEmpty();
+    assertThat(new LookupQueue(node, queue).run("", List.of(id)).getSkippedList())
         .containsExactly(id);
     String deleted = spare.get(partition).removeLast();
     node.client()
         .deleteItems(
             StorageItemsDeleteRequest.newBuilder()
-                .setQueueName(jobs.name())
+                .setQueueName(queue)
                 .setPartition(partition)
                 .addIds(deleted)
                 .build());
-    assertThat(node.state(jobs.name(), deleted).getState()).isEqualTo("gone");
+    assertThat(node.state(queue, deleted).getState()).isEqualTo("gone");
   }
 
   /// All nodes must have been upgraded.
-  void finish() {
+  void finish(ChainCalls calls) {
     CancelCalls cancels = new CancelCalls(calls);
     await()
         .atMost(CancelCalls.PATIENCE)
         .untilAsserted(() -> {
-          assertThat(calls.state(jobs.name(), redriven).getState()).isEqualTo("waiting");
-          assertThat(calls.explain(jobs.name(), parent).getParts().getItemsList())
+          assertThat(calls.state(queue, redriven).getState()).isEqualTo("waiting");
+          assertThat(calls.explain(queue, parent).getParts().getItemsList())
               .extracting(QueuePart::getState)
               .containsExactly("waiting_for_parts", "waiting");
         });
 
-    assertThat(cancels.cancel(jobs.name(), parent, redriven)).containsOnly("cancelled");
+    assertThat(cancels.cancel(queue, parent, redriven)).containsOnly("cancelled");
 
     cancels.awaitTold(runningPart);
     cancels.release(runningPart);
     cancels.awaitEmpty(runningPart.queue());
-    cancels.awaitCancelled(jobs.name(), redriven);
-  }
-
-  @Override
-  public void close() {
-    calls.client().close();
+    cancels.awaitCancelled(queue, redriven);
   }
 }
