@@ -729,6 +729,7 @@ export interface ExclusiveCounts {
   leased?: number;
   delayed?: number;
   retrying?: number;
+  oldest_seconds?: number;
 }
 
 export interface QueueBacklog {

@@ -8032,6 +8032,13 @@ components:
           x-protobuf-name: retrying
           x-protobuf-number: 4
           x-protobuf-type: int32
+        oldest_seconds:
+          description: The age of the oldest waiting item outside dead-letter queues. Only the totals of all queues have this field.
+          type: number
+          format: double
+          x-protobuf-name: oldestSeconds
+          x-protobuf-number: 5
+          x-protobuf-type: double
     QueueBacklog:
       type: object
       x-protobuf-message: querator.QueueBacklog

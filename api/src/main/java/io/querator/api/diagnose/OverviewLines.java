@@ -183,12 +183,12 @@ public record OverviewLines(
             .reduce(SuspendedStats.NONE, SuspendedStats::plus);
     addSuspended(total, suspended);
     if (suspended.counts().total() > 0 || deadQueues.stream().anyMatch(name -> items(name) > 0)) {
-      total.setExclusive(
-          exclusive(
-              stats.values().stream()
-                  .filter(one -> !deadQueues.contains(one.queue()))
-                  .flatMap(one -> one.partitions().stream())
-                  .toList()));
+      List<QueueStats> live =
+          stats.values().stream().filter(one -> !deadQueues.contains(one.queue())).toList();
+      ExclusiveCounts counts =
+          exclusive(live.stream().flatMap(one -> one.partitions().stream()).toList());
+      double oldest = live.stream().mapToDouble(one -> one.oldestSeconds(now)).max().orElse(0);
+      total.setExclusive(counts.toBuilder().setOldestSeconds(oldest));
     }
     return withPoints(
         total

@@ -70,8 +70,7 @@ record PartReasons(NodeService service, CallHandler<QueuePartsRequest, QueuePart
             + (group.getQueueName().isEmpty()
                 ? ""
                 : " of queue " + Words.quoted(group.getQueueName()));
-    String error =
-        group.getCause().isEmpty() ? "" : " Last error: " + Words.quoted(group.getCause()) + ".";
+    String error = error(group);
     if (group.getObstacle().isEmpty()) {
       return Reasons.reason(
           "parts",
@@ -90,6 +89,21 @@ record PartReasons(NodeService service, CallHandler<QueuePartsRequest, QueuePart
         group.getCount(),
         subject + " " + WorkflowReasons.predicate(obstacle, one) + "." + error,
         advice);
+  }
+
+  /// A cause has placeholders for numbers and ids, so a single part is shown with its own error.
+  private static String error(QueuePartGroup group) {
+    if (group.getCount() > 1) {
+      return group.getCause().isEmpty() ? "" : " Cause: " + Words.quoted(group.getCause()) + ".";
+    }
+    return group
+        .getExamples(0)
+        .getError()
+        .strip()
+        .lines()
+        .findFirst()
+        .map(line -> " Last error: " + Words.quoted(line) + ".")
+        .orElse("");
   }
 
   private static String predicate(PartState state, boolean one) {
