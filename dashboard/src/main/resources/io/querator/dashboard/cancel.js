@@ -11,6 +11,9 @@ import { MANY } from './forms.js';
 /** How many items one call can cancel. */
 export const CANCEL_MAX = 1000;
 
+/** A dead letter has already ended, unless it is a part for which a job may still wait. @param {StorageItem} item */
+export const isCancellable = item => !item.dead_from || item.part !== undefined;
+
 /** @type {Record<string, string>} */
 const OUTCOMES = { cancelled: 'cancelled', cancelling: 'cancelled but still running', completed: 'already completed', dead: 'already dead', gone: 'not found' };
 
@@ -20,6 +23,7 @@ function effects(items) {
   return html`<ul class="all effects">
     <li>A cancelled item is never delivered again, and does not go to the dead-letter queue.</li>
     ${open > 0 ? html`<li><b>This also cancels ${count(open, 'open part')}</b>, and any parts below.</li>` : nothing}
+    ${open > 0 ? html`<li>Parts that are already dead stay in their dead-letter queue.</li>` : nothing}
     ${items.some(item => item.part !== undefined) ? html`<li>A cancelled part counts as failed in the job that waits for it.</li>` : nothing}
     <li>Running handlers are asked to stop. Finished work is not undone, and no compensation runs.</li>
   </ul>`;

@@ -2,7 +2,7 @@
 // The buttons of an item's page.
 import { html, nothing } from './lit-html.js';
 import { call, curl } from './api.js';
-import { cancel } from './cancel.js';
+import { cancel, isCancellable } from './cancel.js';
 import { partsWarning } from './deletion.js';
 import { ask, below, field, text as input, told } from './dialog.js';
 import { copy } from './parts.js';
@@ -60,7 +60,7 @@ export function actions(job) {
   const { info, item, found, state } = job;
   const queue = info.queue_name;
   const isOpen = !item.ended_at && !['dead', 'redriven', 'cancelling'].includes(state);
-  const mayCancel = isOpen && (!item.dead_from || item.part !== undefined) && may('queue.cancel', info);
+  const mayCancel = isOpen && isCancellable(item) && may('queue.cancel', info);
   const isSuspended = found.state === 'split' || item.continues_at;
   const find = () => copy(curl('storage/items.find', { queue_name: queue, id: item.origin || item.id })).then(() => below.tell('Copied'));
   return html`<div class="buttons">

@@ -1,7 +1,7 @@
 // @ts-check
 // What is in a queue? Nothing is leased by looking.
 import { html, nothing } from './lit-html.js';
-import { CANCEL_MAX, cancel } from './cancel.js';
+import { CANCEL_MAX, cancel, isCancellable } from './cancel.js';
 import { deleteAll, deleteChosen } from './deletion.js';
 import { told } from './dialog.js';
 import { bytes, count, moment, number, visible } from './format.js';
@@ -11,7 +11,7 @@ import { isDelayed, runLabel, runNow } from './retry.js';
 import { may } from './rights.js';
 import { link } from './router.js';
 import { Scan, parseGroup, wanted } from './scan.js';
-import { currentError, itemLink, stateName, stateTag, stateTitle } from './states.js';
+import { currentError, itemLink, linkedId, stateName, stateTag, stateTitle } from './states.js';
 
 /** @typedef {import('./types.js').FoundItem} Found */
 
@@ -95,8 +95,8 @@ export function items({ path, query }, shell) {
 
   /** @param {boolean} names whether there is a column for them @returns {(one: Found) => unknown} */
   const row = names => one => html`<tr>
-    ${maySelect() ? html`<td class="pick">${tick([one], `Select ${one.item.id}`)}</td>` : nothing}
-    <td class="row mono"><a href=${itemLink(queue, one.item)}>${one.item.id}</a></td>
+    ${maySelect() ? html`<td class="pick">${tick([one], `Select ${linkedId(one.item)}`)}</td>` : nothing}
+    <td class="row mono"><a href=${itemLink(queue, one.item)}>${linkedId(one.item)}</a></td>
     <td class="row"><span class="cut">${one.status === 'cancelling' ? stateTag(one.status) : nothing} <b><bdi>${one.item.kind}</bdi></b> <bdi>${one.item.reference || one.item.alias}</bdi>${one.item.priority ? html` <span class="soft">priority ${one.item.priority}</span>` : ''}</span></td>
     ${names ? whose(one.item) : nothing}
     ${state === 'leased' ? html`<td class="row" data-l="Leased by"><span class="cut" title=${one.client_id ?? ''}><bdi>${one.client_id || 'an import'}</bdi></span></td>` : nothing}
@@ -120,7 +120,7 @@ export function items({ path, query }, shell) {
     const ids = [...chosen].filter(one => one.item.dead_from).map(one => one.item.id);
     return html`${mayRun && delayed.length > 0 ? html`<button class="button first" @click=${() => runNow(queue, delayed)}>${runLabel(delayed[0].item).replace(' ', ` ${number(delayed.length)} `)}…</button>` : nothing}
       ${mayRedrive && ids.length > 0 ? html`<button class="button first" @click=${() => redrive(queue, { ids })}>Redrive ${number(ids.length)}…</button>` : nothing}
-      ${mayCancel && chosen.size <= CANCEL_MAX ? html`<button class="button harm" @click=${() => cancel(queue, [...chosen].map(one => one.item))}>Cancel ${number(chosen.size)}…</button>` : nothing}
+      ${mayCancel && chosen.size <= CANCEL_MAX && [...chosen].every(one => isCancellable(one.item)) ? html`<button class="button harm" @click=${() => cancel(queue, [...chosen].map(one => one.item))}>Cancel ${number(chosen.size)}…</button>` : nothing}
       ${mayDelete ? deletions(scan) : nothing}`;
   }
 

@@ -68,7 +68,7 @@ export const overview = () => ({
       return html`${seen.notes.map(remark)}${begin()}`;
     }
     const found = problems(seen, fewest);
-    const oldest = seen.items.find(line => line.oldest_seconds === seen.all.oldest_seconds)?.queue_name;
+    const oldest = seen.items.find(line => line.oldest_seconds > 0 && line.oldest_seconds === seen.all.oldest_seconds)?.queue_name;
     const busiest = seen.items.toSorted((a, b) => b.out_rate - a.out_rate).slice(0, BUSIEST);
     // those with a notice may have left no lines for the others
     const ofAll = seen.items.length === seen.queues || seen.items.filter(line => !line.notices?.length).length >= BUSIEST;

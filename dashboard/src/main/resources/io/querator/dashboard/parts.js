@@ -113,7 +113,7 @@ export function flow(line, oldest = '') {
     <div class="aside"><dt class="scheduled">Delayed</dt><dd>${number(line.delayed)}</dd><dd>scheduled for later</dd></div>
     <div><dt class="retrying">Retrying</dt><dd>${number(line.retrying)}</dd><dd>${line.failed_rate > 0 ? `${rate(line.failed_rate)} failures/s` : line.retrying > 0 ? 'waiting for a retry' : 'no failures'}</dd></div>
     <div><dt class="dead">Dead</dt><dd>${number(line.dead)}</dd><dd>${line.dead > 0 ? 'to redrive or delete' : 'none dead-lettered'}</dd></div>
-    <div><dt>Oldest</dt><dd>${age}<small>${unit.slice(0, 1).join(' ')}</small></dd><dd title=${oldest}>${visible(oldest) || 'waits for its turn'}</dd></div>
+    <div><dt>Oldest</dt><dd>${age}<small>${unit.slice(0, 1).join(' ')}</small></dd><dd title=${oldest}>${visible(oldest) || (line.waiting > 0 ? 'waits for its turn' : 'nothing is waiting')}</dd></div>
     ${OCCASIONAL.filter(state => line[state] > 0).map(state => occasional(line, state))}
   </dl>`;
 }

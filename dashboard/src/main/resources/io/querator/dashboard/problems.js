@@ -107,7 +107,7 @@ const PROBLEMS = {
   }),
   join_blocked: line => ({
     state: 'warn',
-    title: `A workflow makes no progress in ${line.queue_name}`,
+    title: `${line.blocked_joins === 1 ? 'A workflow makes' : 'Workflows make'} no progress in ${line.queue_name}`,
     text: `The parts of ${count(line.blocked_joins ?? 0, 'item')} are held up.`,
     advice: 'See what blocks the parts, and then repair or cancel the job.',
     ...blockedJob(line, 'join_blocked', line.blocked_joins),

@@ -3,7 +3,7 @@
 import { html, nothing } from './lit-html.js';
 import { call } from './api.js';
 import { ask, field, keep, report, text } from './dialog.js';
-import { count, number, visible } from './format.js';
+import { count, firstLine, number, visible } from './format.js';
 import { MANY } from './forms.js';
 import { explain, mayRead } from './job.js';
 import { causeText } from './parts.js';
@@ -11,8 +11,12 @@ import { dryRun, movable, prediction, runRedrives } from './redrive.js';
 
 /** @typedef {import('./job.js').Job} Job */
 /** @typedef {import('./types.js').QueuePartGroup} Group */
+/** @typedef {import('./types.js').QueuePart} Part */
 
 const JOINS_MAX = 100;
+const PARTS_MAX = 10_000;
+/** How many items one redrive can name. */
+const IDS_MAX = 1000;
 const LISTED_MAX = 5;
 
 /** Without `require_success`, a part is dead-lettered and also reported as failed. @param {Job} job @param {Group} group */
@@ -21,33 +25,64 @@ const hasDeadLetters = ({ item }, { state }) => state === 'dead' || (state === '
 /** The groups of parts that have dead letters, or may have some further down. @param {Job} job */
 export const retryable = job => (job.parts?.groups ?? []).filter(group => hasDeadLetters(job, group) || group.obstacle === 'part_blocked');
 
-/** @param {Group[]} groups */
-async function deadQueuesOf(groups) {
-  const parts = groups.flatMap(group => group.examples ?? []);
-  const sources = new Set(parts.filter(part => !part.dead_queue && part.reason !== 'no_queue').map(part => part.queue_name).filter(mayRead));
-  const looked = await Promise.all([...sources].map(async queue => (await explain(queue, '')).info));
-  return [...new Set([...parts, ...looked].flatMap(one => one.dead_queue || []))];
+/** @param {import('./types.js').QueuePartsRequest} selection */
+async function listParts(selection) {
+  /** @type {Part[]} */
+  const parts = [];
+  for (;;) {
+    const pivot = parts.length === 0 ? 0 : (parts.at(-1)?.part ?? 0) + 1;
+    const { items = [] } = await call('queue.parts', { ...selection, pivot });
+    if (items.length === 0) {
+      return parts;
+    }
+    parts.push(...items);
+  }
+}
+
+/**
+ * The requests name each part, because a selection by `parent` would also run the dead parts of earlier splits.
+ * They name the target for parts that expired before they reached their queue.
+ *
+ * @param {Part[]} parts
+ */
+async function redrivesOf(parts) {
+  const letters = parts.filter(part => part.origin && part.reason !== 'no_queue' && part.reason !== 'removed');
+  const requests = [];
+  for (const route of Map.groupBy(letters, part => JSON.stringify([part.dead_queue, part.queue_name])).values()) {
+    const to = route[0].queue_name;
+    const dead_queue = route[0].dead_queue || (mayRead(to) && (await explain(to, '')).info.dead_queue);
+    for (let i = 0; dead_queue && i < route.length; i += IDS_MAX) {
+      requests.push({ dead_queue, to, ids: route.slice(i, i + IDS_MAX).flatMap(part => part.origin ?? []) });
+    }
+  }
+  return requests;
 }
 
 /** Finds the dead parts of a job, and those of its blocked parts at any depth. @param {Job} job */
 async function planRetry(job) {
   const joins = [{ queue_name: job.source, id: job.item.origin }];
-  const requests = [];
+  const parts = [];
   const causes = [];
-  for (let i = 0; i < Math.min(joins.length, JOINS_MAX); i++) {
+  let i = 0;
+  for (; i < Math.min(joins.length, JOINS_MAX) && parts.length < PARTS_MAX; i++) {
     /** @type {import('./types.js').QueuePartsResponse} */
     const { groups = [] } = await call('queue.parts', { ...joins[i], summary: true, limit: 1 });
     const dead = groups.filter(group => (i === 0 ? hasDeadLetters(job, group) : group.state === 'dead'));
     causes.push(...dead);
-    requests.push(...(await deadQueuesOf(dead)).map(dead_queue => ({ dead_queue, parent: joins[i].id })));
+    for (const state of new Set(dead.map(group => group.state))) {
+      parts.push(...(await listParts({ ...joins[i], state })));
+    }
     if (groups.some(group => group.obstacle === 'part_blocked')) {
       /** @type {import('./types.js').QueuePartsResponse} */
       const { items = [] } = await call('queue.parts', { ...joins[i], summary: true, state: 'waiting_for_parts', limit: JOINS_MAX });
       joins.push(...items.filter(part => part.obstacle === 'part_blocked').map(part => ({ queue_name: part.queue_name ?? '', id: part.origin })));
     }
   }
-  return { requests, causes, isCut: joins.length > JOINS_MAX };
+  return { requests: await redrivesOf(parts), causes, isCut: i < joins.length };
 }
+
+/** A cause has placeholders for numbers and ids, so a single part is shown with its own error. @param {Group} group */
+const errorOf = group => (group.count === 1 && firstLine(group.examples?.[0].error)) || group.cause;
 
 /** @param {Job} job @param {Group[]} causes */
 function joinEffect({ state }, causes) {
@@ -76,11 +111,11 @@ export async function retryParts(job) {
   ask({
     title: `Retry ${count(total, 'failed part')}?`,
     body: () => html`<ul class="all effects">
-        ${causes.slice(0, LISTED_MAX).map(group => html`<li><b>${count(group.count ?? 0, 'part')}</b> ${group.mixed ? 'with other causes' : html`in <bdi>${visible(group.queue_name)}</bdi>: ${causeText(group.cause)}`}</li>`)}
+        ${causes.slice(0, LISTED_MAX).map(group => html`<li><b>${count(group.count ?? 0, 'part')}</b> ${group.mixed ? 'with other causes' : html`in <bdi>${visible(group.queue_name)}</bdi>: ${causeText(errorOf(group))}`}</li>`)}
         ${causes.length > LISTED_MAX ? html`<li>And ${count(causes.length - LISTED_MAX, 'more group')} of parts.</li>` : nothing}
         <li>Only the dead-lettered parts run again${job.item.parts?.completed ? `, and not the ${count(job.item.parts.completed, 'completed part')}` : ''}.</li>
         <li>${joinEffect(job, causes)}</li>
-        ${isCut ? html`<li>Only ${JOINS_MAX} blocked joins were searched. Repeat this action for the others.</li>` : nothing}
+        ${isCut ? html`<li>Only some of the blocked joins were searched. Repeat this action for the others.</li>` : nothing}
       </ul>${prediction(trials)}`,
     button: () => `Retry ${count(total, 'part')}`,
     ready: () => total > 0,

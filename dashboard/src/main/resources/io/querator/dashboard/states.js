@@ -59,11 +59,14 @@ export function stateOf({ item, state = item.is_leased ? 'leased' : 'waiting', s
 /** The error for an item's row. The errors of a completed item belong to its history. @param {StorageItem} item */
 export const currentError = item => (item.ended_at && !item.dead_reason ? '' : firstLine(item.error));
 
-/** Links by the origin, which never changes, if the node can find the item by its origin without a scan. @param {string} queue @param {StorageItem} item */
-export function itemLink(queue, item) {
+/** Prefers the origin, which never changes, if the node can find the item by its origin without a scan. @param {StorageItem} item */
+export function linkedId(item) {
   const isIndexed = !item.dead_from && (item.parts || item.continues_at || item.ended_at || item.alias || item.has_checkpoints);
-  return link(['item', queue, (isIndexed && item.origin) || item.id]);
+  return (isIndexed && item.origin) || item.id;
 }
+
+/** @param {string} queue @param {StorageItem} item */
+export const itemLink = (queue, item) => link(['item', queue, linkedId(item)]);
 
 /** Links to the items of a queue that no column of its row counts. @param {import('./types.js').QueueOverview} line */
 export function occasionalCounts(line) {

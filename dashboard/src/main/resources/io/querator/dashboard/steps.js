@@ -4,7 +4,7 @@ import { html, nothing, svg } from './lit-html.js';
 import { clock, count, moment, number, span, visible } from './format.js';
 import { time } from './parts.js';
 import { stateStyle, stateTitle } from './states.js';
-import { deathText, millis, producedAt } from './timeline.js';
+import { deathText, millis, pastEvents, producedAt } from './timeline.js';
 
 /** @typedef {import('./job.js').Job} Job */
 /** @typedef {import('./parts.js').Content} Content */
@@ -85,7 +85,7 @@ function current(job, earliest, hides) {
 
 /** @param {Job} job @param {boolean} hides */
 function stepsOf(job, hides) {
-  const past = [...job.checkpoints.map(one => ofCheckpoint(one, hides)), ...(job.item.events ?? []).map(event => ofEvent(job, event)), ...ofJoin(job)].sort((a, b) => a.to - b.to);
+  const past = [...job.checkpoints.map(one => ofCheckpoint(one, hides)), ...pastEvents(job.item).map(event => ofEvent(job, event)), ...ofJoin(job)].sort((a, b) => a.to - b.to);
   const all = [...past, ...current(job, past.at(-1)?.to ?? 0, hides)];
   const start = Math.min(producedAt(job.item), all[0].to);
   return all.map((step, i) => ({ ...step, from: step.from ?? all[i - 1]?.to ?? start }));

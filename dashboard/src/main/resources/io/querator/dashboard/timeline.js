@@ -38,6 +38,9 @@ export function producedAt(item) {
   return !placed || (Math.abs(created - placed) < 1000 && (item.events ?? []).every(event => millis(event.at) > created)) ? created : placed;
 }
 
+/** The node records a cancellation as a death, but the page shows it as the job's end. @param {StorageItem} item */
+export const pastEvents = ({ events = [] }) => events.filter(event => event.reason !== 'cancelled');
+
 /** @param {Job} job @returns {Event[]} */
 function upcoming({ item, state }) {
   if (item.continues_at || state === 'waiting_for_parts') {
@@ -48,7 +51,7 @@ function upcoming({ item, state }) {
     return [{ at: millis(item.lease_deadline), state: '', what: 'Ends as cancelled, unless its lease is extended' }];
   }
   return [
-    { at: millis(item.expire_deadline), state: '', what: 'Expires, unless it is completed first' },
+    { at: millis(item.expire_deadline), state: '', what: `Expires, unless it is ${state === 'dead_letter' ? 'redriven' : 'completed'} first` },
     { at: millis(item.lease_deadline), state: '', what: 'Its lease expires unless it is extended, and another consumer gets it' },
     { at: millis(item.retry_at ?? item.enqueue_at), state: '', what: item.retry_at ? 'Next attempt' : 'Due' },
   ];
@@ -93,7 +96,8 @@ function latest({ item, state }) {
 /** Only times from one clock are compared, so that a wrong clock cannot change the order. @param {Job} job @returns {Event[]} the latest first */
 function events(job) {
   const { item, state } = job;
-  const { events: stored = [], failures = [] } = item;
+  const { failures = [] } = item;
+  const stored = pastEvents(item);
   const sorted = (/** @type {Event[]} */ some) => some.sort((a, b) => b.at - a.at);
   const repeatsDeath = stored.at(-1)?.kind === 'died' && (item.ended_at ? state === 'dead' : item.dead_from);
   return [

@@ -123,6 +123,24 @@ class DashboardJobsIT extends DashboardWorkflows {
   }
 
   @Test
+  void retriesOnlyTheDeadPartsOfTheLastSplit() {
+    String queue = calls.keeping();
+    String parts = calls.queue();
+    String id = calls.produce(queue, "film");
+    calls.split(calls.lease(queue), "", to(parts, "earlier"));
+    repairs.kill(calls.lease(parts));
+    repairs.splitRequiringSuccess(calls.lease(queue), to(parts, "current"));
+    repairs.kill(calls.lease(parts));
+
+    open(queue, id);
+    tab.press("Retry failed parts");
+    assertThat(tab.yes().innerText()).isEqualTo("Retry 1 part");
+    tab.confirm();
+
+    assertThat(calls.lease(parts).payload()).isEqualTo("current");
+  }
+
+  @Test
   void saysThatAJobWillNotGetTheResultOfAPartThatWasAllowedToFail() {
     String queue = calls.keeping();
     String parts = calls.queue();

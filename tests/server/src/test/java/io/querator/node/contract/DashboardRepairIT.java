@@ -14,16 +14,18 @@ class DashboardRepairIT extends DashboardWorkflows {
     String segments = keeping("segments");
     String stuck = film(films, "film-1", segments, 1000);
     complete(segments, 617);
-    repairs.kill(calls.lease(segments));
+    calls.fail(calls.lease(segments), "bug in segment 617", true);
     complete(segments, 382);
 
     awaitCount("Dead", "1");
     awaitCount("Waiting for parts", "1");
     awaitCount("Waiting", "0");
     awaitCount("Delayed", "0");
+    awaitCount("Oldest", "–");
     tab.follow("A workflow makes no progress in " + films, "Open the job");
     tab.awaitText("It waits for 1 of 1,000 parts");
     assertThat(page.url()).endsWith(stuck);
+    tab.awaitText("Last error: 'bug in segment 617'");
     assertThat(tab.text(PARTS))
         .containsSubsequence("Part 617", "dead", segments, "bug", "999 parts");
     page.locator(".crumb").getByText(films).click();
@@ -33,6 +35,7 @@ class DashboardRepairIT extends DashboardWorkflows {
 
     tab.press("Retry failed parts");
     tab.awaitText("and not the 999 completed parts");
+    assertThat(tab.text("dialog[open]")).contains("bug in segment 617");
     assertThat(tab.yes().innerText()).isEqualTo("Retry 1 part");
     tab.confirm();
     Leased again = calls.lease(segments);
@@ -53,6 +56,7 @@ class DashboardRepairIT extends DashboardWorkflows {
     tab.fill("reason", "wrong cut");
     tab.confirm();
     awaitState("cancelled");
+    assertThat(tab.text(STEPS) + tab.text(HISTORY)).contains("Cancelled").doesNotContain("Died");
     assertThat(calls.state(films, unwanted).getItem().getError()).isEqualTo("wrong cut");
 
     tab.open("#/");
@@ -62,6 +66,6 @@ class DashboardRepairIT extends DashboardWorkflows {
     tab.assertFits("overview with cancelled jobs");
     tab.press("1 cancelled");
     tab.awaitText("1 found among 2");
-    assertThat(tab.text("main tbody")).contains("film-2", "wrong cut");
+    assertThat(tab.text("main tbody")).contains(unwanted, "film-2", "wrong cut");
   }
 }
