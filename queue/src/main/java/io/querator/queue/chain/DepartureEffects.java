@@ -244,16 +244,7 @@ final class DepartureEffects {
 
   private void amend(Move move, long dueAt, ItemChain chain) {
     ItemExtra noted = requireNonNull(move.noted()).with(chain);
-    moves.changes.amend(
-        new Move(
-            move.from(),
-            move.to(),
-            move.placedAt(),
-            dueAt,
-            move.attempts(),
-            move.sourceId(),
-            move.expireAt(),
-            noted));
+    moves.changes.amend(move.with(dueAt, noted));
   }
 
   /// The row of a dead-lettered item goes to the dead-letter queue, so a copy is kept. The copy has

@@ -193,15 +193,7 @@ final class ChainHistory {
       return move;
     }
     ItemExtra extra = requireNonNull(move.noted());
-    return new Move(
-        move.from(),
-        move.to(),
-        move.placedAt(),
-        move.dueAt(),
-        move.attempts(),
-        move.sourceId(),
-        move.expireAt(),
-        extra.with(extra.chain().with(ItemChain.Ending.completed(""))));
+    return move.with(move.dueAt(), extra.with(extra.chain().with(ItemChain.Ending.completed(""))));
   }
 
   private void create(String name, Duration expire, KeepRule keeping) {

@@ -3,33 +3,18 @@ package io.querator.queue.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.querator.storage.Seeds;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /// Runs random [ChainHistory]s. `-Dquerator.chain.histories=N` runs more of them, and `-Dseed=N`
 /// repeats one.
+@ExtendWith(SilentLog.class)
 final class ChainModelTest {
   private static final int STEPS = 300;
-  private static final Logger log = (Logger) LoggerFactory.getLogger("io.querator.queue");
-
-  /// The histories cause thousands of faults on purpose.
-  @BeforeAll
-  static void turnLogOff() {
-    log.setLevel(Level.OFF);
-  }
-
-  @AfterAll
-  static void turnLogOn() {
-    log.setLevel(null);
-  }
 
   @Test
   void keepsAllInvariants() {

@@ -65,14 +65,6 @@ enum CheckpointDefect {
       json.withObject("/chain").remove("had_checkpoints");
       extra = ItemExtra.decode(ItemExtra.write(json));
     }
-    return new Move(
-        move.from(),
-        move.to(),
-        move.placedAt(),
-        move.dueAt(),
-        move.attempts(),
-        move.sourceId(),
-        move.expireAt(),
-        extra);
+    return move.with(move.dueAt(), extra);
   }
 }

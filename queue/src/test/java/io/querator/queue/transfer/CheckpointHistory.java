@@ -42,8 +42,6 @@ import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.CheckpointRecord.Kind;
 import io.querator.storage.state.checkpoint.DiscardRecord;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,7 +89,9 @@ final class CheckpointHistory {
     network.supportsBatches = true;
     network.sendersAreNew = false;
     Faults faults = network.untilReliable(Faults.seeded(random.split(), random.nextDouble(0.03)));
-    PartitionStore store = new FaultyPartitionStore(observed(), faults, _ -> false);
+    PartitionStore store =
+        new FaultyPartitionStore(
+            SimulatedCluster.observed(truth, this::commit), faults, _ -> false);
     var context =
         new PartitionContext(
             clock,
@@ -113,25 +113,6 @@ final class CheckpointHistory {
 
   private static QueueSettings settings(String queue, String deadQueue) {
     return new QueueSettings(queue, LEASE, LONG, 3, deadQueue, RetryRule.NONE, false, Flow.NONE);
-  }
-
-  /// Returns the store with its commits observed, and with the planted defect.
-  private PartitionStore observed() {
-    return (PartitionStore)
-        Proxy.newProxyInstance(
-            PartitionStore.class.getClassLoader(),
-            new Class<?>[] {PartitionStore.class},
-            (_, method, arguments) -> {
-              if (method.getName().equals("commit")) {
-                return ((List<?>) arguments[0])
-                    .stream().map(batch -> commit((Batch) batch)).toList();
-              }
-              try {
-                return method.invoke(truth, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
   }
 
   private CommitResult commit(Batch batch) {

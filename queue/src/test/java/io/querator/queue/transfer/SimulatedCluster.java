@@ -60,7 +60,7 @@ final class SimulatedCluster {
     double faultRate = random.nextDouble(0.05);
     store =
         new FaultyPartitionStore(
-            observed(commit),
+            observed(truth, commit),
             network.untilReliable(Faults.seeded(random.split(), faultRate)),
             _ -> false);
     PartitionLimits limits =
@@ -90,7 +90,8 @@ final class SimulatedCluster {
             random.split());
   }
 
-  private PartitionStore observed(Function<Batch, CommitResult> commit) {
+  /// Returns a view of `truth` that passes each batch to `commit` instead of writing it.
+  static PartitionStore observed(PartitionStore truth, Function<Batch, CommitResult> commit) {
     return (PartitionStore)
         Proxy.newProxyInstance(
             PartitionStore.class.getClassLoader(),

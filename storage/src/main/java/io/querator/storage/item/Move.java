@@ -41,4 +41,9 @@ public record Move(
       long from, long to, long placedAt, long dueAt, int attempts, @Nullable String sourceId) {
     this(from, to, placedAt, dueAt, attempts, sourceId, null, null);
   }
+
+  /// Returns this move with another due time and other metadata.
+  public Move with(long newDueAt, ItemExtra newNoted) {
+    return new Move(from, to, placedAt, newDueAt, attempts, sourceId, expireAt, newNoted);
+  }
 }
