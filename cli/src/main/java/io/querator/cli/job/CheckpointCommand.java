@@ -172,7 +172,17 @@ public final class CheckpointCommand extends NodeCommand {
     return QueueCheckpointRequest.newBuilder()
         .setQueueName(variable("QUERATOR_ITEM_QUEUE"))
         .setId(variable("QUERATOR_ITEM_ID"))
+        .setReleases(releases())
         .setName(name);
+  }
+
+  private int releases() {
+    try {
+      return Integer.parseInt(variable("QUERATOR_ITEM_RELEASES"));
+    } catch (NumberFormatException _) {
+      throw new UsageException(
+          "QUERATOR_ITEM_RELEASES must be the number that querator work has set");
+    }
   }
 
   private String variable(String name) {

@@ -139,6 +139,8 @@ final class Program implements Job {
     return Map.of(
         "item-alias",
         item.alias(),
+        "item-releases",
+        Integer.toString(item.releases()),
         "item-step",
         Integer.toString(item.step()),
         "item-memo",

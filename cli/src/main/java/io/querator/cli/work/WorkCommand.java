@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "  65     move it to the dead-letter queue",
       "  75     retry it later, see --retry-after",
       "  other  retry it with back-off",
-      "The end of its stderr becomes the item's error. The program gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ALIAS, _ATTEMPTS, _KIND, _REFERENCE, _ENCODING, _TENANT, _GROUP, _QUEUE, _STEP, _MEMO, _PARENT, _PART and _PARTS_OK, and QUERATOR_HEADER_<NAME>. It can save its progress with querator checkpoint."
+      "The end of its stderr becomes the item's error. The program gets the variables QUERATOR_ITEM_ID, _ORIGIN, _ALIAS, _ATTEMPTS, _RELEASES, _KIND, _REFERENCE, _ENCODING, _TENANT, _GROUP, _QUEUE, _STEP, _MEMO, _PARENT, _PART and _PARTS_OK, and QUERATOR_HEADER_<NAME>. It can save its progress with querator checkpoint."
     },
     footer = {"%nExample:", "  querator work thumbnails -j 8 -- ./resize.sh"})
 public final class WorkCommand extends WorkerCommand {

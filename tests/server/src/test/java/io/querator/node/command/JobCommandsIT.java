@@ -49,7 +49,20 @@ final class JobCommandsIT {
     JsonNode leased =
         api("queue.lease", queue, "'client_id': 'w', 'batch_size': 1, 'request_timeout': '1m'");
     return user.with("QUERATOR_ITEM_QUEUE", queue)
-        .with("QUERATOR_ITEM_ID", leased.at("/items/0/id").asText());
+        .with("QUERATOR_ITEM_ID", leased.at("/items/0/id").asText())
+        .with("QUERATOR_ITEM_RELEASES", Integer.toString(leased.at("/items/0/releases").asInt(0)));
+  }
+
+  @Test
+  void refusesCheckpointsFromAProgramWhoseJobWasReleased() {
+    String id = job("released");
+    User former = program("released");
+    api("queue.release", "released", "'ids': ['" + id + "']");
+    api("queue.lease", "released", "'client_id': 'next', 'batch_size': 1, 'request_timeout': '1m'");
+
+    assertThat(former.run("checkpoint save epoch 1").with(1).err()).contains("leased");
+    former.with("QUERATOR_ITEM_RELEASES", "one").run("checkpoint save epoch 1").with(2);
+    former.with("QUERATOR_ITEM_RELEASES", "1").ok("checkpoint save epoch 1");
   }
 
   @Test
@@ -209,7 +222,9 @@ final class JobCommandsIT {
 
   @Test
   void letsAScriptContinueThroughTheWorkersContext() throws IOException {
-    job("training");
+    String id = job("training");
+    api("queue.lease", "training", "'client_id': 'w', 'batch_size': 1, 'request_timeout': '1m'");
+    api("queue.release", "training", "'ids': ['" + id + "']");
     user.ok(
         "context add lab --url",
         server.uri(),
