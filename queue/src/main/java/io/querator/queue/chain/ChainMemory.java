@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// items or joins. Owned by the partition loop.
 
 public final class ChainMemory {
+  private static final long PARKED_CHECK_MICROS = 60_000_000;
 
   public final SuspendedItems suspended;
   public final ItemWatches watches = new ItemWatches();
@@ -35,6 +36,8 @@ public final class ChainMemory {
 
   /// Whether the partition may have [ParkedJobs]. If not, no turn looks for any.
   public boolean hasParkedJobs;
+
+  private long parkedCheckAt;
 
   // The fields of ChainSummary.
   long kept;
@@ -84,6 +87,15 @@ public final class ChainMemory {
       if (lastJoin > 0 || memory.usesJobFormat()) {
         suspended.load(store);
       }
+    }
+  }
+
+  /// Resets [#hasParkedJobs] within a minute after the last record was deleted. Must be called
+  /// before the turn's commands. May block.
+  void recheckParkedJobs(PartitionStore store, long now) {
+    if (hasParkedJobs && now >= parkedCheckAt) {
+      parkedCheckAt = now + PARKED_CHECK_MICROS;
+      hasParkedJobs = ParkedJobs.mayExist(store, memory.opened());
     }
   }
 

@@ -239,6 +239,7 @@ public final class ChainTurn {
       chains.keptSweep.step(moves, reader());
     }
     chains.joinSweep.step(moves);
+    chains.recheckParkedJobs(store, moves.now);
   }
 
   /// Writes the consequences of everything that was recorded. Must be called once, after the turn's

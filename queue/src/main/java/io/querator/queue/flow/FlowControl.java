@@ -87,6 +87,8 @@ public final class FlowControl {
 
   /// Updates which items are leasable after the turn's commands, and reads missing rows. May block.
   public void catchUp(TurnRows rows) {
+    // This is always safe, because ParkedJobs checks the next item of such a group again.
+    groups.takeBlockingNothing().forEach(this::unblock);
     if (groups.countMarkers()) {
       reader.openMarked(rows);
       subqueues.reindexAll();
@@ -250,7 +252,8 @@ public final class FlowControl {
     subqueues.moveForward(head.abbreviated());
   }
 
-  /// Blocks the group of the subqueue `dueAt` until its `parked` job moves or ends.
+  /// Blocks the group of the subqueue `dueAt` until its `parked` job moves or ends, or until that
+  /// subqueue has no cached rows.
   void block(long dueAt, ItemHead parked) {
     unblock(parked.position()); // The tenant may have had another number.
     groups.block(dueAt, parked.abbreviated());

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,9 @@ public final class Groups {
 
   /// A subqueue of the group that each parked job blocks, by the position of that job.
   private final Map<Long, Long> blockedByParked = new HashMap<>();
+
+  /// The positions of the parked jobs whose subqueues in [#blockedByParked] have no cached rows.
+  private final Set<Long> blockingNothing = new HashSet<>();
 
   private final int markersMax;
   private final LongPredicate heldBySqs;
@@ -138,6 +142,21 @@ public final class Groups {
       forgetIfEmpty(dueAt, group);
     }
     return dueAt;
+  }
+
+  /// Records that the blocked subqueue `dueAt` has no cached rows.
+  void emptied(long dueAt) {
+    ItemHead job = blockedByParked.isEmpty() ? null : parked(dueAt);
+    if (job != null && Long.valueOf(dueAt).equals(blockedByParked.get(job.position()))) {
+      blockingNothing.add(job.position());
+    }
+  }
+
+  /// Returns the positions of the parked jobs whose subqueues were [#emptied] since the last call.
+  List<Long> takeBlockingNothing() {
+    List<Long> positions = List.copyOf(blockingNothing);
+    blockingNothing.clear();
+    return positions;
   }
 
   /// Returns the parked job that is known to block the group of the subqueue `dueAt`, or null.

@@ -277,6 +277,9 @@ public final class Subqueues {
     TenantBacklog backlog = subqueue.backlog;
     boolean empty = subqueue.rows.isEmpty();
     boolean blocked = groups.blocks(subqueue.number);
+    if (empty && blocked) {
+      groups.emptied(subqueue.number);
+    }
     long first = empty ? SubqueueWindow.NOWHERE : subqueue.rows.firstKey();
     int free =
         blocked

@@ -4,12 +4,15 @@ import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.suspend.Suspension;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Executes [Command.RunNow]: an item is treated as if its delay had just ended. Owned by the
@@ -65,11 +68,38 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
   private void wake(List<ItemHead> scheduled) {
     Map<Long, Long> subqueues =
         turn.subqueuesOf(() -> scheduled.stream().mapToLong(ItemHead::position).sorted().toArray());
+    Set<Long> ahead = suspendedAheadOfClock(scheduled);
     for (ItemHead head : scheduled) {
       if (moves.memory.delayed.remove(head.position()) == null) {
         moves.memory.touchRange();
       }
-      turn.time().wake(head, subqueues);
+      turn.time()
+          .wake(ahead.contains(head.position()) ? head.withExpireAt(moves.now) : head, subqueues);
     }
+  }
+
+  /// Returns the positions of the items that an owner with a later clock has just suspended. A
+  /// suspended item stores the start of its wait as its expiry time, and gets a new expiry time
+  /// only if that has passed. May block.
+  private Set<Long> suspendedAheadOfClock(List<ItemHead> scheduled) {
+    if (!moves.memory.chains.isInUse()) {
+      return Set.of();
+    }
+    List<ItemHead> candidates =
+        scheduled.stream()
+            .filter(head ->
+                head.attempts() == 0
+                    && moves.now < head.expireAt()
+                    && head.expireAt() <= head.delayedUntil())
+            .toList();
+    Set<Long> positions = new HashSet<>();
+    moves.chain.withExtras(
+        candidates,
+        (head, extra) -> {
+          if (Suspension.of(extra.chain(), head.position()) != null) {
+            positions.add(head.position());
+          }
+        });
+    return positions;
   }
 }

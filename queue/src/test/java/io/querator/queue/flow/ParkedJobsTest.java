@@ -25,6 +25,8 @@ import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
@@ -35,6 +37,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,8 +92,12 @@ final class ParkedJobsTest {
   }
 
   private static List<ItemId> parked(LoopHarness loop) {
+    return ids(loop, ItemHead::isScheduled);
+  }
+
+  private static List<ItemId> ids(LoopHarness loop, Predicate<ItemHead> filter) {
     return loop.storedRows().stream()
-        .filter(ItemHead::isScheduled)
+        .filter(filter)
         .map(row -> ItemId.of(LoopHarness.KEY, row))
         .toList();
   }
@@ -136,6 +144,81 @@ final class ParkedJobsTest {
     assertThat(lineup(loop).tooManyMarkers()).isTrue();
     loop.advance(DAY);
     assertThat(drain(loop)).hasSize(400);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"clear", "delete", "expiry"})
+  void aGroupStopsCountingTowardsTheLimitWhenItsFurtherItemsAreGone(String how) {
+    LoopHarness loop = withManyMarkers(1);
+    startWaiting(loop, "", 200, Duration.ofDays(100));
+    for (int i = 0; i < 200; i++) {
+      loop.call(produce(loop, "second", group("" + i), null));
+    }
+    assertThat(drain(loop)).isEmpty();
+
+    switch (how) {
+      case "clear" -> loop.call(new Command.Clear(true, false, false));
+      case "delete" -> loop.call(new Command.Delete(ids(loop, ItemHead::isQueued)));
+      default -> {
+        loop.advance(Duration.ofDays(60));
+        // The scan for expired items pauses after each page of parked jobs.
+        for (int page = 0; page < 60; page++) {
+          loop.advance(Duration.ofSeconds(1));
+        }
+      }
+    }
+    loop.call(produce(loop, "third", group("0"), null));
+    loop.call(produce(loop, "other", group("other"), null));
+
+    assertThat(drain(loop)).containsExactly("other");
+  }
+
+  @Test
+  void leasesNeedNoFurtherReadsOnceTheLastParkedJobHasEnded() {
+    LoopHarness loop = withManyMarkers(1);
+    int before = readsOfALease(loop);
+    startWaiting(loop, "a", 1, DAY);
+    loop.advance(DAY);
+    drain(loop);
+
+    loop.advance(Duration.ofMinutes(1));
+
+    assertThat(readsOfALease(loop)).isEqualTo(before);
+  }
+
+  @Test
+  void aParkedJobPinsItsGroupToThePartition() {
+    LoopHarness loop = withManyMarkers(1);
+    startWaiting(loop, "a", 1, DAY);
+
+    loop.restart();
+    loop.advance(Duration.ofHours(23));
+
+    assertThat(loop.storedKeys()).anyMatch(key -> KeyKind.AFFINITY_PIN.isPrefixOf(key.hash()));
+  }
+
+  private static int readsOfALease(LoopHarness loop) {
+    loop.call(produce(loop, "job", group("counted"), null));
+    loop.settle();
+    AtomicInteger reads = new AtomicInteger();
+    loop.duringRead = reads::incrementAndGet;
+    assertThat(drain(loop)).containsExactly("job");
+    return reads.get();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a"})
+  void aJobThatWakesOnAnOwnerWithAnEarlierClockGetsAFullExpireTimeout(String group) {
+    LoopHarness loop = withManyMarkers(1);
+    loop.call(produce(loop, "first", group(group), null));
+    loop.call(waitFor(loop.lease(1).getFirst(), DAY));
+    loop.clock.advance(Duration.ofSeconds(-5));
+    loop.restart();
+
+    loop.call(new Command.RunNow(parked(loop)));
+    loop.advance(Duration.ofMinutes(1));
+
+    assertThat(drain(loop)).containsExactly("first");
   }
 
   private static Lineup lineup(LoopHarness loop) {
@@ -236,7 +319,7 @@ final class ParkedJobsTest {
 
     void run() {
       for (int step = 0; step < 400; step++) {
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(13)) {
           case 0, 1 -> add("job " + step);
           case 2, 3 -> lease();
           case 4, 5, 6, 7 -> settleOldestLease();
@@ -246,6 +329,7 @@ final class ParkedJobsTest {
           }
           case 9 -> runOrReschedule();
           case 10 -> loop.nextCommit = CommitFault.NOT_COMMITTED;
+          case 11 -> cancelOrDelete();
           default -> {
             loop.settle();
             loop.restart();
@@ -263,10 +347,13 @@ final class ParkedJobsTest {
       assertNoRecords(loop);
     }
 
+    private ItemFlow randomGroup() {
+      return new ItemFlow(
+          Subqueue.PRIORITY_NORMAL, TENANTS.get(random.nextInt(3)), "g" + random.nextInt(8));
+    }
+
     private void add(String payload) {
-      ItemFlow flow =
-          new ItemFlow(
-              Subqueue.PRIORITY_NORMAL, TENANTS.get(random.nextInt(3)), "g" + random.nextInt(8));
+      ItemFlow flow = randomGroup();
       List<String> jobs = groups.computeIfAbsent(flow, _ -> new ArrayList<>());
       boolean isUnique = random.nextInt(4) == 0;
       loop.submit(produce(loop, payload, flow, isUnique ? Unique.DONE : null));
@@ -307,15 +394,29 @@ final class ParkedJobsTest {
               .filter(key -> KeyKind.PARKED_JOB.isPrefixOf(key.hash()) && random.nextInt(3) == 0)
               .map(key -> ParkedJobRecord.decode(key).position())
               .toList();
-      List<ItemId> ids =
-          loop.storedRows().stream()
-              .filter(row -> positions.contains(row.position()))
-              .map(row -> ItemId.of(LoopHarness.KEY, row))
-              .toList();
+      List<ItemId> ids = ids(loop, row -> positions.contains(row.position()));
       loop.submit(
           random.nextBoolean()
               ? new Command.RunNow(ids)
               : new Command.Reschedule(ids, loop.clock.micros() + 5_000_000));
+    }
+
+    private void cancelOrDelete() {
+      loop.settle();
+      ItemFlow flow = randomGroup();
+      KeyHash hash = ParkedJobRecord.hash(flow);
+      for (KeyEntry key : loop.storedKeys()) {
+        if (key.hash().equals(hash) || key.hash().equals(hash.twin())) {
+          List<ItemId> job =
+              ids(loop, row -> row.position() == ParkedJobRecord.decode(key).position());
+          Command<?> removal =
+              random.nextBoolean()
+                  ? new Command.Cancel(job, "", CancelScope.ALL)
+                  : new Command.Delete(job);
+          loop.call(removal);
+          requireNonNull(groups.get(flow)).removeFirst();
+        }
+      }
     }
 
     private void complete(LeasedItem job) {

@@ -200,23 +200,7 @@ class CheckpointsIT {
     }
     calls.waitFor(job, "1h", "go");
 
-    calls
-        .client()
-        .movePartition(
-            PartitionsMoveRequest.newBuilder()
-                .setQueueName(calls.queue())
-                .setStorage(JobNodes.SECOND_STORAGE)
-                .build());
-    var partitions = PartitionsListRequest.newBuilder().setQueueName(calls.queue()).build();
-    await()
-        .atMost(CheckpointCalls.PATIENCE)
-        .until(() ->
-            calls
-                .client()
-                .partitions(partitions)
-                .getPartitions(0)
-                .getStorage()
-                .equals(JobNodes.SECOND_STORAGE));
+    moveToSecondStorage(calls);
     values.add(calls.signal(origin, "go", "moved").getValue());
 
     Leased moved = calls.lease();
@@ -243,12 +227,15 @@ class CheckpointsIT {
     assertThat(calls.step(second, "a", "2").getCreated()).isTrue();
   }
 
-  @Test
-  void parkedJobsBlockTheirGroupsAfterARestart() {
-    // With this window, the jobs after the first 500 are parked.
+  @ParameterizedTest
+  @EnumSource
+  void parkedJobsBlockTheirGroupsAfterAMoveAndARestart(JobNodes.Database database) {
+    // With this window, jobs are parked once 500 groups have markers.
     try (TestServer server =
-        TestServer.start(
-            "--queue-partition-window-items=1000", "--queue-partition-refill-items=1000")) {
+        JobNodes.start(
+            database,
+            "--queue-partition-window-items=1000",
+            "--queue-partition-refill-items=1000")) {
       ChainCalls chains = new ChainCalls(server.client());
       var before = new CheckpointCalls(chains, chains.keeping());
       var produce = QueueProduceRequest.newBuilder().setQueueName(before.queue());
@@ -256,20 +243,16 @@ class CheckpointsIT {
         produce.addItemsBuilder().setGroup("group " + i);
       }
       before.client().produce(produce.build());
-      for (int i = 0; i < 25; i++) {
-        Parallel.map(
-            chains.lease(before.queue(), 20),
-            job -> {
-              before.waitFor(job, "1h");
-              return job;
-            });
-      }
+      var release = QueueReleaseRequest.newBuilder().setQueueName(before.queue()).setDelay("1h");
+      chains.lease(before.queue(), 500).forEach(job -> release.addIds(job.item().getId()));
+      before.client().release(release.build());
       var item = QueueProduceItem.newBuilder().setGroup("account");
       String origin = chains.produce(before.queue(), item);
       before.waitFor(before.lease(), "1h", "go");
       assertThat(chains.figures(before.queue()).getScheduled()).isOne();
       String next = chains.produce(before.queue(), item);
 
+      moveToSecondStorage(before);
       server.restart(() -> {});
       var calls = new CheckpointCalls(new ChainCalls(server.client()), before.queue());
       String other = calls.produce();
@@ -330,5 +313,25 @@ class CheckpointsIT {
         .orElseThrow()
         .path("owner")
         .asText();
+  }
+
+  private static void moveToSecondStorage(CheckpointCalls calls) {
+    calls
+        .client()
+        .movePartition(
+            PartitionsMoveRequest.newBuilder()
+                .setQueueName(calls.queue())
+                .setStorage(JobNodes.SECOND_STORAGE)
+                .build());
+    var partitions = PartitionsListRequest.newBuilder().setQueueName(calls.queue()).build();
+    await()
+        .atMost(CheckpointCalls.PATIENCE)
+        .until(() ->
+            calls
+                .client()
+                .partitions(partitions)
+                .getPartitions(0)
+                .getStorage()
+                .equals(JobNodes.SECOND_STORAGE));
   }
 }

@@ -50,10 +50,12 @@ final class JobNodes implements AfterAllCallback {
     context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(JobNodes.class, stop);
   }
 
-  private static TestServer start(Database database) {
+  /// Starts a node that is not shared, and that the caller must close.
+  static TestServer start(Database database, String... settings) {
     List<String> flags = new ArrayList<>(storage(0, database));
     flags.addAll(storage(1, database));
     flags.add("--storages-1-affinity=0");
+    flags.addAll(List.of(settings));
     return TestServer.onStorages(flags);
   }
 
