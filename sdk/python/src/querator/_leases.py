@@ -19,17 +19,18 @@ from ._log import warn
 
 _INTERVAL_SECONDS_MIN = 0.05
 _PROGRESS_SECONDS = 1.0
-_OLD_NODE_SECONDS = 300
 _STEP_CALL_SECONDS = 60
 
 
 class Lease:
     """An item in a worker's hands. Times are monotonic, so a wrong clock does no harm."""
 
-    def __init__(self, item: Item[Any], left: float, isolated: bool) -> None:
+    def __init__(self, item: Item[Any], left: float, isolated: bool, cancellable: bool) -> None:
         self.item = item
         self.isolated = isolated
         """An earlier lease ran out, so the item may crash its worker. It must run without other items."""
+        self.cancellable = cancellable
+        """The nodes support cancelling, so the worker can ask them about it."""
         self.deadline = time.monotonic() + left
         self.patience = min(max(left / 4, 0.5), ATTEMPT_SECONDS)
         """How long to wait for one node, so that there is time to ask another."""
@@ -81,7 +82,6 @@ class LeaseKeeper:
         # One timer serves all leases, because most are dropped long before they are due.
         self._timer: asyncio.TimerHandle | None = None
         self._timer_at = math.inf
-        self._ask_from = 0.0
 
     def take(self, lease: Lease) -> None:
         """Holds a new lease, and lets the item's steps make calls from any thread."""
@@ -103,14 +103,12 @@ class LeaseKeeper:
 
     async def ask(self, leases: list[Lease]) -> None:
         """Asks whether leases of one partition are lost or cancelled. The node answers from its memory."""
-        if time.monotonic() < self._ask_from:
+        if not any(lease.cancellable for lease in leases):
             return
         fields = self._fields(leases) | {"check_only": True}
         try:
             answer = await self._connection.send(Call("queue.extend", fields), leases[0].patience)
-        except QueratorError as error:
-            if error.code in (455, 501) or error.reason == "too-old":
-                self._ask_from = time.monotonic() + _OLD_NODE_SECONDS
+        except QueratorError:
             return  # The next extension reports any other problem.
         states = {each["id"]: each for each in answer.get("items", ())}
         for lease in self._leases.intersection(leases):

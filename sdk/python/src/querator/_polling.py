@@ -61,6 +61,7 @@ class Poller:
                 read_item(self._queue, partition, each),
                 parse(each["lease_left"]),
                 each.get("isolated", False),
+                answer.get("cancellable", False),
             )
             for each in answer.get("items", ())
         ]

@@ -1,20 +1,16 @@
 import type { Connection } from "../connection.js";
-import { QueratorError } from "../errors.js";
 import { ITEMS_MAX } from "../gathering.js";
 import type { QueueExtendedItem, QueueExtendResponse } from "../messages.js";
 import type { Lease } from "./leases.js";
 
 const INTERVAL_MS = 2000;
 const TICK_MS = 250;
-/** How long not to ask after a node has refused the check, as nodes before 0.4.0 do. It may be upgraded meanwhile. */
-const REFUSED_MS = 300_000;
 
 /** Asks every two seconds whether the items that have been held for that long were cancelled. Short jobs cause no call. */
 export class CancelChecks {
   /** When each lease is next due. It is `Infinity` while its call is in flight. */
   readonly #due = new Map<Lease, number>();
   #timer?: NodeJS.Timeout;
-  #pausedUntil = 0;
 
   constructor(
     private readonly connection: Connection,
@@ -33,7 +29,6 @@ export class CancelChecks {
   #tick(): void {
     if (this.#due.size === 0) this.#timer = void clearInterval(this.#timer);
     const now = performance.now();
-    if (now < this.#pausedUntil) return;
     const partitions = new Map<string, Lease[]>();
     for (const [lease, due] of this.#due) {
       if (due === Infinity || now < lease.receivedAt + INTERVAL_MS) continue;
@@ -54,11 +49,8 @@ export class CancelChecks {
     let response: QueueExtendResponse = {};
     try {
       response = await this.connection.send({ name: "queue.extend", fields }, patienceMs);
-    } catch (error) {
-      // The regular extensions report all other errors.
-      const isOldNode =
-        error instanceof QueratorError && (error.reason === "too-old" || /check_only/.test(error.message));
-      if (isOldNode) this.#pausedUntil = performance.now() + REFUSED_MS;
+    } catch {
+      // The regular extensions report errors.
     }
     const answers = new Map(response.items?.map((each) => [each.id, each]));
     for (const lease of leases.filter((each) => this.#due.has(each))) {

@@ -19,6 +19,8 @@ export class Lease {
   readonly receivedAt = performance.now();
   readonly queue: string;
   readonly partition: number;
+  /** The nodes support cancelling, so the worker can ask them about it. */
+  readonly cancellable: boolean;
   deadline: number;
   lost = false;
   /** Set once a node has reported that the job was cancelled. The lease is still extended. */
@@ -33,13 +35,14 @@ export class Lease {
   reportedAt = -Infinity;
 
   constructor(
-    { queue, partition }: { queue: string; partition: number },
+    { queue, partition, cancellable }: { queue: string; partition: number; cancellable: boolean },
     readonly item: QueueLeaseItem,
     readonly flags: Flags,
   ) {
     const left = parseDuration(item.lease_left);
     this.queue = queue;
     this.partition = partition;
+    this.cancellable = cancellable;
     this.deadline = performance.now() + left;
     this.patienceMs = Math.min(Math.max(left / 4, 500), ATTEMPT_MS);
   }
@@ -49,9 +52,12 @@ export class Lease {
   }
 }
 
-export function leasesOf(queue: string, { partition = 0, items = [] }: QueueLeaseResponse): Lease[] {
+export function leasesOf(
+  queue: string,
+  { partition = 0, items = [], cancellable = false }: QueueLeaseResponse,
+): Lease[] {
   const array = newFlagArray(items.length);
-  return items.map((item, index) => new Lease({ queue, partition }, item, { array, index }));
+  return items.map((item, index) => new Lease({ queue, partition, cancellable }, item, { array, index }));
 }
 
 /** The items of each tenant and group, in order. An item without a group is alone. */
@@ -79,7 +85,7 @@ export class LeaseKeeper {
   }
 
   hold(lease: Lease): void {
-    this.#checks.add(lease);
+    if (lease.cancellable) this.#checks.add(lease);
     this.#schedule(lease);
   }
 

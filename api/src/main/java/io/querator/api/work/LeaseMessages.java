@@ -20,15 +20,16 @@ import java.util.function.BooleanSupplier;
 
 /// Converts leases to API messages.
 ///
-/// @param supportsCheckpoints whether all nodes of the cluster know checkpoints
-public record LeaseMessages(InstantSource clock, BooleanSupplier supportsCheckpoints) {
+/// @param supportsJobs whether all nodes of the cluster know cancelling and checkpoints
+public record LeaseMessages(InstantSource clock, BooleanSupplier supportsJobs) {
   QueueLeaseResponse of(
       ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
-    boolean canCheckpoint =
-        queue.settings().keeping().keeps() && supportsCheckpoints.getAsBoolean();
+    boolean supported = context.optionalFields() && supportsJobs.getAsBoolean();
+    answer.setCancellable(supported);
+    boolean canCheckpoint = queue.settings().keeping().keeps() && supported;
     IdTexts ids = new IdTexts();
     Times times = null;
     for (LeasedItem item : leased.items()) {

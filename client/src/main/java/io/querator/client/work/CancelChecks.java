@@ -1,8 +1,6 @@
 package io.querator.client.work;
 
 import io.querator.client.Limits;
-import io.querator.client.QueratorException;
-import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueExtendResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,13 +17,9 @@ final class CancelChecks {
   /// Checks are due at multiples of this time, so that the items of a partition share calls.
   private static final long TICK_NANOS = Duration.ofMillis(500).toNanos();
 
-  /// How long checks stay off after a refusal. The node may be upgraded in the meantime.
-  private static final Duration PAUSE = Duration.ofMinutes(5);
-
   private final Mailbox mailbox;
   private final Queues queues;
   private final Hand hand;
-  private long pausedUntil;
 
   private record Partition(String queue, int index) {}
 
@@ -35,11 +29,9 @@ final class CancelChecks {
     this.hand = hand;
   }
 
-  /// Returns when an item that was just leased is checked for the first time. An id in another
-  /// format comes from a stub in an application's tests, which would mistake a check for an
-  /// extension.
-  static long firstAt(String id, long now) {
-    return id.length() == Limits.ITEM_ID_LENGTH ? nextAt(now) + TICK_NANOS : Mailbox.NEVER;
+  /// Returns when an item that was just leased is checked for the first time.
+  static long firstAt(long now) {
+    return nextAt(now) + TICK_NANOS;
   }
 
   private static long nextAt(long now) {
@@ -47,9 +39,6 @@ final class CancelChecks {
   }
 
   void turn() {
-    if (!mailbox.due(pausedUntil)) {
-      return;
-    }
     Map<Partition, List<Held>> due = new HashMap<>();
     for (Held held : hand.unsettled()) {
       if (held.ending == null && mailbox.due(held.checkAt) && !held.isJobCancelled()) {
@@ -66,21 +55,14 @@ final class CancelChecks {
     for (int from = 0; from < all.size(); from += Limits.COMPLETE_ITEMS_MAX) {
       int to = Math.min(all.size(), from + Limits.COMPLETE_ITEMS_MAX);
       Batch batch = new Batch(all.subList(from, to), INTERVAL);
-      mailbox.call(() -> calls.check(batch), answer -> checked(batch, answer), this::failed);
+      // The extensions report outages, and also detect cancelled items.
+      mailbox.call(() -> calls.check(batch), answer -> checked(batch, answer), failure -> {});
     }
   }
 
   private void checked(Batch batch, QueueExtendResponse answer) {
     for (int i = 0; i < Math.min(batch.items().size(), answer.getItemsCount()); i++) {
       hand.leaseReported(batch.items().get(i), answer.getItems(i));
-    }
-  }
-
-  /// Logs nothing, because the extensions report outages, and also detect cancelled items.
-  private void failed(QueratorException failure) {
-    if (failure.is(RefusalCode.TOO_OLD)
-        || (Failures.isLasting(failure) && failure.refusal().isEmpty())) {
-      pausedUntil = mailbox.after(PAUSE);
     }
   }
 }

@@ -118,7 +118,7 @@ final class Hand {
       item.outputs().onProgress(() -> mailbox.post(() -> {}));
       Held held = new Held(item, delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());
-      held.checkAt = CancelChecks.firstAt(id, mailbox.now());
+      held.checkAt = answer.getCancellable() ? CancelChecks.firstAt(mailbox.now()) : Mailbox.NEVER;
       items.add(held);
       if (!wanted) {
         held.ending = Ending.RELEASED;

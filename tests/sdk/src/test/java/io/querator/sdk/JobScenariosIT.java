@@ -40,6 +40,11 @@ final class JobScenariosIT {
     try (Driver worker = queue.with(sdk).worker(10)) {
       worker.awaitLines("start a 1");
       assertThat(job.handle().cancel("page closed").state()).isEqualTo(JobState.CANCELLING);
+      long cancelledAt = System.nanoTime();
+      worker.awaitLines("cancelled a");
+      System.out.printf(
+          "%s: the handler learned of the cancel after %d ms%n",
+          sdk, Duration.ofNanos(System.nanoTime() - cancelledAt).toMillis());
       worker.awaitLines("done next");
 
       assertThat(job.awaitState(JobState.CANCELLED).getError()).isEqualTo("page closed");
