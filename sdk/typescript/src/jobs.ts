@@ -114,7 +114,7 @@ export async function statusOf(call: MakeCall, queue: string, job: JobRef): Prom
   return { id, state: current as JobStatus["state"], attempts, progress, error };
 }
 
-/** Producers may call `queue.wait`, but it needs `keep`. The other call works in every queue. */
+/** `queue.wait` needs `keep`. The other call works in every queue. */
 async function find(call: MakeCall, fields: Record<string, unknown>): Promise<messages.QueueItem> {
   try {
     return await call("queue.wait", fields);

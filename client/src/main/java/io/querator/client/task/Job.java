@@ -121,8 +121,7 @@ public final class Job<R> {
     }
   }
 
-  /// Returns the job's current state without waiting. In a queue without `keep`, this needs the
-  /// permission of `storage/items.find`.
+  /// Returns the job's current state without waiting.
   public Status status() {
     QueueItem found = lookUp();
     return new Status(
