@@ -8,10 +8,11 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from decimal import Decimal
 
+import httpx
 import pytest
 from support import until
 
-from querator import Dead, Done, JobCancelled, NewItem, Reject, SignalTimeout, Worker
+from querator import Client, Dead, Done, JobCancelled, NewItem, Reject, SignalTimeout, Worker
 from querator.testing import Simulation, run_item
 
 
@@ -352,3 +353,83 @@ def test_on_a_node_all_pages_of_checkpoints_are_read(client, queue):
     with Worker(queue, handle, client=client):
         job.result()
     assert len(ran) == 80
+
+
+class RefuseOnce(httpx.AsyncHTTPTransport):
+    """Refuses the first request of one call, and passes all others to the node."""
+
+    def __init__(self, call, code, reason):
+        super().__init__()
+        reply = {"code": code, "message": "refused", "details": {"reason": reason}}
+        self.refusals = {f"/v1/{call}": httpx.Response(code, json=reply)}
+
+    async def handle_async_request(self, request):
+        return self.refusals.pop(request.url.path, None) or await super().handle_async_request(request)
+
+
+@pytest.mark.parametrize(
+    "refusal",
+    [
+        ("queue.checkpoint", 403, "no-permission"),
+        ("queue.checkpoint", 400, "too-old"),
+        ("queue.checkpoints", 400, "too-old"),
+        ("queue.parts", 403, "no-permission"),
+    ],
+)
+def test_an_error_of_the_node_is_retried_without_compensation(url, client, queue, refusal):
+    def handle(item):
+        try:
+            if item.part is None:
+                item.once("charge", int)
+                item.gather("ship", [NewItem(1)])
+        except Exception as error:
+            compensated.append(error)
+
+    compensated, job, transport = [], World(client, queue), RefuseOnce(*refusal)
+    with Client(url, transport=transport) as refused, Worker(queue, handle, client=refused):
+        job.result()
+    assert (compensated, transport.refusals) == ([], {})
+
+
+def test_a_step_that_a_shutdown_cuts_short_is_not_stored(client, queue):
+    def handle(item):
+        def copy():
+            runs.append(1)
+            until(lambda: item.cancelled or len(runs) > 1)
+            return "half" if item.cancelled else "all"
+
+        return Done(item.once("copy", copy))
+
+    runs, job = [], World(client, queue)
+    with Worker(queue, handle, client=client, grace=0):
+        until(lambda: runs)
+    with Worker(queue, handle, client=client):
+        assert job.result() == "all"
+
+
+def test_a_step_that_fails_beside_a_wait_is_retried():
+    async def handle(item):
+        ask = item.once_async("ask", lambda: asked.append(1 / (item.attempts - 1)))
+        await asyncio.gather(item.wait_for_async("answer"), ask, return_exceptions=True)
+
+    asked = []
+    simulated(handle).reaches("waiting_for_signal")
+    assert asked == [1]
+
+
+def test_a_gather_beside_a_wait_starts_its_parts():
+    async def handle(item):
+        if item.part is None:
+            await asyncio.gather(item.wait_for_async("ready"), item.gather_async("all", [NewItem(1)]))
+        else:
+            job.signal("ready", True)
+
+    job = simulated(handle)
+    job.result()
+
+
+def test_a_wait_accepts_the_longest_names():
+    job = simulated(lambda item: Done(item.wait_for_any(["a" * 256, "b"], timeout=60)))
+    job.reaches("waiting_for_signal")
+    job.signal("b", 1)
+    assert job.result() == ["b", 1]

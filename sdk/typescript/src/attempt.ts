@@ -36,7 +36,8 @@ export class Attempt {
 
   /** Resolves to what the handler has returned, or to the `Split` with which the job waits. */
   run(): Promise<unknown> {
-    return this.#steps.run(() => this.router.dispatch(this.item));
+    // Middleware sees a wait as a normal return, and so does not roll back what the stored steps have done.
+    return this.#steps.run(() => this.router.dispatch(this.item, (handler) => this.#steps.supervise(handler)));
   }
 
   /** The last failed attempt of a task rejects its job. */

@@ -7,7 +7,7 @@ import { parseDuration } from "./time.js";
 const NAME_CHARACTERS_MAX = 500;
 const HEADERS_BYTES_MAX = 4096;
 const KEY_BYTES_MAX = 256;
-const CHECKPOINT_NAME_BYTES_MAX = 256;
+export const CHECKPOINT_NAME_BYTES_MAX = 256;
 export const BODY_BYTES_MAX = 5_000_000;
 const UNIQUE_MS_MAX = 24 * 3_600_000;
 const CRON_FIELDS = 5;

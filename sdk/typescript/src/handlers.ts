@@ -109,15 +109,20 @@ export class Router {
     }
   }
 
-  /** Sets the payload of `raw`. A copy would read its `signal`, which is expensive. */
-  async dispatch(raw: Item): Promise<unknown> {
+  /**
+   * Sets the payload of `raw`. A copy would read its `signal`, which is expensive. `supervise` runs the handler inside the
+   * middleware.
+   */
+  async dispatch(raw: Item, supervise = (handler: () => unknown) => handler()): Promise<unknown> {
     const route = this.find(raw);
     if (!route) throw this.#noHandler(raw);
     const item = Object.assign(raw, { payload: await payloadOf(raw, route) }) as Item<never>;
     let returned: unknown;
     const from = async (index: number): Promise<unknown> => {
       const layer = this.#middleware[index];
-      return layer ? await around(layer, item, () => from(index + 1)) : (returned = await route.handler(item));
+      return layer
+        ? await around(layer, item, () => from(index + 1))
+        : (returned = await supervise(() => route.handler(item)));
     };
     const outer = await from(0);
     // A middleware that only awaits `next()` must not lose the handler's follow-ups or parts.

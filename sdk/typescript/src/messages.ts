@@ -67,6 +67,7 @@ export interface QueueLeaseResponse {
   items?: QueueLeaseItem[];
   lost?: string[];
   cancelled?: string[];
+  cancellable?: boolean;
 }
 
 export interface QueueLeaseItem {

@@ -1,9 +1,11 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { types } from "node:util";
 import { listCheckpoints, TimedOut, valueOf, Waiting } from "./checkpoints.js";
 import type { GatherOptions, Steps } from "./checkpoints.js";
-import { checkName } from "./checks.js";
+import { checkName, CHECKPOINT_NAME_BYTES_MAX } from "./checks.js";
 import type { MakeCall } from "./declaring.js";
 import { QueratorError } from "./errors.js";
 import type { Item } from "./items.js";
@@ -46,6 +48,8 @@ export class StepRunner {
   /** The latest write of each name that `save` has used. Writes of one name are sent in order. */
   readonly #saves = new Map<string, Promise<unknown>>();
   readonly #running = new Set<Promise<unknown>>();
+  /** Resumes the waits that are letting the handler's other branches proceed. */
+  readonly #waiters: (() => void)[] = [];
   #loaded?: Promise<void>;
   #halt?: Error;
   #failure?: Error;
@@ -91,6 +95,20 @@ export class StepRunner {
     return this.#gather ?? wait ?? returned;
   }
 
+  /** Runs the handler within `run`. It resolves if the job waits, and throws if the attempt has failed. */
+  async supervise(handler: () => unknown): Promise<unknown> {
+    let returned: unknown;
+    try {
+      returned = await handler();
+    } catch (thrown) {
+      if (!this.#halt) throw thrown;
+    }
+    // A middleware may have made the whole handler a step, which cannot end before this returns.
+    if (this.#halt && !enclosingStep.getStore()) await Promise.all(this.#running);
+    if (this.#failure) throw this.#failure;
+    return returned;
+  }
+
   async #runToEnd(handler: () => Promise<unknown>): Promise<unknown> {
     try {
       return await handler();
@@ -118,12 +136,30 @@ export class StepRunner {
     const outcome = refusal ? Promise.reject(refusal) : step();
     const enclosing = enclosingStep.getStore();
     const noteHalt = (thrown: unknown) => {
-      if (enclosing && (thrown instanceof Waiting || thrown === this.#failure)) enclosing.halt = this.#halt;
+      if (enclosing && (thrown instanceof Waiting || thrown === this.#halt)) enclosing.halt = this.#halt;
     };
     // This also keeps a step that the handler awaits only later from ending the process as an unhandled rejection.
-    const settled: Promise<unknown> = outcome.catch(noteHalt).then(() => this.#running.delete(settled));
+    const settled: Promise<unknown> = outcome.catch(noteHalt).then(() => {
+      this.#running.delete(settled);
+      if (this.#waiters.length > 0) void this.#resumeWaitersIfIdle();
+    });
     this.#running.add(settled);
     return outcome as Promise<V>;
+  }
+
+  /** Resolves when no other branch of the handler runs a step. One of them may be about to request the signal. */
+  async #letOthersProceed(): Promise<void> {
+    // Steps that contain waits would wait for each other.
+    if (enclosingStep.getStore()) return;
+    await new Promise<void>((resume) => {
+      this.#waiters.push(resume);
+      void this.#resumeWaitersIfIdle();
+    });
+  }
+
+  async #resumeWaitersIfIdle(): Promise<void> {
+    await nextTurn();
+    if (this.#running.size <= this.#waiters.length) for (const resume of this.#waiters.splice(0)) resume();
   }
 
   async #once(name: string, work: () => unknown): Promise<unknown> {
@@ -150,13 +186,17 @@ export class StepRunner {
       if (step.halt) throw step.halt;
     } catch (thrown) {
       if (step.halt) throw step.halt;
+      this.item.signal.throwIfAborted();
       if (!(thrown instanceof Reject)) {
         // The signal that a concurrent wait needs may depend on this step, so the job must be retried instead.
-        throw this.#halt && !(thrown instanceof Waiting) ? this.#fail(thrown) : thrown;
+        const isBesideWait = this.#halt !== undefined || (this.#waiters.length > 0 && !enclosingStep.getStore());
+        throw isBesideWait && !(thrown instanceof Waiting) ? this.#fail(thrown) : thrown;
       }
       const message = Buffer.from(thrown.message.replaceAll("\0", " ").slice(0, ERROR_BYTES_MAX)).toString();
       return { name, value: message, rejected: true };
     }
+    // A step that was aborted may have returned before its work was complete.
+    this.item.signal.throwIfAborted();
     try {
       return { name, value: writeValue("checkpoint", value ?? null) };
     } catch (cause) {
@@ -182,7 +222,7 @@ export class StepRunner {
   async #pause(name: string, until: number | Date): Promise<void> {
     const ms = types.isDate(until) ? Math.max(until.getTime() - this.links.now(), 0) : until;
     const deadline = await this.#deadline(name, checkedMs("a pause", ms, 0, WAIT_MS_MAX));
-    if (this.links.now() < deadline) throw this.#suspend([], deadline);
+    if (this.links.now() < deadline) throw await this.#suspend([], deadline);
   }
 
   async #deadline(name: string, ms: number): Promise<number> {
@@ -203,8 +243,11 @@ export class StepRunner {
     if (typeof names === "string" || !names?.length) throw new TypeError("waitForAny needs an array of signal names");
     if (names.length > SIGNALS_MAX) throw new RangeError(`waitForAny takes up to ${SIGNALS_MAX} names`);
     names.forEach(checkName);
-    const choose = async () => (await this.#firstSignal(names, options.timeoutMs))?.name;
-    const name = await this.#once(`first:${names.join()}`, choose);
+    const step = stepName("first", names);
+    this.#claim(step);
+    await this.#load();
+    const first = this.#steps.has(step) ? undefined : await this.#firstSignal(names, options.timeoutMs);
+    const name = await this.#outcome(step, () => first?.name);
     if (typeof name !== "string") throw new TimedOut(`none of the signals ${names.join(", ")} arrived in time`);
     return { name, value: valueOf(this.#signals.get(name)!) };
   }
@@ -217,8 +260,8 @@ export class StepRunner {
     const first = [...this.#signals.values()].find((signal) => names.includes(signal.name) && !signal.timed_out);
     const open = names.filter((name) => !this.#signals.has(name));
     if (first || open.length === 0) return first;
-    const deadline = timeoutMs === undefined ? Infinity : await this.#deadline(`deadline:${names.join()}`, timeoutMs);
-    if (this.links.now() < deadline) throw this.#suspend(open, deadline);
+    const deadline = timeoutMs === undefined ? Infinity : await this.#deadline(stepName("deadline", names), timeoutMs);
+    if (this.links.now() < deadline) throw await this.#suspend(open, deadline);
     for (const name of open) {
       const winner = await this.#write({ name, timed_out: true });
       if (!winner.timed_out) return winner;
@@ -237,6 +280,7 @@ export class StepRunner {
       throw this.#fail(new Error(`the gather '${name}' cannot start before the result of '${last}' is stored`));
     }
     this.#gather = new Gather(name, parts, waiting);
+    await this.#letOthersProceed();
     throw (this.#halt ??= new Waiting(`the job waits for the parts of '${name}'`));
   }
 
@@ -292,18 +336,29 @@ export class StepRunner {
   }
 
   /** Concurrent waits are merged, so the job continues when one of them can. Signals beyond the limit follow later. */
-  #suspend(names: readonly string[], deadline: number): Error {
+  async #suspend(names: readonly string[], deadline: number): Promise<Error> {
+    await this.#letOthersProceed();
     const until = [...new Set([...(this.#wait?.until ?? []), ...names])].slice(0, SIGNALS_MAX);
     this.#wait = { until, deadline: Math.min(deadline, this.#wait?.deadline ?? Infinity) };
     return (this.#halt ??= new Waiting(`the job waits for ${names.join(" or ") || "the end of a pause"}`));
   }
 
   #fail(error: unknown): Error {
-    return (this.#halt = this.#failure ??= error instanceof Error ? error : new Error(describe(error)));
+    if (this.#failure) return this.#halt!;
+    this.#failure = error instanceof Error ? error : new Error(describe(error));
+    // A handler compensates for a `Reject`, but a step whose value cannot be stored has succeeded.
+    return (this.#halt = error instanceof Reject ? new Error(error.message) : this.#failure);
   }
 }
 
 type Combine = (results: unknown[]) => unknown;
+
+/** The name of a step that belongs to a wait. A name that would be too long is hashed. */
+function stepName(purpose: string, signals: readonly string[]): string {
+  const name = `${purpose}:${signals.join()}`;
+  if (Buffer.byteLength(name) <= CHECKPOINT_NAME_BYTES_MAX) return name;
+  return `${purpose}:${createHash("sha256").update(name).digest("hex")}`;
+}
 
 /** A retry would run the step again, and fail in the same way. */
 function unstorable(name: string, cause: unknown): Reject {

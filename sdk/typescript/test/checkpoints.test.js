@@ -209,3 +209,43 @@ test("a repeated name and a second open gather fail the attempt", async () => {
     /'b' cannot start/,
   );
 });
+
+test("middleware sees a wait as a normal return, and cannot replace it", async () => {
+  let committed = false;
+  const transaction = (_, next) => next().then(() => new Done((committed = true)));
+  const verdict = await runItem((item) => item.waitFor("go"), 1, { middleware: [transaction] });
+  assert.deepEqual([verdict.action, committed], ["split", true]);
+});
+
+test("a handler sees no Reject for a value that cannot be stored", async () => {
+  let caught;
+  const verdict = await runItem(({ once }) => once("charge", () => new Map()).catch((error) => (caught = error)), 1);
+  assert.deepEqual([verdict.action, caught instanceof Reject], ["reject", false]);
+});
+
+bothTest("a branch beside a wait gets to request the signal", async ({ tasks, serve, result }) => {
+  const task = tasks.task("review");
+  const job = await task.enqueue({});
+  const ask = async ({ once, save }) => {
+    await once("draft", () => nextTurn());
+    return once("ask", () => save("phase", "asking").then(() => job.signal("yes", 1)));
+  };
+  const names = ["yes", "n".repeat(256)];
+  serve(task.handler((_, item) => Promise.all([item.waitForAny(names, { timeoutMs: DAY_MS }), ask(item)])));
+  assert.deepEqual((await result(job))[0], { name: "yes", value: 1 });
+});
+
+nodeTest("a step that a shutdown aborts stores no outcome", async ({ client, newQueue, start }) => {
+  const queue = await newQueue({ keepMs: 60_000 });
+  const { id } = await client.produce(queue, 1);
+  let running = 0;
+  const handler = ({ once, signal }) => {
+    const aborted = () => ++running && until(() => signal.aborted);
+    const rejects = () => aborted().then(() => Promise.reject(new Reject("the request has failed")));
+    return Promise.all([once("returns", aborted), once("rejects", rejects)]);
+  };
+  const worker = start(handler, { queues: queue });
+  await until(() => running === 2);
+  await worker.stop(0);
+  assert.deepEqual(await client.checkpoints(queue, id), []);
+});

@@ -41,7 +41,9 @@ class Attempt:
         self.gather = gather
         """The name of the job's latest `gather`."""
         self.ending: object = None
-        """A `Wait`, `Split` or `Reject` that replaces whatever the handler returns or raises."""
+        """A `Wait`, `Split` or exception that replaces whatever the handler returns or raises."""
+        self.waiters = 0
+        """How many asyncio tasks are about to make the job wait. Owned by the handler's event loop."""
         self._closed = False
         self._running: set[Future[None]] = set()
 
@@ -50,11 +52,11 @@ class Attempt:
             raise Suspended
 
     def end(self, ending: object) -> None:
-        """The first ending wins, except that concurrent waits are merged, and a rejection beats them."""
+        """Concurrent waits are merged. A gather beats a wait, and the first exception beats both."""
         with self.lock:
             if isinstance(ending, Wait) and isinstance(self.ending, Wait):
                 self.ending.merge(ending)
-            elif self.ending is None or isinstance(ending, Exception):
+            elif self.ending is None or not (isinstance(ending, Wait) or isinstance(self.ending, Exception)):
                 self.ending = ending
 
     @contextmanager
@@ -78,14 +80,18 @@ class Attempt:
         One of them may be about to request the signal that this task waits for. A task group would also
         cancel their steps as soon as this task raises.
         """
-        while True:
-            await asyncio.sleep(0)
-            with self.lock:
-                running = list(self._running)
-            if not running:
-                return
-            for step in running:
-                await shielded(step)
+        self.waiters += 1
+        try:
+            while True:
+                await asyncio.sleep(0)
+                with self.lock:
+                    running = list(self._running)
+                if not running:
+                    return
+                for step in running:
+                    await shielded(step)
+        finally:
+            self.waiters -= 1
 
     def close(self) -> list["Future[None]"]:
         """Lets no further step start, and returns the steps that are still running."""

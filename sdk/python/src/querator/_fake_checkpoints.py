@@ -26,8 +26,11 @@ class FakeCheckpoints:
         if (old := self.stored.get(key, {})) and not fields.get("replace"):
             return old
         size = self._bytes + len(value.encode()) - len(old.get("value", "").encode())
-        require(old or len(self.stored) < _CHECKPOINTS_MAX, "an item can have up to 10,000 checkpoints")
-        require(size <= _BYTES_MAX, "the checkpoints of an item can have up to 16 MiB")
+        require(
+            old or len(self.stored) < _CHECKPOINTS_MAX,
+            "name is invalid; an item can have up to 10,000 checkpoints",
+        )
+        require(size <= _BYTES_MAX, "value is invalid; the checkpoints of an item can have up to 16 MiB")
         self._bytes = size
         self.stored[key] = {
             "name": name,

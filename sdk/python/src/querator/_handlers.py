@@ -61,7 +61,7 @@ class Result:
         """
         if attempt.ending is None and raised is not None:
             raise raised
-        if isinstance(attempt.ending, Reject):
+        if isinstance(attempt.ending, Exception):
             raise attempt.ending
         returned = attempt.ending or returned
         if isinstance(returned, Wait):

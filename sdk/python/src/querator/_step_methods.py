@@ -80,10 +80,7 @@ class StepMethods:
         return finish(self._steps(blocking=True).wait_for(name, timeout, default, returns))
 
     def wait_for_any(self, names: Sequence[str], timeout: Duration | None = None) -> tuple[str, Any]:
-        """Returns the name and the value of the first of up to 32 signals, or raises `SignalTimeout`.
-
-        The names, joined by commas, can have up to 247 bytes.
-        """
+        """Returns the name and the value of the first of up to 32 signals, or raises `SignalTimeout`."""
         return finish(self._steps(blocking=True).wait_for_any(names, timeout))
 
     @overload

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import hashlib
 import inspect
 import math
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future
+from contextlib import contextmanager
 from contextvars import ContextVar
+from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import TYPE_CHECKING, Any, NoReturn
 
@@ -26,7 +29,17 @@ if TYPE_CHECKING:
 _NAME_BYTES_MAX = 256
 _REASON_CHARACTERS_MAX = 2000
 
-_in_step: ContextVar[Attempt | None] = ContextVar("querator_step", default=None)
+_LIMIT_ERRORS = ("name is invalid;", "value is invalid;")
+
+
+@dataclass
+class _RunningStep:
+    attempt: Attempt
+    unwound: bool = False
+    """The attempt has ended inside the step, so what the step returns or raises is not its outcome."""
+
+
+_in_step: ContextVar[_RunningStep | None] = ContextVar("querator_step", default=None)
 
 
 class Steps:
@@ -36,12 +49,14 @@ class Steps:
         self._item = item
         self._attempt = item._attempt
         self._blocking = blocking
+        step = _in_step.get()
+        self._enclosing = step if step and step.attempt is self._attempt else None
 
     async def once(self, name: str, function: Callable[[], object], returns: Any) -> Any:
         if not callable(function):
             raise TypeError(f"a step is a function, such as lambda: charge(order), not {function!r}")
         require_json_type(returns := returns or return_type(function))
-        with self._attempt.running(nested=_in_step.get() is self._attempt):
+        with self._attempt.running(nested=bool(self._enclosing)):
             await self._begin((name, False))
             return await self._run(name, function, returns)
 
@@ -73,7 +88,7 @@ class Steps:
             raise ValueError(f"names must be a list of 1 to {SIGNALS_MAX} signal names, not {names!r}")
         for name in names:
             _require_name(name)
-        step = f"first:{','.join(names)}"
+        step = _step_name("first", names)
         await self._begin_wait((step, False))
         stored = self._stored(step) or await self._write(
             step, value=to_json(await self._first_signal(names, timeout))
@@ -98,7 +113,9 @@ class Steps:
             self._start_gather(name)
             await self._suspend(split)
         with self._attempt.running():
-            ended = list(self._item.parts) if self._blocking else [each async for each in self._item.parts]
+            with self._calling_node():
+                listed = self._item.parts
+                ended = list(listed) if self._blocking else [each async for each in listed]
             return await self._run(name, lambda: self._combine(name, ended, combine), return_type(combine))
 
     def _start_gather(self, name: str) -> None:
@@ -129,17 +146,24 @@ class Steps:
         try:
             value = await self._call(function)
         except Reject as rejection:
+            self._item.raise_if_cancelled()
             reason = safe_str(rejection)[:_REASON_CHARACTERS_MAX].replace("\0", " ")
             text = reason.encode(errors="replace").decode()
-            return _outcome(await self._write_outcome(name, value=text, rejected=True), returns)
+            return _outcome(await self._write(name, value=text, rejected=True), returns)
+        except Exception as error:
+            # The signal that a concurrent wait needs may depend on this step, so the job is retried instead.
+            if not self._enclosing and (self._attempt.waiters or self._attempt.ending is not None):
+                self._attempt.end(error)
+            raise
+        self._item.raise_if_cancelled()  # The step may have returned before its work was complete.
         try:
             text = write_value("checkpoint", value) or "null"
         except Exception as error:
-            self._give_up(name, error)
-        return _outcome(await self._write_outcome(name, value=text), returns)
+            self._fail(_unstorable(name, error))
+        return _outcome(await self._write(name, value=text), returns)
 
     async def _call(self, function: Callable[[], object]) -> object:
-        token = _in_step.set(self._attempt)
+        token = _in_step.set(step := _RunningStep(self._attempt))
         try:
             if not inspect.isawaitable(value := function()):
                 return value
@@ -150,19 +174,29 @@ class Steps:
             raise TypeError("the function is async; use await item.once_async or await item.gather_async")
         finally:
             _in_step.reset(token)
+            if step.unwound:
+                self._unwind()
 
-    async def _write_outcome(self, name: str, **fields: object) -> Json:
-        try:
-            return await self._write(name, **fields)
-        except QueratorError as error:
-            if error.code in (400, 413, 455):
-                self._give_up(name, error)
-            raise
+    @contextmanager
+    def _calling_node(self, name: str = "") -> Iterator[None]:
+        """Ends the attempt if a call fails. The handler would mistake the error for a failed step."""
+        with self._attempt.running(nested=True):
+            try:
+                yield
+            except Exception as error:
+                self._item.raise_if_cancelled()
+                if not isinstance(error, QueratorError):
+                    raise
+                self._fail(_unstorable(name, error) if str(error).startswith(_LIMIT_ERRORS) else error)
 
-    def _give_up(self, name: str, error: Exception) -> NoReturn:
-        """Each retry would repeat the step's effect, and `except Reject` would take the step for failed."""
-        self._attempt.end(Reject(f"the step {name!r} has run, but its value cannot be stored: {error}"))
-        raise Suspended from error
+    def _fail(self, error: Exception) -> NoReturn:
+        self._attempt.end(error)
+        self._unwind()
+
+    def _unwind(self) -> NoReturn:
+        if self._enclosing:
+            self._enclosing.unwound = True
+        raise Suspended
 
     async def _first_signal(self, names: Sequence[str], timeout: Duration | None) -> str | None:
         """Returns the name of the earliest signal, or `None` after the timeout. Otherwise the job waits."""
@@ -173,7 +207,7 @@ class Steps:
             return sent[0][0]
         if not (missing := [name for name, each in stored.items() if not each]):
             return None
-        step = f"deadline:{','.join(names)}"
+        step = _step_name("deadline", names)
         deadline = math.inf if timeout is None else await self._deadline(step, timeout)
         if self._attempt.clock() < deadline:
             await self._suspend(Wait(missing, deadline))
@@ -213,7 +247,7 @@ class Steps:
         raise Suspended
 
     async def _begin_wait(self, key: Key) -> None:
-        if _in_step.get() is self._attempt:
+        if self._enclosing:
             raise RuntimeError(f"a step cannot wait, because it would run again; move {key[0]!r} out of it")
         await self._begin(key)
 
@@ -221,7 +255,7 @@ class Steps:
         _require_name(key[0])
         self._item.raise_if_cancelled()
         with self._attempt.lock:
-            if _in_step.get() is not self._attempt:  # A step that is finishing can still save.
+            if not self._enclosing or self._enclosing.unwound:  # A step that is finishing can still save.
                 self._attempt.require_open()
             if key in self._attempt.names and not (reusable and self._attempt.names[key]):
                 raise RuntimeError(
@@ -233,10 +267,11 @@ class Steps:
     async def _load(self) -> None:
         attempt, pivot = self._attempt, ""
         while not attempt.loaded:
-            with attempt.lock:
-                if pivot not in attempt.pages:
-                    attempt.pages[pivot] = attempt.send("queue.checkpoints", {"pivot": pivot})
-            page = await self._answer(attempt.pages[pivot])
+            with self._calling_node():
+                with attempt.lock:
+                    if pivot not in attempt.pages:
+                        attempt.pages[pivot] = attempt.send("queue.checkpoints", {"pivot": pivot})
+                page = await self._answer(attempt.pages[pivot])
             for each in page.get("items", ()):
                 attempt.checkpoints.setdefault((each["name"], each.get("signal", False)), each)
             if not (pivot := page.get("next", "")):
@@ -247,17 +282,26 @@ class Steps:
 
     async def _write(self, name: str, **fields: object) -> Json:
         request = {"name": name, "releases": self._item.releases, **fields}
-        stored = await self._answer(self._attempt.send("queue.checkpoint", request))
+        with self._calling_node(name):
+            stored = await self._answer(self._attempt.send("queue.checkpoint", request))
         self._attempt.checkpoints[name, "timed_out" in fields] = stored
         return stored
 
     async def _answer(self, call: Future[Json]) -> Json:
-        try:
-            with self._attempt.running(nested=True):
-                return call.result() if self._blocking else await shielded(call)
-        except Exception:
-            self._item.raise_if_cancelled()
-            raise
+        return call.result() if self._blocking else await shielded(call)
+
+
+def _unstorable(name: str, error: Exception) -> Reject:
+    """The job is rejected, because each retry would repeat the step's effect and fail again."""
+    return Reject(f"the step {name!r} has run, but its value cannot be stored: {error}")
+
+
+def _step_name(purpose: str, signals: Sequence[str]) -> str:
+    """The name of a step that belongs to a wait. A name that would be too long is hashed."""
+    name = f"{purpose}:{','.join(signals)}"
+    if len(name.encode()) <= _NAME_BYTES_MAX:
+        return name
+    return f"{purpose}:{hashlib.sha256(name.encode()).hexdigest()}"
 
 
 def _outcome(stored: Json, returns: Any) -> Any:

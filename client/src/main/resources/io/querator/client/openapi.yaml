@@ -4727,6 +4727,12 @@ components:
           x-protobuf-name: cancelled
           x-protobuf-number: 300
           x-protobuf-type: repeated string
+        cancellable:
+          description: All nodes support cancelling, so a worker can ask about these items with `check_only` in queue.extend.
+          type: boolean
+          x-protobuf-name: cancellable
+          x-protobuf-number: 301
+          x-protobuf-type: bool
     QueueLeaseItem:
       type: object
       x-protobuf-message: querator.QueueLeaseItem

@@ -155,9 +155,7 @@ final class FakeJob implements JobStore {
         total <= CHECKPOINT_BYTES_MAX && (before != null || checkpoints.size() < CHECKPOINTS_MAX),
         "a job can have at most 10,000 checkpoints and 16 MiB");
     checkpointBytes = total;
-    // The fake's clock stands still, but the times must show which signal came first.
-    checkpoints.put(
-        key, checkpoint.setAt(Timestamps.of(now().plusNanos(checkpoints.size()))).build());
+    checkpoints.put(key, checkpoint.setAt(Timestamps.of(now())).build());
     return checkpoint.setCreated(true).build();
   }
 

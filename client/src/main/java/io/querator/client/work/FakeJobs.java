@@ -212,6 +212,9 @@ final class FakeJobs {
   private synchronized void end(FakeJob job, State state, String reason) {
     job.state = state;
     job.deadReason = reason;
+    if (state == State.CANCELLED && job.outcome.isEmpty()) {
+      job.outcome = reason;
+    }
     queue(job.queue).open.remove(job.item);
     boolean awaitsRedrive = state == State.DEAD && job.required && queue(job.queue).hasDeadQueue();
     FakeJob parent = job.parent;

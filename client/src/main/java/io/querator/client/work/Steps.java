@@ -7,14 +7,18 @@ import io.querator.client.Text;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.QueuePart;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The checkpoints of one attempt. Thread-safe, because a handler may run steps concurrently.
@@ -27,10 +31,16 @@ final class Steps {
   static final int VALUE_BYTES_MAX = 65_536;
   private static final Duration WRITE_PAUSE = Duration.ofMillis(200);
 
+  /// How a node refuses a checkpoint that exceeds a limit. Any other refusal may be temporary.
+  private static final Pattern EXCEEDS_LIMIT = Pattern.compile("(name|value) is invalid;");
+
+  /// The step that the current thread is executing.
+  private static final ThreadLocal<@Nullable RunningStep> ENCLOSING = new ThreadLocal<>();
+
   private final JobStore store;
   private final Outputs outputs;
   private final CompletableFuture<Cancellation> cancelled;
-  private final Map<Key, Checkpoint> stored = new HashMap<>();
+  private final Map<Key, Checkpoint> stored = new LinkedHashMap<>();
   private final Map<Key, Use> used = new HashMap<>();
   private boolean loaded;
   private boolean closed;
@@ -73,6 +83,12 @@ final class Steps {
     REPEATEDLY
   }
 
+  /// Owned by the thread that executes the step.
+  private static final class RunningStep {
+    /// An [Unwind] was thrown inside the step, so what it returns or throws is not its outcome.
+    boolean unwound;
+  }
+
   /// Leaves the handler. It is an [Error], so that `catch (Exception e)` does not see it.
   static final class Unwind extends Error {
     private static final long serialVersionUID = 1;
@@ -109,7 +125,8 @@ final class Steps {
 
   /// @return whether the job has to wait
   private synchronized boolean finish() throws InterruptedException {
-    while (running > 0 && !cancelled.isDone()) {
+    // A middleware may have made the whole handler a step, which cannot end before this returns.
+    while (running > 0 && !cancelled.isDone() && ENCLOSING.get() == null) {
       wait();
     }
     if (failure != null) {
@@ -149,16 +166,39 @@ final class Steps {
       checkNotCancelled();
       running++;
     }
+    RunningStep outer = ENCLOSING.get();
+    RunningStep current = new RunningStep();
     try {
-      QueueCheckpointRequest.Builder outcome = outcomeOf(name, step);
+      QueueCheckpointRequest.Builder outcome;
+      try {
+        ENCLOSING.set(current);
+        outcome = outcomeOf(name, step);
+      } finally {
+        ENCLOSING.set(outer);
+      }
       // A step that was interrupted may have returned before its work was complete.
       checkNotCancelled();
-      return write(outcome);
+      if (!current.unwound) {
+        return write(outcome);
+      }
+    } catch (Exception | Error e) {
+      if (!current.unwound && !(e instanceof Unwind)) {
+        failIfWaiting(e);
+        throw e;
+      }
     } finally {
       synchronized (this) {
         running--;
         notifyAll();
       }
+    }
+    throw unwind();
+  }
+
+  /// The signal for which another thread waits may depend on a step, so its failure is retried.
+  private synchronized void failIfWaiting(Throwable thrown) {
+    if (waiting != null && failure == null && !(thrown.getCause() instanceof Unwind)) {
+      failure = thrown instanceof RuntimeException e ? e : new CompletionException(thrown);
     }
   }
 
@@ -173,7 +213,7 @@ final class Steps {
     }
   }
 
-  static QueueCheckpointRequest.Builder rejection(String name, Reject reject) {
+  private static QueueCheckpointRequest.Builder rejection(String name, Reject reject) {
     return QueueCheckpointRequest.newBuilder()
         .setName(name)
         .setRejected(true)
@@ -232,6 +272,25 @@ final class Steps {
     }
   }
 
+  /// Returns the signal among `names` that arrived first. A node lists signals in that order.
+  Optional<Checkpoint> firstSent(List<String> names) {
+    load();
+    synchronized (this) {
+      return stored.values().stream()
+          .filter(one -> one.getSignal() && !one.getTimedOut() && names.contains(one.getName()))
+          .findFirst();
+    }
+  }
+
+  /// Reads a page of ended parts, or ends the attempt.
+  List<QueuePart> parts(int pivot) {
+    try {
+      return store.parts(pivot);
+    } catch (QueratorException e) {
+      throw fail(e);
+    }
+  }
+
   private void load() {
     synchronized (this) {
       if (loaded) {
@@ -259,12 +318,8 @@ final class Steps {
       }
       return checkpoint;
     } catch (QueratorException e) {
-      // The refusal names the id if the lease was lost.
       boolean exceedsLimit =
-          e.isFromNode()
-              && Failures.isOfContent(e)
-              && e.refusal().isEmpty()
-              && !e.details().containsKey("ids");
+          e.isFromNode() && EXCEEDS_LIMIT.matcher(String.valueOf(e.getMessage())).lookingAt();
       throw fail(exceedsLimit ? unstorable(request.getName(), e) : e);
     } catch (RuntimeException e) {
       throw fail(e);
@@ -290,31 +345,41 @@ final class Steps {
   /// Makes the job wait with the split in `split`. The caller throws the returned error.
   synchronized Unwind suspend(Outputs split) {
     checkNotEnded();
-    waiting = split;
-    return new Unwind();
+    waiting = requireNonNullElse(waiting, split);
+    return unwind();
   }
 
   private synchronized Unwind fail(RuntimeException cause) {
     failure = requireNonNullElse(failure, cause);
-    return new Unwind();
+    return unwind();
   }
 
   private synchronized void checkNotEnded() {
     checkNotClosed();
-    if (waiting != null || failure != null) {
-      throw new Unwind();
+    // A step that was running when the wait began finishes, together with the steps inside it.
+    RunningStep enclosing = ENCLOSING.get();
+    if (failure != null || (waiting != null && (enclosing == null || enclosing.unwound))) {
+      throw unwind();
     }
   }
 
   private synchronized void checkNotClosed() {
     if (closed) {
-      throw new Unwind();
+      throw unwind();
     }
   }
 
   private void checkNotCancelled() {
     if (cancelled.isDone()) {
-      throw new Unwind();
+      throw unwind();
     }
+  }
+
+  private static Unwind unwind() {
+    RunningStep enclosing = ENCLOSING.get();
+    if (enclosing != null) {
+      enclosing.unwound = true;
+    }
+    return new Unwind();
   }
 }

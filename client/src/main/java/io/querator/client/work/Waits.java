@@ -11,12 +11,13 @@ import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.work.Steps.Key;
 import io.querator.client.work.Steps.Use;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Builds pauses, waits for signals and joins from the [Steps] of an attempt. Each method either
@@ -28,9 +29,6 @@ final class Waits {
   private final JobStore store;
   private final Steps steps;
   private final QueueLeaseItem leased;
-
-  /// What the last gather has thrown in this attempt because parts failed.
-  private volatile @Nullable Reject failedGather;
 
   Waits(JobStore store, Steps steps, QueueLeaseItem leased) {
     this.store = store;
@@ -74,11 +72,7 @@ final class Waits {
   }
 
   private Optional<Checkpoint> await(List<String> names, @Nullable Duration timeout) {
-    Optional<Checkpoint> sent =
-        names.stream()
-            .flatMap(name -> steps.find(Key.ofSignal(name)).stream())
-            .filter(signal -> !signal.getTimedOut())
-            .min(Comparator.comparing(signal -> Timestamps.instant(signal.getAt())));
+    Optional<Checkpoint> sent = steps.firstSent(names);
     List<String> open =
         names.stream().distinct().filter(name -> steps.find(Key.ofSignal(name)).isEmpty()).toList();
     if (sent.isPresent() || open.isEmpty()) {
@@ -101,9 +95,15 @@ final class Waits {
   /// Returns the name of a step that belongs to a wait. A name that would be too long is hashed.
   private static String stepName(String prefix, List<String> signals) {
     String name = prefix + String.join(",", signals);
-    return Text.utf8Bytes(name) <= Steps.NAME_BYTES_MAX
-        ? name
-        : prefix + UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
+    if (Text.utf8Bytes(name) <= Steps.NAME_BYTES_MAX) {
+      return name;
+    }
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8));
+      return prefix + HexFormat.of().formatHex(hash);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JVM has SHA-256", e);
+    }
   }
 
   /// Stores a deadline unless it exists, and returns the time until then, or zero if it has passed.
@@ -140,28 +140,25 @@ final class Waits {
       String name, List<NewItem> parts, SplitOptions options, Item.Combiner<Parts, ?> combine)
       throws Exception {
     steps.claim(Key.ofStep(name), Use.ONCE);
-    Parts ended = new Parts(leased.getParts(), store::parts);
-    if (steps.find(Key.ofStep(name)).isEmpty()) {
-      if (!leased.getGather().equals(name)) {
-        concludeLastGather(name);
-        throw suspend(parts, options.request().setGather(name));
-      }
-      if (!ended.ok()) {
-        Reject reject = new Reject(describeFailure(name, ended));
-        failedGather = reject;
-        throw reject;
-      }
+    if (steps.find(Key.ofStep(name)).isEmpty() && !leased.getGather().equals(name)) {
+      checkLastGatherIsStored(name);
+      throw suspend(parts, options.request().setGather(name));
     }
-    return steps.run(name, () -> combine.apply(ended));
+    Parts ended = new Parts(leased.getParts(), steps::parts);
+    return steps.run(
+        name,
+        () -> {
+          if (!ended.ok()) {
+            throw new Reject(describeFailure(name, ended));
+          }
+          return combine.apply(ended);
+        });
   }
 
-  /// A split discards the previous parts. Until then, their failure needs no checkpoint.
-  private void concludeLastGather(String next) {
+  /// A split discards the results of the previous parts.
+  private void checkLastGatherIsStored(String next) {
     String last = leased.getGather();
-    Reject failure = failedGather;
-    if (failure != null) {
-      steps.write(Steps.rejection(last, failure));
-    } else if (!last.isEmpty() && steps.find(Key.ofStep(last)).isEmpty()) {
+    if (!last.isEmpty() && steps.find(Key.ofStep(last)).isEmpty()) {
       throw new IllegalStateException(
           "gather '%s' cannot start before the result of gather '%s' is stored; run them one after the other"
               .formatted(next, last));

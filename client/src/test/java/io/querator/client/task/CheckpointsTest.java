@@ -2,6 +2,7 @@ package io.querator.client.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.client.message.Checkpoint;
@@ -18,6 +19,7 @@ import io.querator.client.work.NewItem;
 import io.querator.client.work.Reject;
 import io.querator.client.work.SplitOptions;
 import io.querator.client.work.Worker;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -336,5 +338,87 @@ final class CheckpointsTest {
 
     assertThat(effects).containsExactly("reserve", "charge", "survey");
     assertThat(queue.cancel(id, "")).isEqualTo("completed");
+  }
+
+  @Test
+  void remembersAFailedGatherAfterAPlainSplit() {
+    brokenSegment = 1;
+
+    node.run(
+        worker(item -> {
+          try {
+            film(item, "film", SplitOptions.DEFAULTS);
+          } catch (Reject e) {
+            if (item.step() == 1) {
+              item.split(List.of(SEGMENT.item(new Input(9))));
+            }
+          }
+        }));
+
+    assertThat(effects).containsExactly(0, 2, 9);
+  }
+
+  @Test
+  void storesNothingForAStepThatSwallowsAWait() {
+    Worker worker =
+        worker(item ->
+            item.once(
+                "outer",
+                () -> {
+                  if (catchThrowable(() -> item.waitFor("go", Boolean.class)) != null) {
+                    throw new Reject("not approved");
+                  }
+                }));
+
+    node.run(worker);
+    job.signal("go", true);
+    node.run(worker);
+
+    assertThat(job.status().state()).isEqualTo(JobState.COMPLETED);
+  }
+
+  @Test
+  void finishesOrRetriesAStepThatRunsBesideAWait() {
+    node.run(
+        worker(item -> {
+          CompletableFuture<Boolean> started = new CompletableFuture<>();
+          CompletableFuture<Boolean> waiting = new CompletableFuture<>();
+          Item.Action ask =
+              () -> {
+                started.complete(true);
+                waiting.join();
+                item.save("phase", "asking");
+                if (item.attempts() == 1) {
+                  throw new IOException("the mail server is down");
+                }
+                effects.add("asked");
+              };
+          Thread.startVirtualThread(
+              new FutureTask<>(() -> {
+                item.once("ask", ask);
+                return true;
+              }));
+          started.join();
+          try {
+            item.waitFor("answer", String.class);
+          } finally {
+            waiting.complete(true);
+          }
+        }));
+
+    assertThat(effects).containsExactly("asked");
+    assertThat(job.status().state()).isEqualTo(JobState.WAITING_FOR_SIGNAL);
+  }
+
+  @Test
+  void letsAMiddlewareMakeTheHandlerAStep() {
+    node.run(
+        tasks
+            .worker()
+            .configure(worker -> worker.use((item, next) -> item.once("all", next::proceed)))
+            .handleVoid(WORKFLOW, this::order)
+            .build());
+
+    assertThat(effects).containsExactly("reserve", "release 7");
   }
 }

@@ -550,6 +550,25 @@ final class WorkerTest {
     assertThat(begun.availablePermits()).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "400, value is invalid; too large, true",
+    "400, queue keeps nothing, false",
+    "403, access denied, false",
+    "455, unknown field, false"
+  })
+  void rejectsAJobOnlyIfItsCheckpointExceedsALimit(int code, String message, boolean rejected)
+      throws Exception {
+    QueueLeaseResponse.Builder fresh = items("1h", "a").toBuilder();
+    fresh.getItemsBuilder(0).setHasCheckpoints(false);
+    Handler<String> handler = item -> item.once("charge", begun::release);
+    startWith(Worker.builder(node.client(), "q").handle(Codec.text(), handler), fresh.build());
+
+    node.take(Call.QUEUE_CHECKPOINT).refuse(code, message);
+
+    assertThat(node.take(Call.QUEUE_RETRY).succeed().getItems(0).getDead()).isEqualTo(rejected);
+  }
+
   @Test
   void buildsATaskWorkerWhoseKeyMayNotDeclare() throws Exception {
     record Nothing() {}
