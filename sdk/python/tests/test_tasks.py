@@ -211,13 +211,3 @@ def test_wrong_programs_fail_mypy():
     ) as mypy:
         mypy.wait(600)
         output_of(mypy)
-
-
-def test_a_duplicate_gets_the_origin_of_a_job_that_was_retried(client, missing):
-    shop = Tasks(missing, keep=600, retry_delay=3600, client=client)
-    task = shop.task(name="fail")(lambda: 1 / 0).using(unique="done")
-    job = task.enqueue()
-    with shop.worker():
-        until(lambda: client.find(missing, job.id).error)
-    again = task.enqueue()
-    assert (again.duplicate, again.id) == (True, job.id)

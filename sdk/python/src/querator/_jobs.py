@@ -2,8 +2,7 @@
 
 import uuid
 from collections.abc import Iterable
-from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Literal
 
@@ -11,7 +10,7 @@ from ._connection import Json, MakeCall
 from ._durations import Duration
 from ._errors import QueratorError
 from ._gathering import ITEMS_MAX
-from ._items import Produced, write_delay
+from ._items import write_delay
 from ._log import warn
 from ._parts import read_value
 from ._results import gone
@@ -106,16 +105,6 @@ async def find_job(call: MakeCall, job: Json) -> JobInfo:
         item.get("error", ""),
         answer.get("dead_queue", ""),
     )
-
-
-async def with_origins(call: MakeCall, queue: str, produced: Iterable[Produced]) -> list[Produced]:
-    """For a duplicate, a node returns the current id of the existing job, which its next retry changes."""
-    stable = list(produced)
-    with suppress(QueratorError):  # The jobs are stored, so a failed lookup must not fail the enqueue.
-        for index, each in enumerate(stable):
-            if each.duplicate and each.id:
-                stable[index] = replace(each, id=(await find_job(call, job_fields(queue, each.id, ""))).id)
-    return stable
 
 
 async def cancel_job(call: MakeCall, job: Json, reason: str) -> CancelState:

@@ -13,7 +13,7 @@ from ._flow import Flow
 from ._handlers import Middleware
 from ._items import Produced
 from ._job import Job
-from ._jobs import job_fields, with_origins
+from ._jobs import job_fields
 from ._queues import write_options, write_settings
 from ._retries import Retries
 from ._schedules import Schedule
@@ -161,8 +161,6 @@ class Tasks:
         except QueratorError as error:
             client._run_calls(self._declaration.create_if_missing, error)
             produced = client.produce_all(self.queue, items, idempotency_key=idempotency_key)
-        if any(each.duplicate for each in produced):
-            produced = client._run_calls(with_origins, self.queue, produced)
         return list(map(self._job_of, items, produced))
 
     async def enqueue_all_async(
@@ -175,8 +173,6 @@ class Tasks:
         except QueratorError as error:
             await client._run_calls(self._declaration.create_if_missing, error)
             produced = await client.produce_all(self.queue, items, idempotency_key=idempotency_key)
-        if any(each.duplicate for each in produced):
-            produced = await client._run_calls(with_origins, self.queue, produced)
         return list(map(self._job_of, items, produced))
 
     def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:

@@ -3,36 +3,17 @@ package io.querator.client.task;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.client.QueratorClient;
-import io.querator.client.QueratorException;
 import io.querator.client.work.NewItem;
-import io.querator.client.work.Produced;
 import io.querator.client.work.Producer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /// Enqueues the jobs of [Task]s, and builds their workers. Share one instance among all threads, so
 /// that their jobs are batched. Close it before its client, which it leaves open.
 public final class Tasks implements AutoCloseable {
-  private static final int PENDING_LOOKUPS_MAX = 10_000;
-
   private final QueratorClient client;
-
-  /// Looks up duplicates for [#enqueueAsync], on a thread that ends when it is idle. If too many
-  /// lookups are pending, the producer's thread makes the next one, which slows the callers down.
-  private final Executor lookups =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(PENDING_LOOKUPS_MAX),
-          new ThreadPoolExecutor.CallerRunsPolicy());
 
   /// Guarded by this object's lock, as is `closed`.
   private final Map<String, Producer> producers = new HashMap<>();
@@ -53,30 +34,14 @@ public final class Tasks implements AutoCloseable {
   public <P extends Record, R> List<Job<R>> enqueueAll(Task<P, R> task, List<P> payloads) {
     List<NewItem> items = payloads.stream().map(task::itemWithoutQueue).toList();
     return producer(task).produceAll(items).stream()
-        .map(produced -> handle(task, produced))
+        .map(produced -> job(task, produced.id()))
         .toList();
   }
 
   /// Like [#enqueue], but does not wait for the response. See [Producer#produceAsync].
   public <P extends Record, R> CompletableFuture<Job<R>> enqueueAsync(Task<P, R> task, P payload) {
     NewItem item = task.itemWithoutQueue(payload);
-    return producer(task)
-        .produceAsync(item)
-        .thenCompose(produced ->
-            CompletableFuture.supplyAsync(
-                () -> handle(task, produced), produced.duplicate() ? lookups : Runnable::run));
-  }
-
-  /// For a duplicate, a node returns the existing job's current id, which its next retry changes.
-  private <R> Job<R> handle(Task<?, R> task, Produced produced) {
-    Job<R> current = job(task, produced.id());
-    try {
-      String origin = produced.duplicate() ? current.status().item().getOrigin() : "";
-      return origin.isEmpty() ? current : job(task, origin);
-    } catch (QueratorException e) {
-      // The job is stored, so a failed lookup must not fail the enqueue.
-      return current;
-    }
+    return producer(task).produceAsync(item).thenApply(produced -> job(task, produced.id()));
   }
 
   /// Returns the handle of a job whose [Job#id()] you have stored. It contacts no node.

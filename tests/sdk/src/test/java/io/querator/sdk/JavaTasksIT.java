@@ -12,7 +12,6 @@ import io.querator.client.task.TaskQueue;
 import io.querator.client.task.Tasks;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Reject;
-import io.querator.client.work.RetryLater;
 import io.querator.client.work.SplitOptions;
 import io.querator.client.work.Worker;
 import java.time.Duration;
@@ -125,25 +124,5 @@ final class JavaTasksIT {
     assertThat(jobs)
         .map(job -> job.status().state())
         .containsExactly(JobState.WAITING, JobState.GONE, JobState.WAITING);
-  }
-
-  @Test
-  void givesADuplicateTheOriginOfAJobThatWasRetried() throws Exception {
-    Task<Input, Integer> unique = echo.using(NewItem::uniqueUntilDone);
-    String id = tasks.enqueue(unique, new Input(1)).id();
-    tasks
-        .worker()
-        .handle(
-            unique,
-            _ -> {
-              throw new RetryLater(Duration.ofHours(1));
-            })
-        .configure(worker -> worker.maxItems(1))
-        .build()
-        .start()
-        .await();
-
-    assertThat(tasks.enqueue(unique, new Input(1)).id()).isEqualTo(id);
-    assertThat(tasks.enqueueAsync(unique, new Input(1)).get().id()).isEqualTo(id);
   }
 }
