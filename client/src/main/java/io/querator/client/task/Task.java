@@ -2,7 +2,6 @@ package io.querator.client.task;
 
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.Schedule;
-import io.querator.client.work.Item;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.OutboxRow;
 import io.querator.client.work.Parts;

@@ -1,6 +1,5 @@
 package io.querator.client.work;
 
-import io.querator.client.QueratorException;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueuePart;

@@ -1,6 +1,5 @@
 package io.querator.client.work;
 
-import io.querator.client.ClientSettings;
 import io.querator.client.GoDuration;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorClient;
