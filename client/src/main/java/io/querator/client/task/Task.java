@@ -81,7 +81,8 @@ public final class Task<P extends Record, R> {
         signature, options, maxAttempts, new Cron<>(expression, zone.getId(), payload));
   }
 
-  /// Returns a job of this task for use as a [follow-up][Item#then] or a part.
+  /// Returns a job of this task for use as a part or as a
+  /// [follow-up][io.querator.client.work.Item#then].
   public NewItem item(P payload) {
     NewItem item = options.apply(NewItem.json(payload)).kind(kind()).queue(queue());
     QueueProduceItem fields = item.message();

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 
 /// The stored state of one leased job, on a node or in a fake. Thread-safe. The methods throw
-/// [QueratorException] if a call fails.
+/// [io.querator.client.QueratorException] if a call fails.
 interface JobStore {
   /// Returns the page of ended parts that starts at a part number.
   List<QueuePart> parts(int pivot);

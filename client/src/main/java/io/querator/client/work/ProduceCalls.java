@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Splits the request timeout of a produce into parts that double in length, with one call each.
 /// Otherwise a hung node would use up the whole timeout while all callers of the producer wait.
 ///
-/// With [ClientSettings#failFast], it gives up after a part in which no node could be reached. Used
-/// by the producer's thread only.
+/// With [io.querator.client.ClientSettings#failFast], it gives up after a part in which no node
+/// could be reached. Used by the producer's thread only.
 final class ProduceCalls {
   /// The first part is a twelfth: 5 s of the default minute.
   private static final int FIRST_PART = 12;
