@@ -18,10 +18,13 @@ const BUSIEST = 8;
 /** Enough for those with a notice and, behind them, the busiest. */
 const LINES = 28;
 
-/** @param {Problem[]} found */
-function sentence(found) {
+/** @param {Problem[]} found @param {number} [blockedJoins] */
+function sentence(found, blockedJoins) {
   const now = found.filter(problem => problem.state === 'dead').length;
   const later = found.length - now;
+  if (now === 0 && blockedJoins) {
+    return `${count(blockedJoins, 'workflow')} ${blockedJoins === 1 ? 'is' : 'are'} blocked`;
+  }
   if (now === 0) {
     return later === 0 ? 'All is well' : `Nothing needs you now, ${number(later)} can wait`;
   }
@@ -75,7 +78,7 @@ export const overview = () => ({
     return html`${flow(seen.all, oldest)}
       <div class="beside">
         <section class="part">
-          <header><h1>${sentence(found)}</h1></header>
+          <header><h1>${sentence(found, seen.all.blocked_joins)}</h1></header>
           ${seen.notes.map(remark)}
           ${found.length > 0 ? html`<ul class="problems">${found.map(problemView)}</ul>` : html`<p class="soft">Every queue is available, and every queue with waiting items has consumers.</p>`}
         </section>

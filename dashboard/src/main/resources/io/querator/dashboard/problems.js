@@ -53,7 +53,7 @@ const PROBLEMS = {
     state: 'dead',
     title: `Deliveries have stalled in ${line.queue_name}`,
     text: 'Push delivery, a subscription or a transfer to another queue has work, but makes no progress.',
-    advice: 'The explanation of the queue says which work makes no progress.',
+    advice: 'Check which work makes no progress, and why.',
     to: link(['queue', line.queue_name]),
     link: 'See why',
   }),
@@ -107,7 +107,7 @@ const PROBLEMS = {
   }),
   join_blocked: line => ({
     state: 'warn',
-    title: `${line.blocked_joins === 1 ? 'A workflow makes' : 'Workflows make'} no progress in ${line.queue_name}`,
+    title: line.blocked_joins === 1 ? `A workflow makes no progress in ${line.queue_name}` : `Workflows make no progress in ${line.queue_name}`,
     text: `The parts of ${count(line.blocked_joins ?? 0, 'item')} are held up.`,
     advice: 'See what blocks the parts, and then repair or cancel the job.',
     ...blockedJob(line, 'join_blocked', line.blocked_joins),

@@ -140,6 +140,9 @@ final class Diagnosis {
     return notices.isEmpty()
         ? new Finding(
             "queues", Severity.OK, Words.count(overview.getQueues(), "queue") + ", no notices")
-        : new Finding("queues", Severity.WARNING, Notice.summary(notices) + "; see querator top");
+        : new Finding(
+            "queues",
+            Severity.WARNING,
+            Notice.summary(notices, overview.getAll().getBlockedJoins()) + "; see querator top");
   }
 }

@@ -16,6 +16,7 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueOverview;
+import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItem;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -63,8 +64,9 @@ public final class ExplainCommand extends NodeCommand {
         answer.hasFigures() && QueueList.exclusive(answer.getFigures()).getDelayed() == 0;
     answer.getReasonsList().stream()
         .filter(reason -> !(onlyRetrying && reason.getCode().equals("scheduled")))
-        .forEach(
-            reason -> output().line(("- " + reason.getText() + " " + reason.getAdvice()).strip()));
+        .map(reason -> describe(reason, answer))
+        .filter(text -> !text.isEmpty())
+        .forEach(text -> output().line("- " + text));
     if (answer.hasFigures()) {
       Failures.print(answer.getFigures().getFailures(), output());
       LineupTable.print(answer.getLineup(), output());
@@ -82,6 +84,12 @@ public final class ExplainCommand extends NodeCommand {
       error.lines().forEach(line -> output().line("  " + line.replace("\t", "    ")));
     }
     return ExitStatus.OK;
+  }
+
+  /// The answer about an item is the text of its first reason, which is not printed again.
+  private static String describe(QueueReason reason, QueueExplainResponse answer) {
+    boolean printed = !answer.hasFigures() && reason.getText().equals(answer.getAnswer());
+    return printed ? reason.getAdvice() : (reason.getText() + " " + reason.getAdvice()).strip();
   }
 
   private QueueExplainResponse search() {

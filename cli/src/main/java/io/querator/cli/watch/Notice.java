@@ -9,8 +9,11 @@ import java.util.List;
 
 /// A problem that needs attention, worded as in the dashboard's overview.
 ///
-/// @param cause a line about the most frequent error, or empty
-record Notice(Severity severity, String title, String advice, String cause) {
+/// @param detail a line with the most frequent error or the command that says more, or empty
+record Notice(Severity severity, String title, String advice, String detail) {
+  /// Takes the place of the dashboard's link to the queue.
+  private static final String EXPLAIN = "For details, run `querator explain QUEUE`.";
+
   Notice(Severity severity, String title, String advice) {
     this(severity, title, advice, "");
   }
@@ -59,7 +62,8 @@ record Notice(Severity severity, String title, String advice, String cause) {
           new Notice(
               Severity.CRITICAL,
               "Deliveries have stalled in " + name,
-              "The explanation of the queue says which work makes no progress.");
+              "Check which work makes no progress, and why.",
+              EXPLAIN);
       case "no_consumer" ->
           new Notice(
               Severity.CRITICAL,
@@ -87,12 +91,16 @@ record Notice(Severity severity, String title, String advice, String cause) {
           new Notice(
               Severity.CRITICAL,
               "A schedule of " + name + " is blocked",
-              "Repair or cancel its last run. The explanation of the queue names that item.");
+              "Repair or cancel its last run.",
+              EXPLAIN);
       case "join_blocked" ->
           new Notice(
               Severity.WARNING,
-              "A workflow makes no progress in " + name,
-              "The explanation of the queue names the items, and says what blocks their parts.");
+              (queue.getBlockedJoins() > 1 ? "Workflows make" : "A workflow makes")
+                  + " no progress in "
+                  + name,
+              "See what blocks the parts, and then repair or cancel the job.",
+              EXPLAIN);
       case "retrying" ->
           new Notice(
               Severity.WARNING,
@@ -123,10 +131,16 @@ record Notice(Severity severity, String title, String advice, String cause) {
     };
   }
 
-  /// Summarizes the notices in one sentence.
-  static String summary(List<Notice> notices) {
+  /// Summarizes the notices in one sentence. A blocked workflow is only a warning, but it may never
+  /// continue by itself, so the sentence must not say that nothing needs attention.
+  static String summary(List<Notice> notices, int blockedJoins) {
     long now = notices.stream().filter(notice -> notice.severity == Severity.CRITICAL).count();
     String later = now == notices.size() ? "" : ", " + (notices.size() - now) + " can wait";
+    if (now == 0 && blockedJoins > 0) {
+      return Words.count(blockedJoins, "workflow")
+          + (blockedJoins == 1 ? " is" : " are")
+          + " blocked";
+    }
     if (now == 0) {
       return notices.isEmpty() ? "All is well" : "Nothing needs you now" + later;
     }

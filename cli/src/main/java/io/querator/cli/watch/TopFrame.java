@@ -30,7 +30,7 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
     QueueOverview all = overview.getAll();
     ExclusiveCounts counts = QueueList.exclusive(all);
     List<Line> lines = new ArrayList<>();
-    lines.add(new Line(Notice.summary(notices), BOLD));
+    lines.add(new Line(summary(), BOLD));
     lines.add(
         new Line(
             Words.count(overview.getQueues(), "queue")
@@ -58,8 +58,8 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
           new Line(
               (notice.severity() == Severity.CRITICAL ? "! " : "- ") + notice.title(),
               style(notice)));
-      if (!notice.cause().isEmpty()) {
-        lines.add(new Line("  " + notice.cause(), PLAIN));
+      if (!notice.detail().isEmpty()) {
+        lines.add(new Line("  " + notice.detail(), PLAIN));
       }
       lines.add(new Line("  " + notice.advice(), PLAIN));
     }
@@ -73,6 +73,10 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
           return coloured ? "\033[" + line.style() + "m" + text + "\033[0m" : text;
         })
         .toList();
+  }
+
+  private String summary() {
+    return Notice.summary(notices, overview.getAll().getBlockedJoins());
   }
 
   private List<Line> table(int rows, int columns) {
@@ -95,8 +99,7 @@ record TopFrame(QueuesOverviewResponse overview, List<Notice> notices) {
   }
 
   JsonNode json() {
-    ObjectNode json =
-        Json.of(overview.toBuilder().clearItems().build()).put("summary", Notice.summary(notices));
+    ObjectNode json = Json.of(overview.toBuilder().clearItems().build()).put("summary", summary());
     json.set("all", QueueList.json(overview.getAll()));
     json.putArray("items").addAll(overview.getItemsList().stream().map(QueueList::json).toList());
     return json;

@@ -72,6 +72,24 @@ final class NoticeTest {
   }
 
   @Test
+  void leadsWithBlockedWorkflowsAndNamesTheCommandThatExplainsThem() {
+    QueueOverview blocked =
+        QueueOverview.newBuilder()
+            .setQueueName("videos")
+            .addNotices("join_blocked")
+            .setBlockedJoins(4)
+            .build();
+    QueuesOverviewResponse overview =
+        QueuesOverviewResponse.newBuilder().addItems(blocked).setAll(blocked).build();
+
+    assertThat(new TopFrame(overview, Notice.all(overview)).lines(new Terminal.Size(24, 80), false))
+        .startsWith("4 workflows are blocked")
+        .containsSequence(
+            "- Workflows make no progress in videos",
+            "  For details, run `querator explain QUEUE`.");
+  }
+
+  @Test
   void leavesRoomForQueuesOnASmallScreen() {
     QueueOverview stuck =
         QueueOverview.newBuilder().setQueueName("q".repeat(200)).addNotices("stuck").build();

@@ -50,7 +50,11 @@ final class RepairCommandsIT {
     user.awaitOut("999\tcompleted", "parts videos --summary " + id);
     String queue = user.awaitOut("1 part is dead", "explain videos");
     String job = user.ok(advised(queue, "explain")).out();
-    assertThat(job).contains("Part 617 of queue 'segments' is dead", "no audio");
+    assertThat(job)
+        .contains("Part 617 of queue 'segments' is dead", "no audio")
+        .containsOnlyOnce("It waits for 1 of")
+        .containsOnlyOnce("completed")
+        .contains("999 parts are completed.");
     assertThat(user.ok(advised(queue, "items")).out()).contains("\twaiting_for_parts\t");
     assertThat(user.ok(advised(job, "parts")).out())
         .startsWith("617\tdead\tsegments\t")

@@ -22,6 +22,7 @@ class DashboardRepairIT extends DashboardWorkflows {
     awaitCount("Waiting", "0");
     awaitCount("Delayed", "0");
     awaitCount("Oldest", "–");
+    tab.awaitText("1 workflow is blocked");
     tab.follow("A workflow makes no progress in " + films, "Open the job");
     tab.awaitText("It waits for 1 of 1,000 parts");
     assertThat(page.url()).endsWith(stuck);
