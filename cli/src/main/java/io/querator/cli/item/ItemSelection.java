@@ -106,7 +106,9 @@ final class ItemSelection {
           client.searchItems(
               search.setState((one == State.CANCELLING ? State.LEASED : one).toString()).build());
       answer.getItemsList().forEach(item -> found.add(item.getItem()));
-      complete &= !answer.getIncomplete();
+      // The nodes cannot apply these two filters, so a full page may have crowded out a match.
+      boolean filtersHere = alias != null || one == State.CANCELLING;
+      complete &= !answer.getIncomplete() && !(filtersHere && answer.getItemsCount() >= most);
     }
     // A search returns no payloads. An item that has moved since is found by its first id.
     ItemLookup lookup = new ItemLookup(client, queue);
@@ -152,7 +154,7 @@ final class ItemSelection {
             }
             List<QueueItem> items =
                 fronts.ordered(page).stream()
-                    .filter(this::matches)
+                    .filter(this::isExported)
                     .filter(checkpoints::includes)
                     .toList();
             items.stream().map(QueueItem::getItem).forEach(joins::count);
@@ -164,7 +166,14 @@ final class ItemSelection {
   }
 
   private Stream<QueueItem> all(QueratorClient client) {
-    return cursors(client).stream().flatMap(ItemCursor::remaining).filter(this::matches);
+    return cursors(client).stream().flatMap(ItemCursor::remaining).filter(this::isExported);
+  }
+
+  /// A cancelled job is listed until its lease ends, and an import would run it again.
+  private boolean isExported(QueueItem found) {
+    return matches(found)
+        && (state == State.CANCELLING
+            || !found.getItem().getStatus().equals(State.CANCELLING.toString()));
   }
 
   private boolean print(

@@ -40,7 +40,7 @@ final class JobCommandsIT {
 
   /// Creates the queue with one job, whose alias is `job`, and returns the job's id.
   private String job(String queue) {
-    user.ok("queues put --keep 1h", queue);
+    user.ok("queues put --keep 1h --lease-timeout 1h", queue);
     return user.ok("produce --ids --alias job", queue, "x").out().strip();
   }
 
@@ -120,6 +120,17 @@ final class JobCommandsIT {
     program("running");
     user.ok("cancel running", held);
     assertThat(user.ok("items running --state cancelling").out()).startsWith(held + "\tcancelling");
+    assertThat(user.ok("export running").out()).isEmpty();
+    assertThat(user.ok("export running --state cancelling").out()).contains(held);
+  }
+
+  @Test
+  void warnsThatASortedListMayLackAnAlias() {
+    job("sorted");
+
+    assertThat(user.ok("items sorted --sort attempts --alias other --limit 1").err())
+        .contains("may be missing");
+    assertThat(user.ok("items sorted --sort attempts --alias job --limit 2").err()).isEmpty();
   }
 
   @Test

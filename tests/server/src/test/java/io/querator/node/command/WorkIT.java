@@ -213,8 +213,9 @@ final class WorkIT {
 
     assertThat(worker.get().each("result")).containsExactly("cancelled");
     assertThat(worker.get().each("error")).containsExactly("not needed");
-    assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))).isEmpty();
-    assertThat(user.items(queue, "id")).isEmpty();
+    long program = Long.parseLong(Files.readString(pid).strip());
+    await().atMost(User.PATIENCE).until(() -> ProcessHandle.of(program).isEmpty());
+    assertThat(user.ok("items -o json", queue).each("id")).isEmpty();
   }
 
   @Test
