@@ -16,6 +16,7 @@ import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// The demo's workflow. A video is split into segments, which must all succeed. One segment of one
 /// video dies, and succeeds once the user has retried it. Another video waits for an approval.
@@ -24,6 +25,7 @@ record DemoVideos(QueratorClient client, DemoPace pace) {
   private static final String SEGMENTS = "videos.segments";
   private static final String BROKEN = "spring-sale";
   private static final String UNAPPROVED = "press-kit";
+  private static final String APPROVAL = "approval";
   private static final int PARTS = 12;
   private static final int BROKEN_PART = 7;
   private static final Duration SEGMENT_TIME = Duration.ofMillis(250);
@@ -78,13 +80,8 @@ record DemoVideos(QueratorClient client, DemoPace pace) {
         split(video);
       } else if (video.getParts().getCompleted() < PARTS) {
         reject(VIDEOS, video, "some segments are missing");
-      } else if (video.getReference().equals(UNAPPROVED) && !hasSignal(video)) {
-        client.split(
-            QueueSplitRequest.newBuilder()
-                .setQueueName(VIDEOS)
-                .setId(video.getId())
-                .addUntil("approval")
-                .build());
+      } else if (video.getReference().equals(UNAPPROVED)) {
+        publishIfApproved(video);
       } else {
         complete(VIDEOS, video, video.getReference() + ".mp4");
       }
@@ -116,13 +113,30 @@ record DemoVideos(QueratorClient client, DemoPace pace) {
     client.split(split.build());
   }
 
-  private boolean hasSignal(QueueLeaseItem video) {
-    return client
-        .checkpoints(
-            QueueCheckpointsRequest.newBuilder().setQueueName(VIDEOS).setId(video.getId()).build())
-        .getItemsList()
-        .stream()
-        .anyMatch(Checkpoint::getSignal);
+  private void publishIfApproved(QueueLeaseItem video) {
+    Optional<Checkpoint> approval =
+        client
+            .checkpoints(
+                QueueCheckpointsRequest.newBuilder()
+                    .setQueueName(VIDEOS)
+                    .setId(video.getId())
+                    .build())
+            .getItemsList()
+            .stream()
+            .filter(one -> one.getSignal() && one.getName().equals(APPROVAL))
+            .findFirst();
+    if (approval.isEmpty()) {
+      client.split(
+          QueueSplitRequest.newBuilder()
+              .setQueueName(VIDEOS)
+              .setId(video.getId())
+              .addUntil(APPROVAL)
+              .build());
+    } else if (approval.get().getValue().equals("false")) {
+      reject(VIDEOS, video, "the video was not approved");
+    } else {
+      complete(VIDEOS, video, video.getReference() + ".mp4");
+    }
   }
 
   private void encode() throws InterruptedException {
