@@ -22,6 +22,12 @@ def stored(client, queue):
     return [item["id"] for item in answer.get("items", [])]
 
 
+def expire_leases(client, queue):
+    """Ends the leases of a killed worker. A short lease timeout could end them before the kill."""
+    fields = {"queue_name": queue, "ids": stored(client, queue), "lease_timeout": "1s", "exact": True}
+    client.call("queue.extend", fields)
+
+
 @contextmanager
 def running(*command, cwd=None, pass_fds=(), **environment):
     """Yields a process, and kills it and its children afterwards."""

@@ -209,7 +209,10 @@ def test_gather_waits_until_a_required_part_is_redriven(world):
     job = world(handle)
     job.reaches("waiting_for_parts")
     until(lambda: open_parts() == [(3, "dead", "bug")])
-    job.client.redrive(job.client.open_parts(job.queue, job.id)[0].dead_queue, parent=job.id)
+    [part] = job.client.open_parts(job.queue, job.id)
+    # A part is listed as dead while it is still on its way to the dead-letter queue.
+    until(lambda: job.client.find(part.dead_queue, part.origin).status == "waiting")
+    job.client.redrive(part.dead_queue, parent=job.id)
     assert job.result() == ["10", []]
     assert sorted(ran) == [0, 1, 2, 3, 3, 4]
 

@@ -14,7 +14,7 @@ from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist, TaskRes
 from django.tasks.signals import task_enqueued, task_finished, task_started
 from django.test import override_settings
 from django.utils import timezone
-from support import output_of, running, stored, until
+from support import expire_leases, output_of, running, stored, until
 from webshop import elsewhere, tasks
 from webshop.models import Order
 from webshop.settings import BACKEND
@@ -255,12 +255,12 @@ def test_a_long_queue_name_gives_a_short_id(queue):
 
 
 def test_the_command_finds_tasks_and_repeats_one_after_a_crash(here, client, queue):
-    client.put_queue(queue, keep=3600, lease_timeout=2, retry_delay=0.001)
+    client.put_queue(queue, keep=3600, lease_timeout=600, retry_delay=0.001)
     keep = client.call("queues.info", {"queue_name": queue})["keep"]
     crash = here(tasks.misbehave).enqueue("crash")
     with worker_process(queue) as process:
         output_of(process, -9)
-    client.put_queue(queue, lease_timeout=60)
+    expire_leases(client, queue)
     others = [here(elsewhere.renamed).enqueue(5), here(elsewhere.triple).enqueue(5)]
     with worker_process(queue) as process:
         assert [finished(each).return_value for each in (crash, *others)] == [2, 10, 15]

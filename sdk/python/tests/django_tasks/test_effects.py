@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 import psycopg
-from support import output_of, running, stored, until
+from support import expire_leases, output_of, running, stored, until
 
 EXAMPLE = Path(__file__).parents[4] / "examples/outbox/effects"
 
@@ -23,7 +23,7 @@ tasks.worker(middleware=[kill]).run()
 
 
 def test_an_effect_and_its_follow_up_happen_once_if_the_worker_is_killed_after_its_commit(client):
-    client.put_queue("credits", keep=3600, lease_timeout=2, retry_delay=0.001)
+    client.put_queue("credits", keep=3600, lease_timeout=600, retry_delay=0.001)
     client.put_queue("receipts")
     with psycopg.connect(autocommit=True) as db:
         db.execute((EXAMPLE / "schema.sql").read_text())
@@ -33,7 +33,8 @@ def test_an_effect_and_its_follow_up_happen_once_if_the_worker_is_killed_after_i
         with running(sys.executable, "-c", KILLED_AFTER_ITS_COMMIT, cwd=EXAMPLE) as worker:
             output_of(worker, -signal.SIGKILL)
         assert db.execute("SELECT cents FROM accounts").fetchall() == [(500,)]
-        assert client.find("credits", job.id).status != "completed"
+        assert client.find("credits", job.id).status == "leased"
+        expire_leases(client, "credits")
         with running(sys.executable, "-m", "querator", "credits:tasks", cwd=EXAMPLE):
             client.result("credits", job.id, timeout=60)
 

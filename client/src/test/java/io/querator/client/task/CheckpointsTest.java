@@ -1,7 +1,6 @@
 package io.querator.client.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -212,14 +211,16 @@ final class CheckpointsTest {
 
   @Test
   void waitsAlthoughTheHandlerCatchesEverything() {
+    List<Throwable> caught = new CopyOnWriteArrayList<>();
+
     node.run(
         worker(item -> {
-          assertThatThrownBy(() -> item.waitFor("go", String.class)).isInstanceOf(Error.class);
-          assertThatThrownBy(() -> item.once("next", () -> effects.add("next")))
-              .isInstanceOf(Error.class);
+          caught.add(catchThrowable(() -> item.waitFor("go", String.class)));
+          caught.add(catchThrowable(() -> item.once("next", () -> effects.add("next"))));
           item.then(SEGMENT.item(new Input(1)));
         }));
 
+    assertThat(caught).hasSize(2).hasOnlyElementsOfType(Error.class);
     assertThat(effects).isEmpty();
     assertThat(job.status().state()).isEqualTo(JobState.WAITING_FOR_SIGNAL);
   }

@@ -113,7 +113,7 @@ class AliasesIT {
     dead.change(request -> request.setKeep("1h"));
     queue.change(request -> request.setKeep("1ms"));
     String id = queue.add(0, "name");
-    calls.fail(calls.lease(queue.name()), "broken", true);
+    new RepairCalls(calls).kill(calls.lease(queue.name()));
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> calls.state(queue.name(), id).getState().equals("gone"));

@@ -172,6 +172,7 @@ final class CancelIT {
                     .build());
 
     assertThat(next.getLostList()).containsExactly(ids[5]).isEqualTo(next.getCancelledList());
+    cancels.awaitCancelled(queue, ids[4]); // A lease expires in the background.
     assertThat(cancels.cancel(queue, ids)).containsOnly("cancelled");
     cancels.awaitEmpty(queue);
     cancels.awaitEmpty(queue + "-dead");
@@ -262,6 +263,7 @@ final class CancelIT {
     cancels.split(calls.lease(queue), queue, 1, true);
     Leased part = calls.lease(queue);
     calls.fail(part, "failed", true);
+    cancels.awaitFigures(queue + "-dead", line -> line.getWaiting() == 1);
     cancels.cancel(queue, film);
     cancels.awaitEmpty(queue);
 
