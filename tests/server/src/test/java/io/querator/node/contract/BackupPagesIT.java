@@ -7,10 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.querator.client.Call;
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueuesListRequest;
 import io.querator.storage.TestDirectories;
 import io.querator.storage.TestMysql;
@@ -145,8 +148,19 @@ final class BackupPagesIT {
 
   private static TestQueue filled(TestServer server) {
     TestQueue queue = server.queue();
+    queue.update(info -> info.setKeep("1h"));
     queue.produce("text 😀");
-    queue.produce(QueueProduceItem.newBuilder().setKind("binär").setBytes(BINARY).build());
+    queue.produce(
+        QueueProduceItem.newBuilder().setKind("binär").setBytes(BINARY).setAlias("order").build());
+    server
+        .api()
+        .ok(
+            Call.QUEUE_SIGNAL,
+            QueueSignalRequest.newBuilder()
+                .setQueueName(queue.name())
+                .setAlias("order")
+                .setName("approval")
+                .setValue("yes 😀"));
     queue.produce(Times.scheduled(TestQueue.item("scheduled"), Duration.ofHours(1)));
     return queue;
   }
@@ -160,6 +174,13 @@ final class BackupPagesIT {
         .extracting(QueueLeaseItem::getBytes)
         .containsExactly(ByteString.copyFromUtf8("text 😀"), BINARY);
     assertThat(leased.getItems(1).getKind()).isEqualTo("binär");
+    var ofOrder =
+        QueueCheckpointsRequest.newBuilder()
+            .setQueueName(queue.name())
+            .setId(leased.getItems(1).getId());
+    assertThat(server.api().ok(Call.QUEUE_CHECKPOINTS, ofOrder).getItemsList())
+        .extracting(Checkpoint::getValue)
+        .containsExactly("yes 😀");
     queue.complete(leased);
   }
 
