@@ -589,8 +589,7 @@
           <configuration>
             <forkCount>${integration-test.processes}</forkCount>
             <groups>${integration-test.tags}</groups>
-            <!-- One JVM starts dozens of nodes, and about 50 MB of each stay reachable after it has stopped.
-                 The heaps grow sparingly, because several such JVMs run at once. -->
+            <!-- The heaps grow sparingly, because several such JVMs run at once. -->
             <argLine>-Xmx6g -XX:MaxNewSize=512m -XX:MinHeapFreeRatio=25 ${test.jvm.arguments} ${test.jvm.compiler}</argLine>
           </configuration>
           <executions>

@@ -49,6 +49,7 @@ final class Endpoint implements AutoCloseable {
 
   private final InetSocketAddress address;
   private final WebServer server;
+  private final ConnectionSelector selector;
   private final ConnectionWatchdog watchdog;
 
   /// @param tls null disables TLS
@@ -66,6 +67,9 @@ final class Endpoint implements AutoCloseable {
             .validatePrologue(false) // queries are ignored
             .log(HttpLogConfig.builder().receiveLog(false).sendLog(false).build())
             .build();
+    selector =
+        new ConnectionSelector(
+            http1, dispatcher, watchdog, new DedicatedThreads(dispatcher.urgentPaths()), tls);
     server =
         WebServer.builder()
             .host(address.getHostString())
@@ -81,13 +85,7 @@ final class Endpoint implements AutoCloseable {
             .protocolsDiscoverServices(false)
             .featuresDiscoverServices(false)
             .mediaContext(JsonMedia.CONTEXT)
-            .addConnectionSelector(
-                new ConnectionSelector(
-                    http1,
-                    dispatcher,
-                    watchdog,
-                    new DedicatedThreads(dispatcher.urgentPaths()),
-                    tls))
+            .addConnectionSelector(selector)
             .errorHandling(ErrorHandling.builder().includeEntity(true).build())
             .directHandlers(directHandlers())
             .build();
@@ -123,6 +121,7 @@ final class Endpoint implements AutoCloseable {
     server.stop();
     watchdog.abortAll();
     watchdog.close();
+    selector.detach();
   }
 
   /// Helidon only logs why it failed to start, so this binds the address again to get the cause.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Treats every connection as HTTP/1.1, and wraps it to enforce size limits and timeouts.
 public final class ConnectionSelector implements ServerConnectionSelector {
   private final Http1ConnectionSelector http1;
-  private final Router router;
+  private volatile Router router;
   private final ConnectionWatchdog watchdog;
   private final DedicatedThreads dedicated;
   private final @Nullable Tls tls;
@@ -55,6 +55,12 @@ public final class ConnectionSelector implements ServerConnectionSelector {
   public ServerConnection connection(ConnectionContext context) {
     Connection connection = new Connection(context, router, watchdog, tls);
     return new WatchedConnection(http1.connection(connection), connection, watchdog, dedicated);
+  }
+
+  /// Forgets the routing after the server has stopped. Helidon never cancels its idle timer, which
+  /// would otherwise keep this selector, and through it the whole node, reachable.
+  public void detach() {
+    router = Router.empty();
   }
 
   /// Sends all requests to the same routing.
