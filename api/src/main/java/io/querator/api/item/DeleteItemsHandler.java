@@ -1,6 +1,7 @@
 package io.querator.api.item;
 
 import io.querator.api.CallHandler;
+import io.querator.api.MovedException;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
@@ -50,18 +51,7 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
     PartitionSlot named = QueueLookup.partition(queue, request.getPartition());
     List<ItemId> ids = ids(request);
     BiFunction<PartitionSlot, Set<String>, List<String>> delete =
-        (slot, some) ->
-            partition
-                .on(
-                    queue,
-                    slot,
-                    request.toBuilder()
-                        .setPartition(slot.index())
-                        .clearIds()
-                        .addAllIds(some)
-                        .build(),
-                    context)
-                .getNotFoundList();
+        (slot, some) -> deleteOnOwner(queue, slot, some, context);
     if (!follows(queue, context) || !jobs.needsLookup(queue)) {
       return reply(ids, IdsByPartition.of(queue, ids, named).change(delete), context);
     }
@@ -72,6 +62,25 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
             : IdsByPartition.follow(
                 found, rest -> jobs.locate(queue, rest, context, ItemSearches.TIMEOUT), delete);
     return reply(ids, deleted, context);
+  }
+
+  /// @return the ids that the partition does not have
+  private List<String> deleteOnOwner(
+      ServedQueue queue, PartitionSlot slot, Set<String> ids, RequestContext context) {
+    StorageItemsDeleteRequest part =
+        StorageItemsDeleteRequest.newBuilder()
+            .setQueueName(queue.name())
+            .setPartition(slot.index())
+            .addAllIds(ids)
+            .build();
+    try {
+      return partition.on(queue, slot, part, context).getNotFoundList();
+    } catch (MovedException e) {
+      if (queue.partition(slot.key()) != null) {
+        throw e;
+      }
+      return List.copyOf(ids); // A partition that has been dropped in the meantime was empty.
+    }
   }
 
   /// A job that was redriven into another partition may have left a kept record at its origin.

@@ -11,12 +11,14 @@ import io.querator.api.ReplyException;
 import io.querator.api.RequestContext;
 import io.querator.api.route.Forwarding.Forward;
 import io.querator.client.Call;
+import io.querator.client.RefusalCode;
 import io.querator.cluster.NodeId;
 import io.querator.queue.Outcome;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -78,16 +80,25 @@ public final class PartitionCall<Q extends Message, A extends Message>
   /// @param timeout how long the whole call may take
   public A on(
       ServedQueue queue, PartitionSlot slot, Q request, RequestContext context, Duration timeout) {
-    return Refusals.value(
-        slot.index(),
-        routes
-            .router()
-            .onOwner(
-                slot,
-                routes.deadlines().of(context, timeout),
-                () -> Routes.orMoved(() -> handler.handle(queue, slot, request, context)),
-                owner ->
-                    Routes.orMoved(() -> forward(owner, slot, request, context, timeout, ""))));
+    try {
+      return Refusals.value(
+          slot.index(),
+          routes
+              .router()
+              .onOwner(
+                  slot,
+                  routes.deadlines().of(context, timeout),
+                  () -> Routes.orMoved(() -> handler.handle(queue, slot, request, context)),
+                  owner ->
+                      Routes.orMoved(() -> forward(owner, slot, request, context, timeout, ""))));
+    } catch (ReplyException e) {
+      // A drained partition ends as those of a deleted queue do, but the call can be repeated.
+      boolean isDrained =
+          e.why().equals(Optional.of(RefusalCode.DELETED))
+              && !queue.isClosed()
+              && queue.partition(slot.key()) == null;
+      throw isDrained ? new MovedException(slot.index()) : e;
+    }
   }
 
   /// Sends the part to one node, without retrying if the partition has moved.
