@@ -37,7 +37,7 @@ final class Walkthrough implements AutoCloseable {
   private static final Pattern SERVER =
       Pattern.compile(
           "(\\./querator (demo|cluster)( --port 0)?$|querator forward |uvicorn |python -m querator "
-              + "|java -jar |node \\S+/(main|serve)\\.js)");
+              + "|python -m django querator_worker |java -jar |node \\S+/(main|serve)\\.js)");
 
   private record Job(ProcessHandle process, Path log) {
     String output() {
