@@ -201,7 +201,7 @@ public final class SagaWorkload implements AutoCloseable {
   private void forgetAndRedrive(String job) throws InterruptedException {
     // The deletion would also remove a dead letter that is still on its way.
     while (!hasDeadLetter(job)) {
-      Thread.sleep(JobCalls.PAUSE);
+      Thread.sleep(JobCalls.PAUSE); // The nodes send no notification when it arrives.
     }
     kept.remove(job);
     calls.history().add(new JobEntry.Deletion(calls.since(calls.now()), job));
@@ -211,7 +211,7 @@ public final class SagaWorkload implements AutoCloseable {
       return true;
     });
     while (!redrives.redrive(job, Trouble.FORGOTTEN) && hasDeadLetter(job)) {
-      Thread.sleep(JobCalls.PAUSE);
+      Thread.sleep(JobCalls.PAUSE); // A fault may have interrupted the redrive.
     }
   }
 
