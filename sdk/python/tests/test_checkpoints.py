@@ -189,7 +189,7 @@ def test_waits_and_steps_can_start_together(world):
     assert sorted(effects) == ["ask", "remind"]
 
 
-def test_gather_waits_until_a_required_part_is_redriven(world):
+def test_gather_waits_until_a_required_part_is_redriven(world, request):
     def total(holds: list[Hold]) -> Decimal:
         return sum(each.amount for each in holds)
 
@@ -210,8 +210,9 @@ def test_gather_waits_until_a_required_part_is_redriven(world):
     job.reaches("waiting_for_parts")
     until(lambda: open_parts() == [(3, "dead", "bug")])
     [part] = job.client.open_parts(job.queue, job.id)
-    # A part is listed as dead while it is still on its way to the dead-letter queue.
-    until(lambda: job.client.find(part.dead_queue, part.origin).status == "waiting")
+    if request.node.callspec.params["world"] == "node":
+        # A node lists a part as dead while it is still on its way to the dead-letter queue.
+        until(lambda: job.client.find(part.dead_queue, part.origin).status == "waiting")
     job.client.redrive(part.dead_queue, parent=job.id)
     assert job.result() == ["10", []]
     assert sorted(ran) == [0, 1, 2, 3, 3, 4]
