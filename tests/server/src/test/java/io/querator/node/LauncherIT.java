@@ -295,6 +295,20 @@ final class LauncherIT {
   }
 
   @Test
+  void limitsInliningForANodeUnlessTheUserSetsALimit() throws Exception {
+    assertThat(launch().output()).contains("<-XX:FreqInlineSize=60><-XX:InlineSmallCode=600>");
+    assertThat(launch("queues").output()).doesNotContain("Inline");
+    for (String variable : List.of("QUERATOR_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
+      Map<String, String> environment = environment();
+      environment.put(variable, "-XX:FreqInlineSize=325");
+
+      assertThat(finish(start(environment)).output())
+          .contains("<-jar>")
+          .doesNotContain("FreqInlineSize=60", "InlineSmallCode");
+    }
+  }
+
+  @Test
   void startsFromTheAheadOfTimeCache() throws Exception {
     launch();
     Path cache = checkout.toRealPath().resolve("node/target/querator.aot");
