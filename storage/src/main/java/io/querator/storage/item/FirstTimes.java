@@ -11,8 +11,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 public record FirstTimes(long leasedAt, long producedAt) {
   public static final FirstTimes NONE = new FirstTimes(0, 0);
 
-  private static final String LEASED_AT = "first_leased_at_micros";
-  private static final String PRODUCED_AT = "produced_at_micros";
+  static final String LEASED_AT = "first_leased_at_micros";
+  static final String PRODUCED_AT = "produced_at_micros";
 
   static FirstTimes read(JsonNode extra) {
     return new FirstTimes(extra.path(LEASED_AT).asLong(), extra.path(PRODUCED_AT).asLong());

@@ -60,6 +60,10 @@ public record ItemExtra(
   private static final String UNIQUE_KEY = "unique_key";
   private static final String ISOLATED_ATTEMPT = "isolated_attempt";
 
+  /// The names of the fields that [#once] can return.
+  public static final List<String> SET_ONCE =
+      List.of(ORIGIN, FirstTimes.LEASED_AT, FirstTimes.PRODUCED_AT);
+
   public ItemExtra {
     headers = Map.copyOf(headers);
     requireNonNull(origin, "origin");

@@ -64,8 +64,7 @@ final class TurnArrays {
     var attempts = new ArrayParameter(Element.INT4, size);
     var sourceId = new ArrayParameter(Element.TEXT, size);
     var expireAt = new ArrayParameter(Element.TIMESTAMPTZ, size);
-    var once = new ArrayParameter(Element.TEXT, size);
-    var latest = new ArrayParameter(Element.TEXT, size);
+    var noted = new ArrayParameter(Element.BYTEA, size);
     var releases = new ArrayParameter(Element.INT4, size);
     for (Move move : moves) {
       from.add(move.from());
@@ -84,17 +83,15 @@ final class TurnArrays {
         expireAt.add(Times.binary(move.expireAt()));
       }
       if (move.noted() == null) {
-        once.addNull();
-        latest.addNull();
+        noted.addNull();
         releases.add(0);
       } else {
-        once.add(move.noted().once().toString());
-        latest.add(move.noted().latest().toString());
+        noted.add(move.noted().addTo(null));
         releases.add(move.noted().releases());
       }
     }
     parameters.add(from).add(from).add(to).add(placedAt).add(dueAt).add(attempts).add(sourceId);
-    parameters.add(expireAt).add(once).add(latest).add(releases);
+    parameters.add(expireAt).add(noted).add(releases);
   }
 
   private static void addDue(ArrayParameter array, long dueAt) {

@@ -1,6 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.Batch;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.sql.Fence;
 import io.querator.storage.sql.TurnWriter.Outcome;
 import io.querator.storage.state.KeyEntry;
@@ -47,6 +48,27 @@ final class TurnStatement {
   private static final String KEY_ROWS = rows(5);
   private static final String LOW_WATER_ROWS = rows(2);
 
+  /// Merges `extra` as [ItemExtra#addTo] does. For a row without one, no JSON is parsed.
+  ///
+  /// A full join is never a nested loop. The planner would choose one for a table that was nearly
+  /// empty when it was analyzed, and the time would then grow with the square of the moves. The
+  /// `coalesce` keeps the planner from reducing the join to an inner join.
+  private static final String MOVED_ROWS =
+      """
+      ) SELECT t.position, t.placed_at, m.created_at, coalesce(t.expire_at, m.expire_at), t.due_at, t.attempts,
+        m.max_attempts, coalesce(t.source_id, m.source_id), m.kind, m.reference, m.encoding, m.payload,
+        CASE WHEN t.noted IS NULL OR m.extra IS NULL THEN coalesce(t.noted, m.extra) ELSE (
+          SELECT convert_to((j.noted || j.stored || (j.noted - '{%s}'::text[])
+            || CASE t.releases WHEN 0 THEN '{}' ELSE jsonb_build_object('releases',
+              t.releases + coalesce((j.stored ->> 'releases')::integer, 0)) END)::text, 'UTF8')
+          FROM (SELECT convert_from(t.noted, 'UTF8')::jsonb, convert_from(m.extra, 'UTF8')::jsonb OFFSET 0)
+            AS j (noted, stored)) END
+      FROM m FULL JOIN (SELECT %s)
+        AS t (source, position, placed_at, due_at, attempts, source_id, expire_at, noted, releases)
+        ON t.source = m.position WHERE coalesce(t.source = m.position, false) RETURNING 1)\
+      """
+          .formatted(String.join(",", ItemExtra.SET_ONCE), columns(9));
+
   private final Tables tables;
   private final int version;
   private final Batch batch;
@@ -61,7 +83,11 @@ final class TurnStatement {
   /// Returns the end of an insert that takes one array per column. In the select list, `unnest`
   /// reads the arrays in lockstep. In `FROM`, each array would be materialized first.
   private static String rows(int columns) {
-    return String.join(", ", Collections.nCopies(columns, "unnest(?)")) + " FROM f RETURNING 1)";
+    return columns(columns) + " FROM f RETURNING 1)";
+  }
+
+  private static String columns(int count) {
+    return String.join(", ", Collections.nCopies(count, "unnest(?)"));
   }
 
   /// Returns a condition that matches the last column of the primary key against an array. Before
@@ -166,19 +192,7 @@ final class TurnStatement {
         .append(items)
         .append(" (")
         .append(COLUMNS)
-        .append(
-            """
-            ) SELECT t.position, t.placed_at, m.created_at, coalesce(t.expire_at, m.expire_at), t.due_at, t.attempts,
-              m.max_attempts, coalesce(t.source_id, m.source_id), m.kind, m.reference, m.encoding, m.payload,
-              CASE WHEN t.latest IS NULL THEN m.extra ELSE convert_to(
-                (t.once::jsonb || coalesce(convert_from(m.extra, 'UTF8'), '{}')::jsonb || t.latest::jsonb
-                  || CASE t.releases WHEN 0 THEN '{}' ELSE jsonb_build_object('releases',
-                    t.releases + coalesce((convert_from(m.extra, 'UTF8')::jsonb ->> 'releases')::integer, 0)) END
-                )::text, 'UTF8') END
-            FROM f, m JOIN unnest(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-              AS t (source, position, placed_at, due_at, attempts, source_id, expire_at, once, latest, releases)
-              ON t.source = m.position RETURNING 1)\
-            """);
+        .append(MOVED_ROWS);
   }
 
   private void appendLeases(StringBuilder sql) {

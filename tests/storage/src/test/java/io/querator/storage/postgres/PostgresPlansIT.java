@@ -213,6 +213,7 @@ final class PostgresPlansIT {
           // that would read all leases of a partition, or all keys of a minute
           .doesNotContainPattern("Filter: .*\\b(id|hash) = ANY")
           .contains("Scan using fence_pkey on fence")
+          .containsPattern("(Hash|Merge) Full Join")
           .containsPattern("(Scan using|Bitmap Index Scan on) q_\\w+_pkey")
           .containsPattern("(Scan using|Bitmap Index Scan on) lease_pkey")
           .containsPattern("Index Cond: .*kind = u\\w*.kind.*key = u\\w*.key")
