@@ -11,7 +11,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -21,6 +20,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.querator.storage.Micros;
 import io.querator.storage.StorageException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,13 +58,14 @@ public final class StoredJson {
     }
   }
 
-  /// @throws StorageException.Corrupt if `json` is not such a record
-  public static <T extends Record> T read(JsonNode json, Class<T> type) {
-    try {
-      return MAPPER.treeToValue(json, type);
-    } catch (IOException e) {
-      throw new StorageException.Corrupt("stored JSON is not a valid " + type.getName(), e);
-    }
+  /// Returns a parser that reads records by these rules.
+  public static JsonParser parser(byte[] json) throws IOException {
+    return MAPPER.getFactory().createParser(json);
+  }
+
+  /// Returns a generator that writes records by these rules.
+  public static JsonGenerator generator(OutputStream out) throws IOException {
+    return MAPPER.getFactory().createGenerator(out);
   }
 
   private static ObjectMapper mapper() {

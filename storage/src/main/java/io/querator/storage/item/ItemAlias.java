@@ -1,7 +1,5 @@
 package io.querator.storage.item;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 public record ItemAlias(String name, long createdAt) {
   public static final ItemAlias NONE = new ItemAlias("", 0);
 
-  private static final String NAME = "alias";
-  private static final String CREATED_AT = "alias_at_micros";
-
   public boolean isEmpty() {
     return name.isEmpty();
   }
@@ -22,18 +17,6 @@ public record ItemAlias(String name, long createdAt) {
   /// Whether an encoded [ItemExtra] may have an alias. This is much cheaper than decoding it.
   public static boolean mayBeIn(byte @Nullable [] extra) {
     return extra != null
-        && new String(extra, StandardCharsets.ISO_8859_1).contains('"' + NAME + '"');
-  }
-
-  static ItemAlias read(JsonNode extra) {
-    return extra.has(NAME)
-        ? new ItemAlias(extra.path(NAME).asText(), extra.path(CREATED_AT).asLong())
-        : NONE;
-  }
-
-  void write(ObjectNode extra) {
-    if (!isEmpty()) {
-      extra.put(NAME, name).put(CREATED_AT, createdAt);
-    }
+        && new String(extra, StandardCharsets.ISO_8859_1).contains('"' + ExtraJson.ALIAS + '"');
   }
 }

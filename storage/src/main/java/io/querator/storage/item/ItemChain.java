@@ -1,10 +1,6 @@
 package io.querator.storage.item;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
-import io.querator.storage.encoding.StoredJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,7 +36,6 @@ public record ItemChain(
   public static final ItemChain NONE =
       new ItemChain(null, null, null, List.of(), null, null, List.of(), null, false, List.of());
 
-  private static final String FIELD = "chain";
   private static final int FAILURES_MAX = 10;
   private static final int EVENTS_MAX = 20;
 
@@ -351,17 +346,5 @@ public record ItemChain(
 
   private static boolean contains(byte @Nullable [] extra, String text) {
     return extra != null && new String(extra, StandardCharsets.ISO_8859_1).contains(text);
-  }
-
-  static ItemChain read(JsonNode extra) {
-    JsonNode chain = extra.get(FIELD);
-    return chain == null ? NONE : StoredJson.read(chain, ItemChain.class);
-  }
-
-  void write(ObjectNode extra) {
-    if (!equals(NONE)) {
-      extra.putRawValue(
-          FIELD, new RawValue(new String(StoredJson.write(this), StandardCharsets.UTF_8)));
-    }
   }
 }

@@ -4,12 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.storage.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -45,24 +43,9 @@ public record ItemExtra(
   public static final ItemExtra NONE = of(Map.of());
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String HEADERS = "headers";
-  private static final String ORIGIN = "origin";
-  private static final String ERROR = "error";
-  private static final String DEAD_FROM = "dead_from";
-  private static final String DEAD_REASON = "dead_reason";
-  private static final String DEAD_AT = "dead_at_micros";
-  private static final String DEAD_ATTEMPTS = "dead_attempts";
-  private static final String REDRIVEN_TO = "redriven_to";
-  private static final String RELEASES = "releases";
-  private static final String PRIORITY = "priority";
-  private static final String TENANT = "tenant";
-  private static final String GROUP = "group";
-  private static final String UNIQUE_KEY = "unique_key";
-  private static final String ISOLATED_ATTEMPT = "isolated_attempt";
 
   /// The names of the fields that [#once] can return.
-  public static final List<String> SET_ONCE =
-      List.of(ORIGIN, FirstTimes.LEASED_AT, FirstTimes.PRODUCED_AT);
+  public static final List<String> SET_ONCE = ExtraJson.SET_ONCE;
 
   public ItemExtra {
     headers = Map.copyOf(headers);
@@ -110,33 +93,7 @@ public record ItemExtra(
 
   /// @param extra JSON from [#encode], possibly updated by a database, or null
   public static ItemExtra decode(byte @Nullable [] extra) {
-    if (extra == null) {
-      return NONE;
-    }
-    JsonNode json = read(extra);
-    Map<String, String> headers = new LinkedHashMap<>();
-    json.path(HEADERS).properties().forEach(e -> headers.put(e.getKey(), e.getValue().asText()));
-    return new ItemExtra(
-        headers,
-        json.path(ORIGIN).asText(),
-        json.path(ERROR).asText(),
-        new Death(
-            json.path(DEAD_FROM).asText(),
-            json.path(DEAD_REASON).asText(),
-            json.path(DEAD_AT).asLong(),
-            json.path(DEAD_ATTEMPTS).asInt()),
-        json.path(REDRIVEN_TO).asText(),
-        json.path(RELEASES).asInt(),
-        new ItemFlow(
-            json.path(PRIORITY).asInt(Subqueue.PRIORITY_NORMAL),
-            json.path(TENANT).asText(),
-            json.path(GROUP).asText(),
-            json.path(UNIQUE_KEY).asText()),
-        json.path(ISOLATED_ATTEMPT).asInt(),
-        ItemAttributes.read(json),
-        FirstTimes.read(json),
-        ItemChain.read(json),
-        ItemAlias.read(json));
+    return extra == null ? NONE : ExtraJson.read(extra);
   }
 
   /// Returns the subqueue in which an item waits, or [ItemHead#READY]. Dead-lettered items wait in
@@ -149,7 +106,9 @@ public record ItemExtra(
   public static ItemFlow waitsWith(byte @Nullable [] extra) {
     // Most items have none of these fields, and a substring search is cheaper than parsing JSON.
     String text = extra == null ? "" : new String(extra, StandardCharsets.ISO_8859_1);
-    if (!text.contains(PRIORITY) && !text.contains(TENANT) && !text.contains(GROUP)) {
+    if (!text.contains(ExtraJson.PRIORITY)
+        && !text.contains(ExtraJson.TENANT)
+        && !text.contains(ExtraJson.GROUP)) {
       return ItemFlow.PLAIN;
     }
     ItemExtra kept = decode(extra);
@@ -159,7 +118,7 @@ public record ItemExtra(
   /// Whether an item waits with an [ItemFlow#uniqueKey]. Most items are not decoded to find out.
   public static boolean hasUniqueKey(byte @Nullable [] extra) {
     return extra != null
-        && new String(extra, StandardCharsets.ISO_8859_1).contains(UNIQUE_KEY)
+        && new String(extra, StandardCharsets.ISO_8859_1).contains(ExtraJson.UNIQUE_KEY)
         && !waitsWith(extra).uniqueKey().isEmpty();
   }
 
@@ -346,62 +305,26 @@ public record ItemExtra(
 
   /// @return null if all fields have their defaults
   public byte @Nullable [] encode() {
-    ObjectNode json = addReleases(once().setAll(latest()));
-    if (priority() != Subqueue.PRIORITY_NORMAL) {
-      json.put(PRIORITY, priority());
-    }
-    put(json, TENANT, flow.tenant());
-    put(json, GROUP, flow.group());
-    put(json, UNIQUE_KEY, flow.uniqueKey());
-    if (!headers.isEmpty()) {
-      ObjectNode given = json.putObject(HEADERS);
-      headers.forEach(given::put);
-    }
-    attributes.write(json);
-    alias.write(json);
-    return json.isEmpty() ? null : write(json);
+    return equals(NONE) ? null : ExtraJson.write(this, ExtraJson.Fields.ALL);
   }
 
   // What a move adds
 
-  /// Returns the fields that a [Move] sets only if the item does not have them yet.
-  public ObjectNode once() {
-    return firstTimes.write(put(JSON.createObjectNode(), ORIGIN, origin));
+  /// Returns the JSON of the fields that a [Move] sets only if the item does not have them yet.
+  public String once() {
+    return new String(ExtraJson.write(this, ExtraJson.Fields.ONCE), StandardCharsets.UTF_8);
   }
 
-  /// Returns the fields that a [Move] always overwrites.
-  public ObjectNode latest() {
-    ObjectNode json = JSON.createObjectNode();
-    put(json, ERROR, error);
-    put(json, REDRIVEN_TO, redrivenTo);
-    chain.write(json);
-    put(json, DEAD_FROM, death.from());
-    put(json, DEAD_REASON, death.reason());
-    if (isolatedAttempt != 0) {
-      json.put(ISOLATED_ATTEMPT, isolatedAttempt);
-    }
-    if (death.attempts() != 0) {
-      json.put(DEAD_ATTEMPTS, death.attempts());
-    }
-    return death.at() == 0 ? json : json.put(DEAD_AT, death.at());
+  /// Returns the JSON of the fields that a [Move] always overwrites.
+  public String latest() {
+    return new String(ExtraJson.write(this, ExtraJson.Fields.LATEST), StandardCharsets.UTF_8);
   }
 
-  /// Merges this into an item's encoded `extra`, in the same way as the SQL for a [Move].
+  /// Merges this into an item's encoded `extra`, in the same way as the SQL for a [Move]. The
+  /// release count is the only field that is incremented.
   public byte[] addTo(byte @Nullable [] extra) {
-    ObjectNode json = once();
-    if (extra != null) {
-      json.setAll((ObjectNode) read(extra));
-    }
-    return write(addReleases(json.setAll(latest())));
-  }
-
-  /// The release count is the only field that a move increments instead of replacing.
-  private ObjectNode addReleases(ObjectNode json) {
-    return releases == 0 ? json : json.put(RELEASES, json.path(RELEASES).asInt() + releases);
-  }
-
-  private static ObjectNode put(ObjectNode json, String name, String value) {
-    return value.isEmpty() ? json : json.put(name, value);
+    byte[] moved = ExtraJson.write(this, ExtraJson.Fields.MOVED);
+    return extra == null ? moved : ExtraJson.merge(extra, moved);
   }
 
   public static JsonNode read(byte[] extra) {

@@ -171,9 +171,9 @@ final class TurnText {
       rows.addNullable(due(move.dueAt())).add(move.attempts()).addNullable(move.expireAt());
       rows.addNullable(move.sourceId());
       if (move.noted() != null) {
-        String latest = move.noted().latest().toString();
+        String latest = move.noted().latest();
         grows |= latest.length() > SHORT_NOTE_CHARACTERS;
-        rows.add(move.noted().once().toString()).add(latest);
+        rows.add(move.noted().once()).add(latest);
         rows.add(move.noted().releases());
       }
       rows.end();
