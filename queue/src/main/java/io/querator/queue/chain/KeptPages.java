@@ -3,24 +3,29 @@ package io.querator.queue.chain;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.Heads;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of rows for the [Subscriptions], within the turn's memory. Cursors at the same place
 /// share the last page. Owned by the partition loop; lives for one turn.
 final class KeptPages {
-  private static final int ITEMS = 500;
+  private static final int ITEMS = 1_000;
   private static final long BYTES = 4 << 20;
 
   /// Up to these sizes, contents are read together with their heads, which saves a query.
   private static final long SMALL_ITEM_BYTES = 16 << 10;
 
   private static final long SMALL_PAGE_BYTES = 1 << 20;
+
+  private static final long SHARED_EXTRA_BYTES = 2 << 10;
 
   final ChainMemory chains;
 
@@ -31,6 +36,7 @@ final class KeptPages {
   private final ChainReader reader;
   private @Nullable PositionRange range;
   private List<StoredItem> rows = List.of();
+  private final Map<Long, ItemExtra> extras = new HashMap<>();
   private long reserved;
 
   KeptPages(ItemMoves moves, ChainReader reader) {
@@ -47,12 +53,20 @@ final class KeptPages {
     if (!wanted.equals(range)) {
       range = wanted;
       rows = List.of();
+      extras.clear();
       resize(0);
       if (!wanted.isEmpty()) {
         rows = read(wanted);
       }
     }
     return rows;
+  }
+
+  /// Returns the `extra` of a row of the last page. That of a small row is decoded only once.
+  ItemExtra extra(StoredItem row) {
+    return row.heldBytes() > SHARED_EXTRA_BYTES
+        ? row.extra()
+        : extras.computeIfAbsent(row.position(), _ -> row.extra());
   }
 
   private List<StoredItem> read(PositionRange wanted) {

@@ -37,7 +37,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each subscription has a cursor. One turn writes a page of copies as outgoing rows together with
 /// the cursor's new place, so every item is copied once. The next page follows when the last copy
-/// has been delivered. A target that is unavailable therefore costs one page of rows.
+/// has been delivered. A cursor may take that page early if another cursor reads it, so that
+/// subscriptions stay together and share their reads. A target that is unavailable therefore costs
+/// at most two pages of rows.
 final class Subscriptions {
 
   /// Once a turn has copied this much, the other subscriptions wait for the next turn.
@@ -64,14 +66,22 @@ final class Subscriptions {
     private boolean ended;
     private long retryAt = Long.MIN_VALUE;
 
+    /// Like `pending`, for the page before the last. A new owner assumes that there is one.
+    private long earlierPending;
+
     private Cursor(SubscriptionCursor stored) {
       id = stored.id();
       after = stored.after();
       pending = stored.pending();
+      earlierPending = pending;
       copied = stored.copied();
       missed = stored.missed();
       behindSince = stored.behindSince();
       ended = stored.ended();
+    }
+
+    private boolean isAwake(long now) {
+      return !ended && retryAt <= now;
     }
 
     private SubscriptionCursor record() {
@@ -105,6 +115,9 @@ final class Subscriptions {
     for (Cursor cursor : cursors.values()) {
       if (cursor.pending == position) {
         cursor.pending = 0;
+      }
+      if (cursor.earlierPending == position) {
+        cursor.earlierPending = 0;
       }
     }
   }
@@ -168,6 +181,7 @@ final class Subscriptions {
       return;
     }
     removeOthers(subscriptions, moves.changes);
+    Set<Long> duePages = duePages(moves);
     KeptPages pages = new KeptPages(moves, reader);
     for (Subscription subscription : subscriptions) {
       Cursor known = cursors.get(subscription.id());
@@ -176,7 +190,11 @@ final class Subscriptions {
       if (cursor.after < moves.memory.chains.lastKept && cursor.behindSince == 0 && !cursor.ended) {
         cursor.behindSince = moves.now + moves.memory.clockOffset;
       }
-      if (nextStep(subscription, cursor, moves.memory) <= moves.now
+      boolean sharesPage =
+          duePages.contains(cursor.after)
+              && cursor.earlierPending == 0
+              && cursor.isAwake(moves.now);
+      if ((sharesPage || nextStep(subscription, cursor, moves.memory) <= moves.now)
           && pages.copiedBytes < TURN_BYTES) {
         copy(subscription, cursor, pages, moves, targets);
       }
@@ -184,6 +202,15 @@ final class Subscriptions {
         moves.changes.putState(cursor.record().encode());
       }
     }
+  }
+
+  /// Returns the places of the cursors that are ready for their next page.
+  private Set<Long> duePages(ItemMoves moves) {
+    return cursors.values().stream()
+        .filter(cursor -> cursor.pending == 0 && cursor.isAwake(moves.now))
+        .map(cursor -> cursor.after)
+        .filter(after -> after < moves.memory.chains.lastKept)
+        .collect(Collectors.toSet());
   }
 
   private void removeOthers(List<Subscription> subscriptions, TurnChanges changes) {
@@ -242,8 +269,9 @@ final class Subscriptions {
       cursor.timer.progressed();
       ItemChain.Send send =
           new ItemChain.Send(subscription.to(), subscription.anchor(), partition, 0, null, true);
+      cursor.earlierPending = cursor.pending;
       for (StoredItem row : advance(subscription, cursor, pages, lastKept)) {
-        ItemContent copy = copyOf(row, moves.settings.queue(), send);
+        ItemContent copy = copyOf(row, pages.extra(row), moves.settings.queue(), send);
         cursor.pending =
             new ChainWriter(moves).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
         cursor.copied++;
@@ -257,8 +285,8 @@ final class Subscriptions {
         cursor.after >= lastKept && moves.now + moves.memory.clockOffset >= until(subscription);
   }
 
-  private static ItemContent copyOf(StoredItem row, String queue, ItemChain.Send send) {
-    ItemExtra extra = row.extra();
+  private static ItemContent copyOf(
+      StoredItem row, ItemExtra extra, String queue, ItemChain.Send send) {
     ItemFlow flow = extra.flow();
     return row.content()
         .with(
@@ -285,15 +313,15 @@ final class Subscriptions {
     } else if (!page.isEmpty()) {
       cursor.behindSince = page.getLast().head().placedAt();
     }
-    return passed.stream().filter(row -> selects(subscription, row)).toList();
+    return passed.stream().filter(row -> selects(subscription, row, pages)).toList();
   }
 
-  private static boolean selects(Subscription subscription, StoredItem row) {
+  private static boolean selects(Subscription subscription, StoredItem row, KeptPages pages) {
     return row.head().isKept()
         && (subscription.since() == null
             || row.head().placedAt() >= Micros.of(subscription.since()))
         && subscription.matches(row.content().kind())
-        && requireNonNull(row.extra().chain().ending()).isCompleted();
+        && requireNonNull(pages.extra(row).chain().ending()).isCompleted();
   }
 
   /// Moves the cursors that are before the position number `last` towards it, because those rows
