@@ -54,7 +54,9 @@ record FollowUps(QueueLookup queues, AdmissionRules admission, InstantSource clo
     Targets targets = new Targets("then", from, context.access());
     forEach(done, (one, _) -> one.getThenList().forEach(targets::of));
     // Each item offsets only its own follow-ups, because any of the others may have lost its lease.
-    done.forEach(one -> targets.admit(one.getThenList(), 1));
+    done.stream()
+        .filter(one -> one.getThenCount() > 0)
+        .forEach(one -> targets.admit(one.getThenList(), 1));
   }
 
   /// Like [#authorizeDone], for the parts of a split.
@@ -86,8 +88,7 @@ record FollowUps(QueueLookup queues, AdmissionRules admission, InstantSource clo
         (one, index) -> {
           Texts.checkSize("result", one.getResult(), Limits.RESULT_BYTES_MAX);
           Completion completion =
-              new Completion(
-                  one.getResult(), one.getThenList().stream().map(targets::convert).toList());
+              new Completion(one.getResult(), targets.convertAll(one.getThenList()));
           if (completions.put(ids.get(ids.size() - done.size() + index), completion) != null) {
             throw Refusals.invalid("done is invalid; '" + one.getId() + "' is listed twice");
           }
@@ -97,7 +98,7 @@ record FollowUps(QueueLookup queues, AdmissionRules admission, InstantSource clo
 
   List<FollowUp> parts(ServedQueue from, List<QueueProduceItem> parts, RequestContext context) {
     Targets targets = new Targets("parts", from, context.access());
-    List<FollowUp> converted = parts.stream().map(targets::convert).toList();
+    List<FollowUp> converted = targets.convertAll(parts);
     if (converted.stream().anyMatch(part -> part.item().unique() != null)) {
       throw Refusals.invalid("parts is invalid; a part cannot be unique");
     }
@@ -182,6 +183,10 @@ record FollowUps(QueueLookup queues, AdmissionRules admission, InstantSource clo
         int count = Math.max(0, added.getOrDefault(queue.record().namespace(), 0));
         Refusals.checkAdmitted(admission.decide(queue, Source.FOLLOW_UP, count));
       }
+    }
+
+    private List<FollowUp> convertAll(List<QueueProduceItem> items) {
+      return items.isEmpty() ? List.of() : items.stream().map(this::convert).toList();
     }
 
     private FollowUp convert(QueueProduceItem item) {

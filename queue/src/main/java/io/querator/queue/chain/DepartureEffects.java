@@ -23,6 +23,7 @@ import io.querator.storage.state.redrive.JobHistory;
 import io.querator.storage.state.redrive.KeptJoinRecord;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,8 @@ final class DepartureEffects {
     joins.prefetch(
         departures.stream()
             .filter(Departure::leavesJoin)
-            .flatMap(one -> Stream.ofNullable(Joins.of(one.extra()))));
+            .map(one -> Joins.of(one.extra()))
+            .filter(Objects::nonNull));
     departures.forEach(this::write);
     keepDeadLettered();
   }

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param anchor the key of that queue's partition 0
 public record FollowUp(TransferTarget target, PartitionKey anchor, Command.NewItem item) {
   static long bytes(List<FollowUp> items) {
-    return items.stream().mapToLong(one -> one.item.content().sizeBytes()).sum();
+    return items.isEmpty()
+        ? 0
+        : items.stream().mapToLong(one -> one.item.content().sizeBytes()).sum();
   }
 
   /// Returns the content of the row in which the item waits to be sent.

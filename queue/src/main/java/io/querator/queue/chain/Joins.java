@@ -11,11 +11,13 @@ import io.querator.storage.state.FinishedJoinRecord;
 import io.querator.storage.state.JoinRecord;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.PartReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +31,10 @@ final class Joins {
   private final Map<KeyHash, JoinRecord> current = new HashMap<>();
   private final Set<KeyHash> changed = new LinkedHashSet<>();
 
+  private final Map<Place, KeyHash> reported = new HashMap<>();
+
+  private record Place(String parent, long position) {}
+
   Joins(ChainReader reader) {
     this.reader = reader;
   }
@@ -39,6 +45,13 @@ final class Joins {
     return split == null || split.total() == 0 || item.chain().ending() != null
         ? null
         : JoinRecord.hash(item.origin(), split.join());
+  }
+
+  /// Returns the hash of a report's join. It is computed once for all reports of that join.
+  KeyHash hashOf(PartReport report) {
+    return reported.computeIfAbsent(
+        new Place(report.parent(), report.join()),
+        place -> JoinRecord.hash(place.parent(), place.position()));
   }
 
   /// Reads the joins that are not known yet. Blocks.
@@ -90,7 +103,7 @@ final class Joins {
 
   /// Returns `rows` with the current counts of their parts. Blocks if one of them has split.
   List<StoredItem> withCounts(List<StoredItem> rows) {
-    prefetch(rows.stream().flatMap(row -> Stream.ofNullable(hashOf(row))));
+    prefetch(rows.stream().map(Joins::hashOf).filter(Objects::nonNull));
     return current.isEmpty() ? rows : rows.stream().map(this::withCounts).toList();
   }
 

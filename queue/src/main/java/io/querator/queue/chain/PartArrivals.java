@@ -23,19 +23,20 @@ record PartArrivals(ItemMoves moves, Joins joins) {
   ///
   /// @return the items whose last part has ended
   List<ItemHead> add(List<PartReport> reports) {
-    joins.prefetch(reports.stream().map(report -> JoinRecord.hash(report.parent(), report.join())));
+    joins.prefetch(reports.stream().map(joins::hashOf));
     Map<Long, ItemHead> heads =
         moves
             .rows()
             .heads(
                 reports.stream()
                     .map(PartReport::join)
+                    .distinct()
                     .filter(at -> !moves.changes.writes(at))
                     .toList());
     Set<Long> results = storedResults(reports);
     List<ItemHead> complete = new ArrayList<>();
     for (PartReport report : reports) {
-      KeyHash hash = JoinRecord.hash(report.parent(), report.join());
+      KeyHash hash = joins.hashOf(report);
       JoinRecord before = joins.get(hash);
       ItemHead head = heads.get(report.join());
       if (before == null
@@ -66,7 +67,7 @@ record PartArrivals(ItemMoves moves, Joins joins) {
   private Set<Long> storedResults(List<PartReport> reports) {
     List<DueRange> ranges = new ArrayList<>();
     for (PartReport report : reports) {
-      JoinRecord join = joins.get(JoinRecord.hash(report.parent(), report.join()));
+      JoinRecord join = joins.get(joins.hashOf(report));
       if (join != null && (join.failed() > 0 || report.origin().isEmpty())) {
         long dueAt = ChainRows.partResult(join.number(), report.part());
         ranges.add(new DueRange(new Due(dueAt, Long.MIN_VALUE), dueAt));
