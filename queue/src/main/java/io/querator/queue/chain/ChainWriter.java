@@ -53,6 +53,9 @@ record ChainWriter(ItemMoves moves) {
   private ItemHead addToLane(long lane, ItemContent content, long expireAt) {
     ItemHead head = insert(lane, content, moves.now, expireAt, 0);
     moves.memory.lanes.add(head);
+    if (moves.memory.lanes.isSending(lane)) {
+      moves.memory.flow().contents.offer(new StoredItem(head, content));
+    }
     moves.memory.chains.outgoing++;
     return head;
   }
@@ -60,6 +63,7 @@ record ChainWriter(ItemMoves moves) {
   /// Records that an outgoing row has been deleted or dead-lettered.
   void left(ItemHead outgoing) {
     moves.memory.chains.outgoing--;
+    moves.memory.flow().contents.remove(outgoing.position());
     moves.memory.chains.subscriptions.delivered(outgoing.position());
   }
 

@@ -6,15 +6,16 @@ import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
-/// Caches payloads for the rows in [Subqueues], which holds only their heads. It keeps the payloads
-/// of new items while there is room, and reads ahead for the items that are likely to be leased
-/// next. Owned by the partition loop.
+/// Caches payloads for the rows in [Subqueues] and in transfer lanes, which hold only their heads.
+/// It keeps the payloads of new rows while there is room, and reads ahead for the items that are
+/// likely to be leased next. Owned by the partition loop.
 public final class ContentCache {
   private static final int READ_FIRST = 16;
   private static final int READ_MAX = 256;
@@ -100,7 +101,22 @@ public final class ContentCache {
     share.add(content.sizeBytes() + CacheShare.ROW_BYTES);
   }
 
-  void remove(long position) {
+  /// Removes the contents of `rows` from the cache.
+  ///
+  /// @return the rows with their contents, or an empty list unless all of them were cached
+  public List<StoredItem> take(List<ItemHead> rows) {
+    List<StoredItem> items = new ArrayList<>(rows.size());
+    for (ItemHead row : rows) {
+      ItemContent content = byPosition.get(row.position());
+      if (content != null) {
+        items.add(new StoredItem(row, content));
+        remove(row.position());
+      }
+    }
+    return items.size() == rows.size() ? items : List.of();
+  }
+
+  public void remove(long position) {
     ItemContent content = byPosition.remove(position);
     if (content != null) {
       bytes -= content.sizeBytes();

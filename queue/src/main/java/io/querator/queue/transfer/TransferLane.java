@@ -32,6 +32,10 @@ public final class TransferLane {
   /// Whether every stored row after [Pass#skippedUpTo] is in [#heads].
   private boolean complete = true;
 
+  /// The lane has no stored row up to this position. A load starts here, because the database would
+  /// otherwise step over all delivered rows that it has not purged yet.
+  private long emptyUpTo = Long.MIN_VALUE;
+
   /// Whether rows were added that the running load may not have seen.
   private boolean missed;
 
@@ -132,6 +136,9 @@ public final class TransferLane {
 
   /// @param max the row is left to a later load if this many are in memory
   void add(ItemHead head, int max) {
+    if (isComplete()) {
+      emptyUpTo = (heads.isEmpty() ? head.position() : heads.firstKey()) - 1;
+    }
     if (!complete || heads.size() >= max) {
       complete = false;
       missed = true;
@@ -153,13 +160,16 @@ public final class TransferLane {
     missed = false;
     pass.evicted |= !heads.isEmpty();
     heads.clear();
-    return new Due(dueAt, pass.skippedUpTo);
+    return new Due(dueAt, Math.max(emptyUpTo, pass.skippedUpTo));
   }
 
   /// Adds rows that were read from the store.
   ///
   /// @param last whether there were no further rows when the load began
   public void load(List<ItemHead> rows, boolean last) {
+    if (!rows.isEmpty() && pass.skippedUpTo <= emptyUpTo) {
+      emptyUpTo = rows.getFirst().position() - 1;
+    }
     rows.forEach(head -> heads.putIfAbsent(head.position(), head));
     complete = last && !missed;
   }

@@ -81,6 +81,11 @@ public final class TransferLanes {
     lane.add(row, share(lane));
   }
 
+  /// See [TransferLane#isSending].
+  public boolean isSending(long dueAt) {
+    return lane(dueAt).isSending();
+  }
+
   /// Forgets an outgoing row that is to be deleted without being sent.
   ///
   /// @return false if the row must stay, because it is in an open batch

@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the contents of the next rows of a [TransferLane], and sorts them by target queue. Runs on
 /// a background thread and blocks.
+///
+/// @param cached the next rows with their contents, or an empty list if they have to be read
 record TransferReader(
     PartitionStore store,
     Opened opened,
     TransferSource source,
     long dueAt,
     String deadQueue,
-    TransferLane.Obstacles obstacles) {
+    TransferLane.Obstacles obstacles,
+    List<StoredItem> cached) {
   /// Fits into a message between nodes and into a write to every database. A larger item is sent
   /// alone.
   static final long BATCH_BYTES = 4L << 20;
@@ -43,7 +46,7 @@ record TransferReader(
     if (!blocked.isEmpty()) {
       return List.of(new TransferEvent.Blocked(blocked.getLast().position()));
     }
-    List<StoredItem> items = readItems(heads);
+    List<StoredItem> items = cached.isEmpty() ? readItems(heads) : cached;
     if (items.isEmpty()) {
       // The row was usually deleted just now. Skipping it keeps this task from repeating at once.
       return List.of(new TransferEvent.Undeliverable(heads.getFirst().position()));

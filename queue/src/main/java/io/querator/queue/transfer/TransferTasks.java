@@ -15,6 +15,7 @@ import io.querator.storage.item.Due;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.TransferSender;
 import java.util.ArrayList;
@@ -70,15 +71,21 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
     Reservation contents = context.pools().deliveries().open(settings.account());
     lane.keep(contents);
     if (contents.tryGrow(MemoryPool.costOf(batch))) {
-      return new Task(read(batch, lane, memory, settings));
+      List<StoredItem> cached = memory.hasFlow() ? memory.flow().contents.take(batch) : List.of();
+      return new Task(read(batch, cached, lane, memory, settings));
     }
     List<ItemHead> small = Heads.first(batch, SMALL_BATCH_BYTES);
     return new Task(
-        contents.growLater(MemoryPool.costOf(small)), read(small, lane, memory, settings));
+        contents.growLater(MemoryPool.costOf(small)),
+        read(small, List.of(), lane, memory, settings));
   }
 
   private Supplier<List<TransferEvent>> read(
-      List<ItemHead> next, TransferLane lane, PartitionMemory memory, QueueSettings settings) {
+      List<ItemHead> next,
+      List<StoredItem> cached,
+      TransferLane lane,
+      PartitionMemory memory,
+      QueueSettings settings) {
     Opened opened = memory.opened();
     boolean legacy = memory.transfers.isLegacy(next.getFirst(), opened.epoch());
     List<ItemHead> rows =
@@ -88,7 +95,7 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
     TransferLane.Obstacles obstacles = lane.obstacles();
     TransferReader reader =
         new TransferReader(
-            store, opened, lane.source(), lane.dueAt(), settings.deadQueue(), obstacles);
+            store, opened, lane.source(), lane.dueAt(), settings.deadQueue(), obstacles, cached);
     if (legacy) {
       return () -> reader.read(rows, new LegacyDeliveries(context.transfers().legacy())::send);
     }

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Several queues on real partition loops, for random histories. Commits and reads fail, messages
@@ -42,6 +43,9 @@ final class SimulatedCluster {
   final ManualClock clock = new ManualClock();
   final MemoryPartitionStore truth = new MemoryPartitionStore(clock);
   final SimulatedNetwork network;
+
+  /// The names of the store's methods that the partitions have called, except for commits.
+  final List<String> reads = new ArrayList<>();
 
   private final SplittableRandom random;
   private final FaultyPartitionStore store;
@@ -60,7 +64,7 @@ final class SimulatedCluster {
     double faultRate = random.nextDouble(0.05);
     store =
         new FaultyPartitionStore(
-            observed(truth, commit),
+            observed(truth, commit, reads::add),
             network.untilReliable(Faults.seeded(random.split(), faultRate)),
             _ -> false);
     PartitionLimits limits =
@@ -92,6 +96,11 @@ final class SimulatedCluster {
 
   /// Returns a view of `truth` that passes each batch to `commit` instead of writing it.
   static PartitionStore observed(PartitionStore truth, Function<Batch, CommitResult> commit) {
+    return observed(truth, commit, _ -> {});
+  }
+
+  private static PartitionStore observed(
+      PartitionStore truth, Function<Batch, CommitResult> commit, Consumer<String> otherCall) {
     return (PartitionStore)
         Proxy.newProxyInstance(
             PartitionStore.class.getClassLoader(),
@@ -101,6 +110,7 @@ final class SimulatedCluster {
                 return ((List<?>) arguments[0])
                     .stream().map(Batch.class::cast).map(commit).toList();
               }
+              otherCall.accept(method.getName());
               try {
                 return method.invoke(truth, arguments);
               } catch (InvocationTargetException e) {

@@ -35,6 +35,9 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
   /// The queues that are paused for produce.
   final Set<String> paused = new HashSet<>();
 
+  /// The queues that answer no offers.
+  final Set<String> silent = new HashSet<>();
+
   boolean reliable;
   boolean supportsBatches;
 
@@ -153,7 +156,8 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
     List<Outcome<BatchDecision>> outcomes = new ArrayList<>();
     for (Offer offer : offers) {
       copies.add(offer);
-      Outcome<BatchDecision> outcome = fails() ? new Outcome.Unknown<>() : deliver(offer);
+      Outcome<BatchDecision> outcome =
+          silent.contains(offer.queue()) || fails() ? new Outcome.Unknown<>() : deliver(offer);
       outcomes.add(fails() ? new Outcome.Unknown<>() : outcome);
     }
     return outcomes;

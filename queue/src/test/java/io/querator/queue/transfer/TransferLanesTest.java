@@ -41,6 +41,39 @@ final class TransferLanesTest {
     assertThat(lanes.begin(SETTINGS, 0)).extracting(TransferLane::dueAt).containsExactly(healthy);
   }
 
+  @Test
+  void aLoadStartsBehindTheRowsThatWereDeliveredEarlier() {
+    TransferLane lane = lanes.dead;
+    lane.add(deadRow(10), 1);
+    lane.add(deadRow(20), 1);
+    lane.add(deadRow(30), 1);
+
+    lane.remove(Position.notReady(10));
+    assertThat(lane.beginLoad().position()).isEqualTo(Position.notReady(9));
+    lane.load(List.of(deadRow(20)), false);
+    lane.remove(Position.notReady(20));
+    assertThat(lane.beginLoad().position()).isEqualTo(Position.notReady(19));
+  }
+
+  @Test
+  void theNextPassLoadsASkippedRowAgain() {
+    TransferLane lane = lanes.dead;
+    lane.load(List.of(deadRow(10)), false);
+    lane.pass.skip(Position.notReady(10), 0);
+    lane.beginLoad();
+    lane.load(List.of(deadRow(20)), true);
+    lane.add(deadRow(30), 5);
+    lane.pass.skip(Position.notReady(30), 0);
+
+    assertThat(lane.prepareTask(SETTINGS, 0)).isTrue();
+
+    assertThat(lane.beginLoad().position()).isEqualTo(Position.notReady(9));
+  }
+
+  private static ItemHead deadRow(long number) {
+    return new ItemHead(Position.notReady(number), 0, 0, 0, ItemHead.NEVER, 0, 0, "");
+  }
+
   private void addDeadAndRedrivenRows() {
     lanes.add(new ItemHead(Position.notReady(101), 0, 0, 0, ItemHead.NEVER, 0, 0, ""));
     lanes.add(new ItemHead(Position.notReady(102), 0, 0, 0, ItemHead.REDRIVEN, 0, 0, ""));

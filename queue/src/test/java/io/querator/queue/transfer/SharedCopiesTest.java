@@ -1,0 +1,165 @@
+package io.querator.queue.transfer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.queue.Command;
+import io.querator.queue.QueueSettings;
+import io.querator.storage.Batch;
+import io.querator.storage.CommitResult;
+import io.querator.storage.catalog.KeepRule;
+import io.querator.storage.catalog.QueueDefinition.Flow;
+import io.querator.storage.catalog.QueueDefinition.RetryRule;
+import io.querator.storage.catalog.Subscription;
+import io.querator.storage.item.ChainRows;
+import io.querator.storage.item.ItemContent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// Checks how the subscriptions of one topic share their reads.
+final class SharedCopiesTest {
+  private static final List<String> SUBSCRIBERS = List.of("a", "b", "c");
+
+  @Test
+  void sendsCopiesWithoutReadingThemBack() {
+    Topic topic = new Topic(1);
+    topic.cluster.reads.clear();
+
+    topic.publishAndSettle();
+
+    topic.assertAllHaveEveryEvent();
+    assertThat(topic.cluster.reads).containsOnlyOnce("items").doesNotContain("subqueue");
+  }
+
+  @Test
+  void aTargetThatDoesNotAnswerCostsTwoPagesAndHoldsUpNoOther() {
+    Topic topic = new Topic(1);
+    topic.cluster.network.silent.add("b");
+
+    for (int page = 0; page < 5; page++) {
+      topic.publishAndSettle();
+    }
+    topic.cluster.replaceOwner(topic.partition);
+    topic.publishAndSettle();
+
+    assertThat(topic.received("a")).isEqualTo(topic.published);
+    assertThat(topic.partition.rows())
+        .filteredOn(row -> ChainRows.isLane(row.head().dueAt()))
+        .hasSize(2);
+
+    topic.cluster.network.silent.clear();
+    topic.settle();
+
+    topic.assertAllHaveEveryEvent();
+  }
+
+  @Test
+  void everySubscriberGetsEachEventOnceDespiteFailures() {
+    for (int seed = 0; seed < 10; seed++) {
+      Topic topic = new Topic(seed);
+      topic.cluster.network.reliable = false;
+
+      for (int step = 1; step <= 30; step++) {
+        topic.publish();
+        topic.cluster.stepSome(List.of(topic.partition));
+        topic.cluster.network.deliverLateCopy();
+        topic.cluster.clock.advance(Duration.ofMillis(400));
+        if (step % 11 == 0) {
+          topic.cluster.replaceOwner(topic.partition);
+        }
+      }
+      topic.cluster.network.reliable = true;
+      topic.settle();
+
+      topic.assertAllHaveEveryEvent();
+    }
+  }
+
+  private static final class Topic {
+    private final List<String> published = new ArrayList<>();
+    private final long seed;
+    private final SimulatedCluster cluster;
+    private final SimulatedPartition partition;
+
+    Topic(long seed) {
+      this.seed = seed;
+      cluster =
+          new SimulatedCluster(
+              new SplittableRandom(seed), TransferHistory.Defect.NONE, this::commit);
+      cluster.network.reliable = true;
+      List<Subscription> subscriptions = new ArrayList<>();
+      for (String name : SUBSCRIBERS) {
+        cluster.create(settings(name));
+        subscriptions.add(
+            new Subscription(
+                subscriptions.size() + 1,
+                name,
+                name,
+                cluster.anchor(name).bits(),
+                List.of(),
+                null,
+                null,
+                false));
+      }
+      cluster.create(
+          settings("topic").withKeeping(new KeepRule(Duration.ofDays(1), true, subscriptions)));
+      partition = cluster.partitions("topic").getFirst();
+      settle();
+    }
+
+    private static QueueSettings settings(String name) {
+      return new QueueSettings(
+          name, Duration.ofMinutes(1), Duration.ofDays(1), 0, "", RetryRule.NONE, false, Flow.NONE);
+    }
+
+    private CommitResult commit(Batch batch) {
+      CommitResult result = cluster.truth.commit(List.of(batch)).getFirst();
+      if (result instanceof CommitResult.Committed
+          && cluster.queueOf(batch.partition().key()).equals("topic")) {
+        batch.items().stream()
+            .filter(row -> row.head().isItem())
+            .forEach(row -> published.add(ChainLedger.payload(row.content())));
+      }
+      return result;
+    }
+
+    void publish() {
+      long now = cluster.clock.micros();
+      ItemContent event = new ItemContent("", "", "", Long.toString(now).getBytes(UTF_8));
+      partition
+          .owner()
+          .call(
+              new Command.Produce(List.of(new Command.NewItem(event, Command.AT_ONCE)), now, null));
+    }
+
+    void publishAndSettle() {
+      publish();
+      settle();
+    }
+
+    void settle() {
+      for (int i = 0; i < 40; i++) {
+        cluster.stepAll(cluster.partitions("topic", "a", "b", "c"));
+        cluster.clock.advance(Duration.ofSeconds(1));
+      }
+    }
+
+    List<String> received(String queue) {
+      return cluster.partitions(queue).getFirst().rows().stream()
+          .map(row -> ChainLedger.payload(row.content()))
+          .toList();
+    }
+
+    void assertAllHaveEveryEvent() {
+      for (String name : SUBSCRIBERS) {
+        assertThat(received(name))
+            .as("queue %s with seed %d", name, seed)
+            .isNotEmpty()
+            .containsExactlyInAnyOrderElementsOf(published);
+      }
+    }
+  }
+}
