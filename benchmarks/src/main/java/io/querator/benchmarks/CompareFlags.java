@@ -96,10 +96,16 @@ final class CompareFlags {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description =
-          "the warm-up before each measurement, 0 to 600; default 3. The warm-up before the "
-              + "first round is three times as long")
+      description = "the warm-up before each measurement, 0 to 600; default 3")
   private String warmUp = "3";
+
+  @Option(
+      names = "--first-warm-up",
+      paramLabel = "SECONDS",
+      description =
+          "the warm-up of each side before the first round, 0 to 1800; default three times "
+              + "--warm-up")
+  private @Nullable String firstWarmUp;
 
   @Option(
       names = "--seconds",
@@ -129,6 +135,7 @@ final class CompareFlags {
     if (jobs) {
       checkJobs();
     }
+    Duration eachWarmUp = Duration.ofSeconds(NumberArgument.parse("--warm-up", warmUp, 0, 600));
     return new Options(
         NumberArgument.list(
             "--batch", requireNonNullElse(batches, jobs ? "1" : "1,10,100"), 1, 1_000),
@@ -136,7 +143,10 @@ final class CompareFlags {
         NumberArgument.parse("--payload", payload, 1, 100_000),
         NumberArgument.parse(
             "--connections", requireNonNullElse(connections, "8"), 1, CONNECTIONS_MAX),
-        Duration.ofSeconds(NumberArgument.parse("--warm-up", warmUp, 0, 600)),
+        firstWarmUp == null
+            ? eachWarmUp.multipliedBy(3)
+            : Duration.ofSeconds(NumberArgument.parse("--first-warm-up", firstWarmUp, 0, 1_800)),
+        eachWarmUp,
         Duration.ofSeconds(NumberArgument.parse("--seconds", seconds, 1, 600)),
         database,
         kinds(),

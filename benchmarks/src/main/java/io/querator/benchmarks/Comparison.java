@@ -104,6 +104,8 @@ final class Comparison implements AutoCloseable {
                 options.payloadBytes(),
                 options.warmUp().toSeconds(),
                 options.measured().toSeconds()));
+    facts.add(
+        "warm-up of each side before the first round: " + options.firstWarmUp().toSeconds() + " s");
   }
 
   private String clients() {
@@ -158,26 +160,25 @@ final class Comparison implements AutoCloseable {
 
   /// Once, so that no side is measured while its code is being compiled.
   private void warm() throws IOException, SQLException, InterruptedException {
-    if (options.warmUp().isZero()) {
+    if (options.firstWarmUp().isZero()) {
       return;
     }
     for (Side side : sides) {
       progress.accept("warming " + side.name());
-      var _ = side.run(work(options.batches().getFirst(), options.warmUp().multipliedBy(2)));
+      var _ = side.run(work(options.batches().getFirst(), Duration.ZERO, options.firstWarmUp()));
     }
   }
 
-  private Work work(int batch, Duration measured) {
+  private Work work(int batch, Duration warmUp, Duration measured) {
     int producers = options.jobs() ? JOB_PRODUCERS : options.connections();
     int consumers = options.jobs() ? JOB_CONCURRENCY : options.connections();
-    return new Work(
-        batch, options.payloadBytes(), producers, consumers, options.warmUp(), measured);
+    return new Work(batch, options.payloadBytes(), producers, consumers, warmUp, measured);
   }
 
   private List<Round> rounds() throws IOException, SQLException, InterruptedException {
     List<Round> rounds = new ArrayList<>();
     for (int batch : options.batches()) {
-      Work work = work(batch, options.measured());
+      Work work = work(batch, options.warmUp(), options.measured());
       for (int number = 1; number <= options.rounds(); number++) {
         for (Side side : number % 2 == 1 ? sides : sides.reversed()) {
           rounds.add(round(number, side, work));

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param batches items in each call, one after the other
 /// @param rounds how often each side is measured with each batch, 1 to 100
+/// @param firstWarmUp how long each side is loaded before the first round
+/// @param warmUp how long a side is loaded before each measurement
 /// @param storage which database
 /// @param kinds what is compared with Querator
 /// @param json where all rounds go, too
@@ -25,6 +27,7 @@ record Options(
     int rounds,
     int payloadBytes,
     int connections,
+    Duration firstWarmUp,
     Duration warmUp,
     Duration measured,
     Storage storage,

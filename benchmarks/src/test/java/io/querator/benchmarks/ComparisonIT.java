@@ -48,6 +48,7 @@ final class ComparisonIT {
         100,
         2,
         Duration.ZERO,
+        Duration.ZERO,
         Duration.ofSeconds(1),
         storage,
         kinds,

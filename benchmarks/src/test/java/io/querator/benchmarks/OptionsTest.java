@@ -53,6 +53,13 @@ final class OptionsTest {
   }
 
   @Test
+  void warmsUpThreeTimesAsLongBeforeTheFirstRoundByDefault() {
+    assertThat(Options.parse(List.of("--warm-up=2")).firstWarmUp()).hasSeconds(6);
+    assertThat(Options.parse(List.of("--warm-up=0", "--first-warm-up=10")).firstWarmUp())
+        .hasSeconds(10);
+  }
+
+  @Test
   void comparesJobsOnlyWithSidesThatHaveAWorker() {
     assertThat(Options.parse(List.of("--jobs")).kinds()).isEqualTo(Kind.WITH_WORKER);
     for (String other : List.of("--sides=raw", "--batch=10", "--flow=order")) {
@@ -66,6 +73,7 @@ final class OptionsTest {
       strings = {
         "--rounds=0",
         "--rounds=x",
+        "--first-warm-up=1801",
         "--batch=1001",
         "--sides=kafka",
         "--storage=mongodb-emulator",
