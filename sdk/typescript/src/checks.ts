@@ -10,6 +10,8 @@ const KEY_BYTES_MAX = 256;
 export const CHECKPOINT_NAME_BYTES_MAX = 256;
 export const BODY_BYTES_MAX = 5_000_000;
 const UNIQUE_MS_MAX = 24 * 3_600_000;
+const NAME_FIELDS = ["tenant", "group", "unique_key"] as const;
+const TEXT_FIELDS = ["kind", "reference", ...NAME_FIELDS] as const;
 const CRON_FIELDS = 5;
 const TOO_LARGE =
   "request body exceeds 5.0MB limit; " +
@@ -95,17 +97,17 @@ export function checkSchedule({ name, cron = "", every, catch_up, overlap = "ski
   demand(["skip", "queue", "allow"].includes(overlap), "overlap is invalid; must be 'skip', 'queue' or 'allow'");
 }
 
-function checkItem({ kind, reference, tenant, group, unique_key, priority = 3, headers }: QueueProduceItem): void {
-  for (const [field, text] of Object.entries({ kind, reference, tenant, group, unique_key }))
-    checkText(field, text ?? "");
+function checkItem(item: QueueProduceItem): void {
+  const { priority = 3, headers } = item;
+  for (const field of TEXT_FIELDS) checkText(field, item[field] ?? "");
   demand([1, 2, 3, 4, 5].includes(priority), "priority is invalid; must be between 1 and 5");
-  for (const [field, text] of Object.entries({ tenant, group, unique_key })) {
-    demand(
-      [...(text ?? "")].length <= NAME_CHARACTERS_MAX,
-      `${field} is invalid; cannot be greater than '500' characters`,
-    );
+  for (const field of NAME_FIELDS) {
+    const text = item[field];
+    if (!text) continue;
+    demand([...text].length <= NAME_CHARACTERS_MAX, `${field} is invalid; cannot be greater than '500' characters`);
   }
-  const entries = Object.entries(headers ?? {});
+  if (!headers) return;
+  const entries = Object.entries(headers);
   for (const [name, value] of entries) {
     const message = `headers is invalid; names have 1 to 64 characters of a-z, 0-9 and '-', not '${name}'`;
     demand(/^[a-z0-9-]{1,64}$/.test(name), message);
@@ -129,6 +131,7 @@ function checkUnique({ group, unique_key, unique = "", replace, max_delay }: Que
 }
 
 function checkText(field: string, text: unknown): void {
+  if (text === "") return;
   demand(typeof text === "string", `${field} is invalid; expected a string`);
   demand(!String(text).includes("\0"), `${field} is invalid; cannot contain a NUL character`);
   demand(!/\p{Surrogate}/u.test(String(text)), `${field} is invalid; cannot contain half of a surrogate pair`);

@@ -30,6 +30,7 @@ import { readState, writeSchedule, type Schedule, type ScheduleRun, type Schedul
 import { settingsOf, type ClientOptions, type Settings } from "./settings.js";
 import { readSubscription, writeSubscription, type Subscription, type SubscriptionState } from "./subscriptions.js";
 import { observe } from "./telemetry.js";
+import { deferred } from "./time.js";
 
 /** Options of a produce. */
 export interface ProduceOptions {
@@ -52,8 +53,10 @@ export class Client {
   #settings: Settings;
   #connection: Connection;
   readonly #producer: Producer;
-  readonly #underWay = new Set<Promise<unknown>>();
+  /** Resolves when the client is closed and has no call in flight. */
+  readonly #drained = deferred();
   readonly #call: MakeCall = (name, fields) => this.call(name, fields);
+  #underWay = 0;
   #closed = false;
 
   /**
@@ -323,7 +326,7 @@ export class Client {
   /** Waits for the calls in flight, and refuses new ones. An idle client does not keep the process alive. */
   async close(): Promise<void> {
     this.#closed = true;
-    await Promise.allSettled(this.#underWay);
+    if (this.#underWay > 0) await this.#drained.promise;
   }
 
   #produce(queue: string, items: messages.QueueProduceItem[], options: ProduceOptions): Promise<Produced[]> {
@@ -362,7 +365,11 @@ export class Client {
   #whileOpen<R>(begin: () => Promise<R>): Promise<R> {
     if (this.#closed) throw new Error("the client is closed");
     const call = begin();
-    this.#underWay.add(call);
-    return call.finally(() => this.#underWay.delete(call));
+    const ended = () => {
+      if (--this.#underWay === 0 && this.#closed) this.#drained.resolve();
+    };
+    this.#underWay++;
+    call.then(ended, ended);
+    return call;
   }
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { FOREIGN_ANSWER, QueratorError } from "./errors.js";
 import type { Reply } from "./messages.js";
+import { readOffer, type Offer } from "./next-keys.js";
 import { Owners, type Route } from "./owners.js";
 import type { Settings } from "./settings.js";
 import { durationText, parseDuration, TIMER_MS_MAX } from "./time.js";
@@ -36,6 +37,10 @@ export interface Call {
   persistent?: boolean;
   /** Set once an attempt has failed that may have taken effect. */
   uncertain?: boolean;
+  /** The partition of a produce whose key a node has offered. */
+  partition?: number;
+  /** Set if the response offers a key for the next produce. */
+  offer?: Offer;
 }
 
 /**
@@ -99,11 +104,13 @@ export class Connection {
   async send<A>(call: Call, timeoutMs: number, signal = this.#closed): Promise<A> {
     const { urls } = this.#settings;
     const node = this.#node;
-    const attempt = this.#owners.attempt(call.name, call.fields ?? {}, urls[node]!);
+    const attempt = this.#owners.attempt(call.name, call.fields ?? {}, urls[node]!, call.partition);
     try {
       const answer = await this.#exchange(attempt.route, call, timeoutMs, signal);
       const message = read(answer);
       this.#owners.answered(attempt, answer, message as Record<string, unknown>);
+      call.offer = readOffer(answer.nextKey);
+      if (call.offer) this.#owners.offered(call.fields?.queue_name, call.offer);
       for (const warning of (message as Reply).warnings ?? []) warnOnce(warning);
       return message as A;
     } catch (error) {

@@ -187,23 +187,23 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
       "replace without uniqueKey replaces a waiting item of any kind in the group; set uniqueKey, or use a task",
     );
   }
-  return {
-    kind,
-    reference,
-    // A forwarded item is a new job, and its queue may not support aliases.
-    alias: isLeased(item) ? undefined : item.alias,
-    headers: headers && { ...headers },
-    attributes: item.attributes && writeAttributes(item.attributes),
-    ...writeTime(item),
-    priority: finite("priority", priority ?? undefined),
-    tenant,
-    group,
-    unique_key: item.uniqueKey,
-    unique: uniqueText(item.unique),
-    replace,
-    max_delay: optionalDuration("maxDelayMs", item.maxDelayMs),
-    ...encode(payload),
-  };
+  // Fields that are `undefined` would make the item much slower to copy and to serialize.
+  const written: QueueProduceItem = {};
+  if (kind !== undefined) written.kind = kind;
+  if (reference !== undefined) written.reference = reference;
+  // A forwarded item is a new job, and its queue may not support aliases.
+  if (item.alias !== undefined && !isLeased(item)) written.alias = item.alias;
+  if (headers !== undefined) written.headers = headers && { ...headers };
+  if (item.attributes !== undefined) written.attributes = item.attributes && writeAttributes(item.attributes);
+  if (item.delayMs !== undefined || item.at !== undefined) Object.assign(written, writeTime(item));
+  if (priority !== undefined) written.priority = finite("priority", priority ?? undefined);
+  if (tenant !== undefined) written.tenant = tenant;
+  if (group !== undefined) written.group = group;
+  if (item.uniqueKey !== undefined) written.unique_key = item.uniqueKey;
+  if (item.unique !== undefined) written.unique = uniqueText(item.unique);
+  if (replace !== undefined) written.replace = replace;
+  if (item.maxDelayMs !== undefined) written.max_delay = durationText("maxDelayMs", item.maxDelayMs);
+  return Object.assign(written, encode(payload));
 }
 
 export function writeTime({ delayMs, at }: ItemOptions): Pick<QueueProduceItem, "delay" | "enqueue_at"> {

@@ -7,6 +7,7 @@ import { traced } from "./producing.js";
 import { currentTrace } from "./telemetry.js";
 import { warnOnce } from "./warnings.js";
 
+const ROW_OPTIONS = { ...ITEM_OPTIONS, strict: true } as const;
 const TEXT_FIELDS = ["reference", "tenant", "group", "unique_key", "alias"] as const;
 
 /** The values of a row in the outbox table, by the names of their columns. */
@@ -29,7 +30,7 @@ export interface OutboxRow {
  */
 export function outboxRow<T>(queue: string, payload: T, options: ItemOptions & { strict?: boolean } = {}): OutboxRow {
   if (typeof queue !== "string") throw new TypeError(`queue must be a name, not ${typeof queue}`);
-  checkItem("the options of outboxRow", options, { ...ITEM_OPTIONS, strict: true }, checkOptions);
+  checkItem("the options of outboxRow", options, ROW_OPTIONS, checkOptions);
   const item = writeItem(payload, options);
   const trace = currentTrace();
   const { kind, utf8, ...others } = trace.traceparent ? traced(item, trace) : item;
@@ -47,8 +48,10 @@ export function outboxRow<T>(queue: string, payload: T, options: ItemOptions & {
 
 /** The item that a node makes of a row. Throws a `TypeError` if every node would refuse the row. */
 export function readOutboxRow({ queue, kind, payload, options }: OutboxRow): QueueProduceItem {
-  const fields = JSON.parse(options ?? "{}", (_, value: unknown) => value ?? undefined) as QueueProduceItem;
-  const item = { ...fields, ...(kind && { kind: String(kind) }), ...(payload !== null && { utf8: payload }) };
+  const withoutNulls = options?.includes("null") ? (_: string, value: unknown) => value ?? undefined : undefined;
+  const item = Object.assign({}, JSON.parse(options ?? "{}", withoutNulls) as QueueProduceItem);
+  if (kind) item.kind = String(kind);
+  if (payload !== null) item.utf8 = payload;
   // A node converts the types that the JSON functions of databases produce.
   for (const name of TEXT_FIELDS) if (item[name] !== undefined) item[name] = String(item[name]);
   if (item.priority !== undefined) item.priority = Number(item.priority);

@@ -90,7 +90,8 @@ export function verdictOfReturn(returned: unknown): Verdict {
 /** Throws for what cannot be sent, so that it fails only the attempt of its own item. */
 export function writeOutput(output: Done | Split, trace: Carrier): Output {
   if (output instanceof Done) {
-    return { result: writeValue("result", output.result), then: writeItems(output.followUps, trace) };
+    const result = writeValue("result", output.result);
+    return output.followUps.length > 0 ? { result, then: writeItems(output.followUps, trace) } : { result };
   }
   const timeout = optionalDuration("timeoutMs", output.timeoutMs);
   if (output instanceof Wait)
@@ -121,7 +122,8 @@ function writeItems(items: readonly NextItem[], trace: Carrier): QueueProduceIte
   }
   const written = items.map(({ queue, ...item }) => {
     checkItem("an item", item, NEW_ITEM, checkOptions);
-    const fields = { ...writeItem(item.payload, item), queue_name: queue };
+    const fields = writeItem(item.payload, item);
+    fields.queue_name = queue;
     return trace.traceparent ? traced(fields, trace) : fields;
   });
   // The copy holds none of the handler's objects, which may be impossible to pass to another thread.

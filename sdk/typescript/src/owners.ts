@@ -1,4 +1,5 @@
 // Learns from responses which node owns a partition and how to reach it, so that calls are not forwarded.
+import type { Offer } from "./next-keys.js";
 import type { Answer } from "./transport.js";
 
 const PARTITIONS_MAX = 4096;
@@ -34,9 +35,11 @@ export class Owners {
 
   constructor(private readonly urls: readonly string[]) {}
 
-  attempt(name: string, fields: Message, defaultUrl: string): Attempt {
-    const endsItems = name === "queue.next" && [fields.ids, fields.failed].some(isFilled);
-    const partition = endsItems || OWNER_CALL.test(name) ? partitionIn(fields) : undefined;
+  /** `known` is the partition of a call whose fields do not name one. */
+  attempt(name: string, fields: Message, defaultUrl: string, known?: number): Attempt {
+    const endsItems = name === "queue.next" && [fields.ids, fields.done, fields.failed].some(isFilled);
+    const named = endsItems || OWNER_CALL.test(name) ? partitionIn(fields) : undefined;
+    const partition = known === undefined ? named : partitionIn({ queue_name: fields.queue_name, partition: known });
     const owner = partition && this.#owners.get(partition);
     return { name, partition, route: owner ? this.#routeTo(owner, defaultUrl) : { url: defaultUrl } };
   }
@@ -48,6 +51,11 @@ export class Owners {
       put(this.#routes, node, route, NODES_MAX);
     }
     const placed = LEASE_CALL.test(name) ? partitionIn(message) : partition;
+    if (placed && isId(owner)) put(this.#owners, placed, owner, PARTITIONS_MAX);
+  }
+
+  offered(queue: unknown, { partition, owner }: Offer): void {
+    const placed = partitionIn({ queue_name: queue, partition });
     if (placed && isId(owner)) put(this.#owners, placed, owner, PARTITIONS_MAX);
   }
 

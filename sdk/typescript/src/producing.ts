@@ -1,10 +1,11 @@
 import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
-import type { Connection } from "./connection.js";
+import type { Call, Connection } from "./connection.js";
 import { QueratorError } from "./errors.js";
 import { Gatherer, type Share } from "./gathering.js";
 import type { Produced } from "./items.js";
 import type { QueueProduceItem } from "./messages.js";
+import { NextKeys } from "./next-keys.js";
 import { firstSampled, type Carrier } from "./trace-context.js";
 
 const CALL_BYTES_MAX = 900_000; // nginx takes 1 MiB by default.
@@ -21,6 +22,7 @@ interface Produce extends Share {
 /** Turns the produces of many callers into few calls. */
 export class Producer {
   readonly #gatherer = new Gatherer((shares: Produce[]) => this.#send(shares), CALL_BYTES_MAX);
+  readonly #nextKeys = new NextKeys();
 
   constructor(
     private readonly connection: Connection,
@@ -47,13 +49,17 @@ export class Producer {
     if (deadline <= performance.now()) {
       throw new QueratorError(`the timeout passed while earlier items for '${queue}' were being sent`);
     }
-    const items = shares.flatMap((share) => share.items);
-    const fields = { queue_name: queue, items, idempotency_key: key ?? randomUUID() };
+    const items: QueueProduceItem[] = [];
+    for (const share of shares) items.push(...share.items);
+    const offer = key ? undefined : this.#nextKeys.take(queue);
+    const fields = { queue_name: queue, items, idempotency_key: key ?? offer?.key ?? randomUUID() };
     // The node would put the call's trace on items that have none.
     const traces = shares.map((share) => share.traceparent);
     const safe = shares.length === 1 || items.every((item) => item.headers?.traceparent);
     const traceparent = safe ? (firstSampled(traces) ?? traces[0]) : undefined;
-    const answer = await this.connection.repeat({ name: "queue.produce", fields, traceparent }, deadline);
+    const call: Call = { name: "queue.produce", fields, traceparent, partition: offer?.partition };
+    const answer = await this.connection.repeat(call, deadline);
+    if (call.offer && !key) this.#nextKeys.put(queue, call.offer);
     const { ids = [], partition = 0 } = answer;
     const repeated = Boolean(key && answer.repeated);
     const duplicates = new Set(answer.duplicates);

@@ -9,6 +9,7 @@ import { tlsAgent } from "./tls.js";
 const CONNECT_MS = 10_000;
 const NODE = "querator-node";
 const OWNER = "querator-owner";
+const NEXT_KEY = "querator-next-key";
 /** Idle connections are closed before servers and proxies usually close them. */
 const POOL = { keepAlive: true, timeout: 4000 };
 const HTTP_AGENT = new http.Agent(POOL);
@@ -31,6 +32,8 @@ export interface Answer {
   node: unknown;
   /** The header with the id of the node that owns the call's partition. */
   owner: unknown;
+  /** The header that offers an idempotency key for the next produce. */
+  nextKey: unknown;
 }
 
 /** A request that is in flight. */
@@ -94,7 +97,8 @@ function fetchTransport(send: NonNullable<ClientOptions["fetch"]>): Transport {
       const response = await send(url + path, { ...request, redirect: "manual", signal: controller.signal });
       // A program's stand-in for fetch may return no headers.
       const header = (name: string) => (response as Partial<Response>).headers?.get(name);
-      return { status: response.status, text: await response.text(), node: header(NODE), owner: header(OWNER) };
+      const text = await response.text();
+      return { status: response.status, text, node: header(NODE), owner: header(OWNER), nextKey: header(NEXT_KEY) };
     };
     const exchange: Exchange = {
       mayBeSent: true,
@@ -154,5 +158,6 @@ async function answerTo(request: http.ClientRequest): Promise<Answer> {
       response.on("end", () => resolve(response));
     });
   });
-  return { status: statusCode!, text: Buffer.concat(chunks).toString(), node: headers[NODE], owner: headers[OWNER] };
+  const text = Buffer.concat(chunks).toString();
+  return { status: statusCode!, text, node: headers[NODE], owner: headers[OWNER], nextKey: headers[NEXT_KEY] };
 }

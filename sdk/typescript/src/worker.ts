@@ -6,9 +6,9 @@ import { QueratorError } from "./errors.js";
 import { ITEMS_MAX } from "./gathering.js";
 import { isHandler, Router, type JobHandler, type JobHandlers, type Middleware, type Route } from "./handlers.js";
 import { Cancelled, type CancelReason, type Item } from "./items.js";
-import { CANCELLED, COMPLETED, setFlag, STARTED } from "./loop/flags.js";
 import { launch, type Send } from "./loop/launch.js";
 import type { Command, Failure, Plan, Report, Start } from "./loop/protocol.js";
+import { CANCELLED, newSlotMemory, Slots, STARTED } from "./loop/slots.js";
 import { checkOptions, warnOfUnknownOptions, type OptionNames } from "./options.js";
 import { verdictOfReturn, writeOutput, type Output } from "./outputs.js";
 import { onStopSignals } from "./signals.js";
@@ -25,6 +25,11 @@ export interface WorkerOptions {
   client?: Client;
   /** How many handlers run at a time, over all queues: 1 to 1,000. Default: 10. */
   concurrency?: number;
+  /**
+   * How many more items to lease in advance, so that short handlers do not wait for calls: 0 to 1,000. If the process is
+   * killed, each of them loses an attempt. Do not use it for a queue with a `rate` or `maxLeased`. Default: 0.
+   */
+  prefetch?: number;
   /** How long handlers may continue after a stop. Default: 25,000. */
   graceMs?: number;
   /** A handler that runs longer is cancelled, and its item is retried. Default: no limit. */
@@ -49,6 +54,7 @@ export interface WorkerOptions {
 const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   client: true,
   concurrency: true,
+  prefetch: true,
   graceMs: true,
   maxRuntimeMs: true,
   unknownKindDelayMs: true,
@@ -77,6 +83,7 @@ export interface Internals {
 }
 
 interface Held {
+  key: number;
   controller: AbortController;
   /** The same as `controller.signal.aborted`, without the cost of creating the signal. */
   cancelled: boolean;
@@ -92,7 +99,9 @@ export class Worker<T = unknown> {
   readonly #options: WorkerOptions;
   #client: Client | undefined;
   readonly #router: Router;
-  readonly #held = new Map<number, Held>();
+  readonly #slots: Slots;
+  /** The items that are not settled, by the index of their slots. */
+  readonly #held: (Held | undefined)[] = [];
   readonly #counts: Counts = { completed: 0, retried: 0, released: 0, rejected: 0, lost: 0 };
   readonly #ended = deferred<Failure | undefined>();
   readonly #stopping = new AbortController();
@@ -110,6 +119,7 @@ export class Worker<T = unknown> {
     const hasHandlers = third !== undefined || isHandler(second) || Object.values(second ?? {}).some(isHandler);
     this.#options = ((hasHandlers ? third : second) as WorkerOptions | undefined) ?? {};
     this.#plan = planOf(typeof queues === "string" ? [queues] : queues, this.#options);
+    this.#slots = new Slots(this.#plan.slotMemory);
     this.#router = new Router(
       hasHandlers ? (second as JobHandlers<T> | undefined) : undefined,
       this.#options.middleware,
@@ -156,7 +166,7 @@ export class Worker<T = unknown> {
     const ignoreSignals = (this.#options.signals ?? true) ? onStopSignals(onSignal) : undefined;
     const failure = await this.#serve().finally(ignoreSignals);
     this.#closed.abort();
-    for (const held of this.#held.values()) cancel(held, "lease-lost");
+    for (const held of this.#held) cancel(held, "lease-lost");
     if (failure) throw failure.code ? new QueratorError(failure.message, failure) : new Error(failure.message);
   }
 
@@ -198,18 +208,21 @@ export class Worker<T = unknown> {
         return void this.#observe(operation, async () => {});
       }
       case "start": {
-        const held = { controller: new AbortController(), cancelled: false, settled: deferred() };
-        this.#held.set(report.key, held);
+        const { key } = report;
+        const held = { key, controller: new AbortController(), cancelled: false, settled: deferred(), item: undefined };
+        this.#held[this.#slots.indexOf(key)] = held;
         this.#unstarted++;
         // Each handler starts in its own task, so that its result is reported before the next one can block the thread.
         return void setImmediate(() => void this.#work(report, held));
       }
       case "cancel":
-        return cancel(this.#held.get(report.key), report.reason, report.message);
+        return cancel(this.#find(report.key), report.reason, report.message);
       case "settled":
         this.#counts[report.fate]++;
-        this.#held.get(report.key)?.settled.resolve();
-        return void this.#held.delete(report.key);
+        if (report.key === undefined) return;
+        this.#find(report.key)?.settled.resolve();
+        this.#held[this.#slots.indexOf(report.key)] = undefined;
+        return;
       case "warn":
         return this.#warn(report.message, report.values);
       case "ended":
@@ -217,11 +230,16 @@ export class Worker<T = unknown> {
     }
   }
 
+  #find(key: number): Held | undefined {
+    const held = this.#held[this.#slots.indexOf(key)];
+    return held?.key === key ? held : undefined;
+  }
+
   async #work(start: Start, held: Held): Promise<void> {
-    const { key, queue, flags } = start;
+    const { key, queue } = start;
     this.#unstarted--;
     // The flag overtakes a `cancel` message that is still unread.
-    if (setFlag(flags, STARTED) & CANCELLED) held.cancelled = true;
+    if (this.#slots.setFlag(key, STARTED) & CANCELLED) held.cancelled = true;
     const attempt = new Attempt(this.#router, start, {
       cancel: held.controller,
       now: Date.now,
@@ -233,13 +251,14 @@ export class Worker<T = unknown> {
     const [verdict, parent, output]: Processed = mayRun
       ? await this.#process(key, attempt)
       : [{ action: "release" }, {}];
-    const { cause, ...sendable }: Verdict = { ...verdict, output: undefined };
+    const { action, delayMs, error, cause } = verdict;
+    const sendable: Verdict = { action, delayMs, error };
     if ("cause" in verdict && this.#options.stackTraces !== false) {
       sendable.error = withStackTrace(verdict.error ?? "", cause);
     }
     const settle = ({ traceparent }: Carrier) => {
-      if (verdict.action === "complete" && !output && !traceparent && this.#unstarted > 0) setFlag(flags, COMPLETED);
-      else this.#send({ type: "handled", key, result: { verdict: sendable, traceparent, output } });
+      const result = { verdict: sendable, traceparent, output };
+      if (this.#unstarted === 0 || !this.#slots.complete(key, result)) this.#send({ type: "handled", key, result });
       return held.settled.promise;
     };
     // The loop has already decided about a cancelled item, and only needs to know that its slot is free.
@@ -252,7 +271,7 @@ export class Worker<T = unknown> {
 
   async #call<A>(key: number, name: string, fields: Readonly<Record<string, unknown>>): Promise<A> {
     // A released item keeps its id, so a node could take this write for one of the item's next worker.
-    if (name === "queue.checkpoint" && !this.#held.has(key)) throw new Cancelled("lease-lost");
+    if (name === "queue.checkpoint" && !this.#find(key)) throw new Cancelled("lease-lost");
     const { settings } = this.#plan;
     this.#client ??= Client.forWorker(
       { ...settings, timeoutMs: Math.max(settings.timeoutMs, CALL_MS_MIN) },
@@ -326,10 +345,16 @@ function planOf(queues: readonly string[], options: WorkerOptions): Plan {
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > ITEMS_MAX) {
     throw new RangeError(`concurrency must be a whole number from 1 to ${ITEMS_MAX}, not ${concurrency}`);
   }
+  const { prefetch = 0 } = options;
+  if (!Number.isInteger(prefetch) || prefetch < 0 || prefetch > ITEMS_MAX) {
+    throw new RangeError(`prefetch must be a whole number from 0 to ${ITEMS_MAX}, not ${prefetch}`);
+  }
   if (!["parent", "link"].includes(trace)) throw new TypeError(`trace must be 'parent' or 'link', not '${trace}'`);
   if (!client?.settings) throw new TypeError("client must be a Client");
   checkedMs("graceMs", graceMs, 0, TIMER_MS_MAX);
   if (maxRuntimeMs !== undefined) checkedMs("maxRuntimeMs", maxRuntimeMs, 1, TIMER_MS_MAX);
   checkedMs("unknownKindDelayMs", options.unknownKindDelayMs ?? 1, 1);
-  return { settings: client.settings, queues: names, concurrency, graceMs, maxRuntimeMs };
+  // An isolated item runs even if handlers that ignore their cancellation have all other slots.
+  const slotMemory = newSlotMemory(concurrency + prefetch + 1);
+  return { settings: client.settings, queues: names, concurrency, prefetch, slotMemory, graceMs, maxRuntimeMs };
 }

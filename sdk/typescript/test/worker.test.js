@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, Worker } from "querator";
+import { Client, Done, Worker } from "querator";
 import { nodeTest, refusal, root, stored, tapped, until, url } from "./support.js";
 
 nodeTest("completes in batches, also with a fetch of its own", async ({ client, queue, start, warnings }) => {
@@ -30,6 +30,42 @@ nodeTest("completes and leases in one call, for no more items than it has slots"
   await until(() => worker.counts.completed === 45 && started === 55);
   assert.equal((await client.queueStats(queue)).leased, 10);
   assert.ok(tap.calls.some((call) => verbOf(call) === "next" && call.ids.length > 1));
+});
+
+for (const losesAnswer of [false, true]) {
+  const name = `stores results of any size with a combined call${losesAnswer ? " that loses its answer" : ""}`;
+  nodeTest(name, async ({ client, newQueue, start }) => {
+    const queue = await newQueue({ keepMs: 60_000 });
+    // These are on both sides of the size that the threads exchange through shared memory.
+    const texts = [0, 1, 400, 465, 470, 475, 480, 20_000, 2].map((length) => "ü".repeat(length) + "\ud800");
+    const produced = await client.produceAll(
+      queue,
+      texts.map((payload) => ({ payload })),
+    );
+    const tap = tapped(async (send, number) => {
+      const answer = await send();
+      return losesAnswer && verbOf(tap.calls[number - 1]) === "next" ? new Response("", { status: 504 }) : answer;
+    });
+    const options = { queues: queue, client: tap.client, concurrency: texts.length };
+    const worker = start(({ payload }) => new Done(payload), options);
+    await until(() => worker.counts.completed === texts.length);
+    assert.deepEqual(await Promise.all(produced.map(({ id }) => client.result(queue, id))), texts);
+    assert.ok(tap.calls.some((call) => verbOf(call) === "next" && call.done));
+  });
+}
+
+nodeTest("late progress of an item does not reach the next item in its slot", async ({ client, queue, start }) => {
+  await client.produceAll(queue, [{ payload: 1 }, { payload: 2 }]);
+  const [tap, items] = [tapped(), []];
+  const handle = async (item) => {
+    if (items.push(item) === 1) return;
+    item.progress("own");
+    items[0].progress("late");
+    await once(item.signal, "abort");
+  };
+  start(handle, { client: tap.client, concurrency: 1 });
+  await until(() => tap.calls.some((call) => call.progress));
+  assert.equal(tap.calls.find((call) => call.progress).progress, "own");
 });
 
 for (const [failure, answer] of Object.entries({
@@ -144,7 +180,13 @@ test("ends when its key is refused", async (t) => {
 });
 
 test("refuses bad settings", async () => {
-  for (const [name, value] of Object.entries({ concurrency: 0, graceMs: Infinity, maxRuntimeMs: 0, trace: "on" })) {
+  for (const [name, value] of Object.entries({
+    concurrency: 0,
+    prefetch: 1001,
+    graceMs: Infinity,
+    maxRuntimeMs: 0,
+    trace: "on",
+  })) {
     assert.throws(() => new Worker("q", () => {}, { [name]: value }), new RegExp(`${name} must`));
   }
   await assert.rejects(new Worker("q").run(), /at least one handler/);
@@ -171,12 +213,12 @@ for (const [code, reason] of Object.entries({ 403: "no-permission", 400: "too-ol
 }
 
 nodeTest("a result is reported while the next handler blocks the event loop", async ({ client, queue, start }) => {
-  await client.produceAll(queue, [{ payload: "quick" }, { payload: "blocks" }]);
+  await client.produceAll(queue, [{ payload: "quick" }, { payload: "result" }, { payload: "blocks" }]);
   const watch = `const client = new (require("querator").Client)("${url}");
     (async () => { while ((await client.queueStats("${queue}")).leased > 1); })();`;
   const block = () => execFileSync(process.execPath, ["--eval", watch], { cwd: root, timeout: 60_000 });
-  const worker = start(({ payload }) => payload === "blocks" && block());
-  await until(() => worker.counts.completed === 2);
+  const worker = start(({ payload }) => (payload === "blocks" ? block() : payload === "result" && new Done(1)));
+  await until(() => worker.counts.completed === 3);
   assert.equal(worker.counts.retried, 0);
 });
 

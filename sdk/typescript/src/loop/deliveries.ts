@@ -2,13 +2,14 @@ import type { Connection } from "../connection.js";
 import { endsWorker, QueratorError } from "../errors.js";
 import { atMost } from "../time.js";
 import type { Counts } from "../verdicts.js";
-import { CANCELLED, COMPLETED, setFlag } from "./flags.js";
-import { COMPLETE, Inbox } from "./inbox.js";
+import { Inbox } from "./inbox.js";
 import { LeaseKeeper, type Lease } from "./leases.js";
 import type { Command, Plan, Report, Result } from "./protocol.js";
 import { Settler, type Refiller } from "./settling.js";
+import { CANCELLED, COMPLETED, Slots } from "./slots.js";
 
 const LONG_RUN_MS = 3_600_000;
+const LONG_RUN_CHECK_MS = 60_000;
 const CLEAN_UP_MS = 500;
 const FATES = {
   complete: "completed",
@@ -28,14 +29,24 @@ export interface Delivery {
   removed: Promise<boolean>;
 }
 
+/** An item whose handler has neither ended nor been cancelled. */
+interface Run {
+  key: number;
+  lease: Lease;
+  /** When to warn that the handler is still running. */
+  warnAt: number;
+  runtimeTimer?: NodeJS.Timeout;
+}
+
 /** Keeps the leases of items, passes the items to the main thread, and reports the results to the nodes. */
 export class Deliveries {
   readonly #keeper: LeaseKeeper;
   readonly #settler: Settler;
-  readonly #onHandling = new Map<number, () => void>();
-  readonly #running = new Map<number, Lease>();
-  readonly #inbox = new Inbox();
-  #nextKey = 0;
+  readonly #slots: Slots;
+  readonly #inbox: Inbox;
+  readonly #runs: (Run | undefined)[] = [];
+  #longRunTimer?: NodeJS.Timeout;
+  #delivered = 0;
 
   constructor(
     private readonly plan: Plan,
@@ -44,6 +55,8 @@ export class Deliveries {
     private readonly report: (report: Report) => void,
     private readonly fail: (error: unknown) => void,
   ) {
+    this.#slots = new Slots(plan.slotMemory);
+    this.#inbox = new Inbox(this.#slots);
     this.#settler = new Settler(connection, refiller);
     this.#keeper = new LeaseKeeper(connection, (queue, error) => {
       report({ type: "warn", message: "cannot extend leases", values: { queue, error: String(error) } });
@@ -62,22 +75,26 @@ export class Deliveries {
   }
 
   receive(command: Exclude<Command, { type: "stop" }>): void {
-    if (command.type === "handling") return this.#onHandling.get(command.key)?.();
-    if (command.type === "progress") return this.#keeper.report(this.#running.get(command.key), command.text);
-    this.#inbox.receive(command.key, command.result);
+    if (command.type === "handled") return this.#inbox.receive(command.key, command.result);
+    const run = this.#runs[this.#slots.indexOf(command.key)];
+    if (run?.key !== command.key) return;
+    if (command.type === "progress") return this.#keeper.report(run.lease, command.text);
+    // A handler starts late if another one blocks the event loop. That time does not count against it.
+    run.runtimeTimer = setTimeout(() => run.lease.interrupted.resolve("max-runtime"), this.plan.maxRuntimeMs);
   }
 
-  deliver(lease: Lease): Delivery {
-    const key = this.#nextKey++;
-    const { queue, partition, item, flags } = lease;
-    const handled = this.#inbox.expect(key, flags);
-    this.report({ type: "start", key, queue, partition, item, flags });
-    return { handled, removed: this.#finish(key, lease, handled) };
+  /** The caller may use `slot` again when both promises of the delivery have resolved. */
+  deliver(lease: Lease, slot: number): Delivery {
+    const key = this.#delivered++ * this.#slots.count + slot;
+    const { queue, partition, item } = lease;
+    const handled = this.#inbox.expect(key);
+    this.report({ type: "start", key, queue, partition, item });
+    return { handled, removed: this.#finish(key, lease, this.#watch(key, lease, handled)) };
   }
 
   /** Releases an item whose handler was not started, and counts it. */
   async release(lease: Lease): Promise<void> {
-    await this.#finish(this.#nextKey++, lease, Promise.resolve(RELEASE));
+    await this.#finish(undefined, lease, Promise.resolve(RELEASE));
   }
 
   /** Releases an item behind another of its group. If the node has already taken it back, it has a new id and stays. */
@@ -90,10 +107,8 @@ export class Deliveries {
     }
   }
 
-  async #finish(key: number, lease: Lease, handled: Promise<Result>): Promise<boolean> {
-    this.#running.set(key, lease);
-    const result = await this.#watch(key, lease, handled);
-    this.#running.delete(key);
+  async #finish(key: number | undefined, lease: Lease, outcome: Promise<Result | undefined>): Promise<boolean> {
+    const result = await outcome;
     const fate = await this.#settle(lease, result);
     this.#keeper.drop(lease);
     this.report({ type: "settled", key, fate });
@@ -103,25 +118,21 @@ export class Deliveries {
   /** Resolves to the result to report, or to nothing if the lease is lost. */
   async #watch(key: number, lease: Lease, handled: Promise<Result>): Promise<Result | undefined> {
     const limit = this.plan.maxRuntimeMs;
-    let timer: NodeJS.Timeout | undefined;
-    if (limit) {
-      // A handler starts late if another one blocks the event loop. That time does not count against it.
-      this.#onHandling.set(key, () => (timer = setTimeout(() => lease.interrupted.resolve("max-runtime"), limit)));
-    } else {
-      timer = setTimeout(() => this.#warn(lease, "a handler has been running for an hour"), LONG_RUN_MS);
-    }
+    const run: Run = { key, lease, warnAt: performance.now() + LONG_RUN_MS, runtimeTimer: undefined };
+    this.#runs[this.#slots.indexOf(key)] = run;
+    if (!limit) this.#longRunTimer ??= setInterval(() => this.#warnOfLongRuns(), LONG_RUN_CHECK_MS).unref();
     // A cancelled job keeps its lease until its handler has ended, so that the next job of its group cannot overlap.
     lease.onCancel = () => {
-      setFlag(lease.flags, CANCELLED);
+      this.#slots.setFlag(key, CANCELLED);
       this.report({ type: "cancel", key, reason: "lease-lost", message: lease.cancelMessage });
     };
     const first = await Promise.race([handled, lease.interrupted.promise]);
-    clearTimeout(timer);
-    this.#onHandling.delete(key);
+    clearTimeout(run.runtimeTimer);
+    this.#runs[this.#slots.indexOf(key)] = undefined;
     lease.onCancel = undefined;
     if (lease.cancelMessage !== undefined) return RELEASE;
     if (typeof first !== "string") return first;
-    if (setFlag(lease.flags, CANCELLED) & COMPLETED) return COMPLETE;
+    if (this.#slots.setFlag(key, CANCELLED) & COMPLETED) return handled;
     this.report({ type: "cancel", key, reason: first });
     await atMost(CLEAN_UP_MS, handled);
     if (lease.lost) return undefined;
@@ -129,6 +140,15 @@ export class Deliveries {
     return first === "stopping"
       ? RELEASE
       : { verdict: { action: "retry", error: `the handler ran for more than ${limit} ms` } };
+  }
+
+  #warnOfLongRuns(): void {
+    const runs = this.#runs.filter((run) => run !== undefined);
+    if (runs.length === 0) this.#longRunTimer = void clearInterval(this.#longRunTimer);
+    for (const run of runs.filter(({ warnAt }) => warnAt <= performance.now())) {
+      run.warnAt = Infinity;
+      this.#warn(run.lease, "a handler has been running for an hour");
+    }
   }
 
   async #settle(lease: Lease, result: Result | undefined): Promise<keyof Counts> {

@@ -1,30 +1,37 @@
-import { COMPLETED, hasFlag, STARTED, type Flags } from "./flags.js";
 import type { Result } from "./protocol.js";
+import { COMPLETED, STARTED, type Slots } from "./slots.js";
 
-export const COMPLETE: Result = { verdict: { action: "complete" } };
 const SWEEP_MS = 2;
 
 /**
  * Receives the results of handlers from the main thread.
  *
- * While the main thread has further handlers to start, it reports a completion only by a flag, so a batch of quick
- * handlers needs one message. Any of those further handlers may block the main thread. The inbox therefore reads the
- * flags at short intervals until all handlers have started.
+ * While the main thread has further handlers to start, it reports a completion only in the item's slot, so a batch of
+ * quick handlers needs one message. Any of those further handlers may block the main thread. The inbox therefore reads
+ * the slots at short intervals until all handlers have started.
  */
 export class Inbox {
-  readonly #expected = new Map<number, { flags: Flags; resolve: (result: Result) => void }>();
+  readonly #expected: ({ key: number; resolve: (result: Result) => void } | undefined)[] = [];
   #timer?: NodeJS.Timeout;
 
+  constructor(private readonly slots: Slots) {}
+
   /** Call it before the item is passed to the main thread. */
-  expect(key: number, flags: Flags): Promise<Result> {
+  expect(key: number): Promise<Result> {
+    this.slots.clear(key);
     this.#sweepSoon();
-    return new Promise((resolve) => this.#expected.set(key, { flags, resolve }));
+    return new Promise((resolve) => (this.#expected[this.slots.indexOf(key)] = { key, resolve }));
   }
 
   receive(key: number, result: Result): void {
     if (this.#timer) this.#sweep();
-    this.#expected.get(key)?.resolve(result);
-    this.#expected.delete(key);
+    this.#resolve(key, result);
+  }
+
+  #resolve(key: number, result: Result): void {
+    const index = this.slots.indexOf(key);
+    this.#expected[index]?.resolve(result);
+    this.#expected[index] = undefined;
   }
 
   #sweepSoon(): void {
@@ -34,12 +41,11 @@ export class Inbox {
   #sweep(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    // This check comes first. If all handlers have started by now, the loop below sees every flag that will be set.
-    if ([...this.#expected.values()].some(({ flags }) => !hasFlag(flags, STARTED))) this.#sweepSoon();
-    for (const [key, { flags, resolve }] of this.#expected) {
-      if (!hasFlag(flags, COMPLETED)) continue;
-      this.#expected.delete(key);
-      resolve(COMPLETE);
-    }
+    // Keys ascend, so results are reported in the order in which their items were delivered.
+    const keys = this.#expected.filter((each) => each !== undefined).map(({ key }) => key);
+    // This check comes first. If all handlers have started by now, the next line sees every flag that will be set.
+    if (keys.some((key) => !this.slots.hasFlag(key, STARTED))) this.#sweepSoon();
+    const completed = keys.filter((key) => this.slots.hasFlag(key, COMPLETED));
+    for (const key of completed.sort((a, b) => a - b)) this.#resolve(key, this.slots.result(key));
   }
 }

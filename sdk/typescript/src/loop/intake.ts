@@ -1,9 +1,11 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { Connection } from "../connection.js";
+import { ITEMS_MAX } from "../gathering.js";
 import type { QueueLeaseResponse } from "../messages.js";
 import { atMost } from "../time.js";
 import { LONG_POLL_MS, Poller, type Completion } from "./polling.js";
+import type { Prefetch } from "./prefetch.js";
 import type { Plan, Warn } from "./protocol.js";
 
 /** A worker with one queue makes a second call while a full batch is on its way. */
@@ -45,7 +47,7 @@ export interface IntakeListener {
  * also leases the next ones. If that queue has no backlog, the worker lingers before the call, so that it carries more.
  */
 export class Intake {
-  /** Slots that have no handler and are not reserved by a call. */
+  /** Slots that have no item and are not reserved by a call. */
   free: number;
   /** While this is set, results and lease calls wait for it. */
   lingering?: Promise<void>;
@@ -55,11 +57,13 @@ export class Intake {
   #polledAt = 0;
 
   constructor(
-    { queues, concurrency }: Plan,
+    private readonly plan: Plan,
     connection: Connection,
+    private readonly prefetch: Prefetch,
     private readonly listener: IntakeListener,
   ) {
-    this.free = concurrency;
+    const { queues } = plan;
+    this.free = plan.concurrency + plan.prefetch;
     this.#sources = queues.map((queue) => {
       const warn: Warn = (message, values) => listener.warn(message, { queue, ...values });
       const ready = Array.from({ length: queues.length > 1 ? 1 : POLLERS }, () => new Poller(connection, queue, warn));
@@ -69,10 +73,11 @@ export class Intake {
 
   /** Starts the calls that the free slots allow. */
   fill(): void {
-    if (this.free <= 0 || this.lingering) return;
-    if (this.#sources.length > 1) return this.#fillFromSeveral();
+    const wanted = this.#wanted(this.free);
+    if (wanted <= 0 || this.lingering) return;
+    if (this.#sources.length > 1) return this.#fillFromSeveral(wanted);
     const source = this.#sources[0]!;
-    if (mayCall(source)) this.#start(source, this.free, LONG_POLL_MS);
+    if (mayCall(source)) this.#start(source, wanted, LONG_POLL_MS);
   }
 
   /**
@@ -82,7 +87,9 @@ export class Intake {
   refill(completion: Completion): Promise<QueueLeaseResponse> | undefined {
     const source = this.#sources[0]!;
     if (this.#sources.length > 1 || !source.busy || !mayCall(source)) return undefined;
-    const [poller, count] = [source.ready.pop()!, Math.max(this.free, 0) + completion.ids.length];
+    const count = this.#wanted(Math.max(this.free, 0) + completion.count);
+    if (count <= 0) return undefined;
+    const poller = source.ready.pop()!;
     const began = (this.#polledAt = performance.now());
     const answer = poller.next(completion, count, this.#hangUp.signal);
     const receive = async () => {
@@ -105,14 +112,20 @@ export class Intake {
     this.#hangUp = newHangUp();
   }
 
-  #fillFromSeveral(): void {
+  /** How many items one call may ask for if so many slots are free. */
+  #wanted(free: number): number {
+    return Math.min(free - this.prefetch.withheld, ITEMS_MAX);
+  }
+
+  #fillFromSeveral(wanted: number): void {
     const ready = this.#sources.filter((source) => source.ready.length > 0);
-    const share = Math.ceil(this.free / this.#sources.filter((source) => source.received > 0).length);
+    const share = Math.ceil(wanted / this.#sources.filter((source) => source.received > 0).length);
     for (const source of ready) {
       if (source.received === 0) {
         this.#start(source, 0, LONG_POLL_MS);
-      } else if (this.free > 0) {
-        this.#start(source, Math.min(share, this.free), SHORT_POLL_MS);
+      } else if (wanted > 0) {
+        this.#start(source, Math.min(share, wanted), SHORT_POLL_MS);
+        wanted -= share;
         this.#sources.push(...this.#sources.splice(this.#sources.indexOf(source), 1));
       }
     }
@@ -163,7 +176,9 @@ export class Intake {
   }
 
   async #linger(callMs: number): Promise<void> {
-    await sleep(Math.min(LINGER_FACTOR * callMs, LINGER_MS_MAX));
+    // A worker that prefetches has room for all items that arrive during the longest pause.
+    const prefetches = this.prefetch.withheld < this.plan.prefetch;
+    await sleep(prefetches ? LINGER_MS_MAX : Math.min(LINGER_FACTOR * callMs, LINGER_MS_MAX));
     this.lingering = undefined;
     this.listener.changed();
   }

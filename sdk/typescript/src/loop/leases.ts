@@ -5,9 +5,12 @@ import type { CancelReason } from "../items.js";
 import type { QueueExtendedItem, QueueExtendResponse, QueueLeaseItem, QueueLeaseResponse } from "../messages.js";
 import { deferred, parseDuration, TIMER_MS_MAX } from "../time.js";
 import { CancelChecks } from "./cancel-checks.js";
-import { newFlagArray, type Flags } from "./flags.js";
 
 const INTERVAL_MS_MIN = 50;
+/** Most short jobs end within this time, and so never need timers of their own. */
+const YOUNG_MS = 200;
+/** A lease with less time than this gets its timers at once. */
+const SHORT_LEASE_MS = 3000;
 const PROGRESS_MS = 1000;
 const PROGRESS_BYTES_MAX = 256;
 
@@ -16,7 +19,7 @@ export class Lease {
   /** How long to wait for one node, so that there is time to ask another. */
   readonly patienceMs: number;
   readonly interrupted = deferred<CancelReason>();
-  readonly receivedAt = performance.now();
+  readonly receivedAt: number;
   readonly queue: string;
   readonly partition: number;
   /** The nodes support cancelling, so the worker can ask them about it. */
@@ -29,21 +32,23 @@ export class Lease {
   /** A node has confirmed the result. Otherwise another client may have released the item. */
   confirmed = false;
   extending = false;
+  /** Its index among the leases that have no timers yet, or -1. */
+  youngIndex = -1;
   progress = "";
   /** The progress that the last extension carried. */
   reported = "";
   reportedAt = -Infinity;
 
   constructor(
-    { queue, partition, cancellable }: { queue: string; partition: number; cancellable: boolean },
+    { queue, partition, cancellable, receivedAt }: Pick<Lease, "queue" | "partition" | "cancellable" | "receivedAt">,
     readonly item: QueueLeaseItem,
-    readonly flags: Flags,
+    left: number,
   ) {
-    const left = parseDuration(item.lease_left);
+    this.receivedAt = receivedAt;
     this.queue = queue;
     this.partition = partition;
     this.cancellable = cancellable;
-    this.deadline = performance.now() + left;
+    this.deadline = receivedAt + left;
     this.patienceMs = Math.min(Math.max(left / 4, 500), ATTEMPT_MS);
   }
 
@@ -56,12 +61,17 @@ export function leasesOf(
   queue: string,
   { partition = 0, items = [], cancellable = false }: QueueLeaseResponse,
 ): Lease[] {
-  const array = newFlagArray(items.length);
-  return items.map((item, index) => new Lease({ queue, partition, cancellable }, item, { array, index }));
+  const common = { queue, partition, cancellable, receivedAt: performance.now() };
+  let left = 0;
+  return items.map((item, index) => {
+    if (item.lease_left !== items[index - 1]?.lease_left) left = parseDuration(item.lease_left);
+    return new Lease(common, item, left);
+  });
 }
 
 /** The items of each tenant and group, in order. An item without a group is alone. */
 export function byGroup(leases: Lease[]): Lease[][] {
+  if (!leases.some((lease) => lease.item.group)) return leases.map((lease) => [lease]);
   const groups = new Map<unknown, Lease[]>();
   for (const lease of leases) {
     const key = lease.item.group ? JSON.stringify([lease.item.tenant, lease.item.group]) : lease;
@@ -76,6 +86,8 @@ export function byGroup(leases: Lease[]): Lease[][] {
 export class LeaseKeeper {
   readonly #timers = new Map<Lease, NodeJS.Timeout[]>();
   readonly #checks: CancelChecks;
+  readonly #young: (Lease | undefined)[] = [];
+  #youngTimer?: NodeJS.Timeout;
 
   constructor(
     private readonly connection: Connection,
@@ -85,24 +97,43 @@ export class LeaseKeeper {
   }
 
   hold(lease: Lease): void {
-    if (lease.cancellable) this.#checks.add(lease);
-    this.#schedule(lease);
+    if (lease.deadline - lease.receivedAt < SHORT_LEASE_MS) return this.#watch(lease);
+    lease.youngIndex = this.#young.push(lease) - 1;
+    this.#youngTimer ??= setTimeout(() => this.#watchYoung(YOUNG_MS), YOUNG_MS);
   }
 
-  #schedule(lease: Lease): void {
+  /** Starts the timers of the leases that have none yet, and have been held for at least `ageMs`. */
+  #watchYoung(ageMs = 0): void {
+    this.#youngTimer = void clearTimeout(this.#youngTimer);
+    const now = performance.now();
+    for (const lease of this.#young.splice(0)) {
+      if (!lease) continue;
+      if (now - lease.receivedAt >= ageMs) this.#watch(lease);
+      else this.hold(lease);
+    }
+  }
+
+  #watch(lease: Lease): void {
+    lease.youngIndex = -1;
+    if (lease.cancellable) this.#checks.add(lease);
+    this.#schedule(lease, performance.now() - lease.receivedAt);
+  }
+
+  /** `ageMs` is the time since the lease was granted or extended. */
+  #schedule(lease: Lease, ageMs = 0): void {
     this.#timers.get(lease)?.forEach(clearTimeout);
     const left = Math.min(Math.max(lease.deadline - performance.now(), 0), TIMER_MS_MAX);
     lease.extending = false;
     this.#timers.set(lease, [
-      setTimeout(() => this.#due(lease), Math.max(left / 3, INTERVAL_MS_MIN)),
+      setTimeout(() => this.#due(lease), Math.max((left + ageMs) / 3 - ageMs, INTERVAL_MS_MIN)),
       setTimeout(() => this.#lose(lease), left),
     ]);
     if (lease.progress !== lease.reported) this.#reportSoon(lease);
   }
 
   /** Brings the next extension forward, so that it carries the progress. */
-  report(lease: Lease | undefined, text: string): void {
-    if (!lease) return;
+  report(lease: Lease, text: string): void {
+    if (lease.youngIndex >= 0) this.#watchYoung();
     const wasReported = lease.progress === lease.reported;
     const bytes = Buffer.alloc(PROGRESS_BYTES_MAX);
     lease.progress = bytes.toString("utf8", 0, bytes.write(text.replaceAll("\0", " ")));
@@ -115,12 +146,18 @@ export class LeaseKeeper {
   }
 
   drop(lease: Lease): void {
+    if (lease.youngIndex >= 0) {
+      this.#young[lease.youngIndex] = undefined;
+      lease.youngIndex = -1;
+      return;
+    }
     this.#timers.get(lease)?.forEach(clearTimeout);
     this.#timers.delete(lease);
     this.#checks.delete(lease);
   }
 
   interruptAll(): void {
+    this.#watchYoung();
     for (const lease of this.#timers.keys()) lease.interrupted.resolve("stopping");
   }
 

@@ -15,7 +15,10 @@ const SHORT_POLLS = 100;
 /** Items of one partition to complete. */
 export interface Completion {
   partition: number;
-  ids: string[];
+  count: number;
+  /** The request has one of these two fields. */
+  ids: unknown;
+  done: unknown;
   traceparent?: string;
   patienceMs: number;
 }
@@ -61,9 +64,9 @@ export class Poller {
 
   /** Completes items and leases others in one call. It makes one attempt, and rejects if that fails. */
   async next(completion: Completion, count: number, signal: AbortSignal): Promise<QueueLeaseResponse> {
-    const { partition, ids, traceparent, patienceMs } = completion;
+    const { partition, ids, done, traceparent, patienceMs } = completion;
     const lease = { client_id: this.#clientId, batch_size: count, request_timeout: NEXT_TIMEOUT };
-    const fields = { queue_name: this.queue, partition, ids, ...lease };
+    const fields = { queue_name: this.queue, partition, ids, done, ...lease };
     try {
       return await this.connection.send({ name: "queue.next", fields, traceparent }, patienceMs, signal);
     } catch (error) {

@@ -5,12 +5,14 @@ import type { Output } from "../outputs.js";
 import type { Settings } from "../settings.js";
 import type { Carrier } from "../trace-context.js";
 import type { Counts, Verdict } from "../verdicts.js";
-import type { Flags } from "./flags.js";
 
 export interface Plan {
   settings: Settings;
   queues: string[];
   concurrency: number;
+  prefetch: number;
+  /** See `Slots`. */
+  slotMemory: SharedArrayBuffer;
   graceMs: number;
   maxRuntimeMs?: number;
 }
@@ -43,7 +45,6 @@ export interface Start {
   queue: string;
   partition: number;
   item: QueueLeaseItem;
-  flags: Flags;
 }
 
 export type Report =
@@ -51,6 +52,6 @@ export type Report =
   | { type: "received"; queue: string; headers: Carrier[]; waitedMs: number }
   | Start
   | { type: "cancel"; key: number; reason: CancelReason; message?: string }
-  | { type: "settled"; key: number; fate: keyof Counts }
+  | { type: "settled"; key?: number; fate: keyof Counts }
   | { type: "warn"; message: string; values: Record<string, unknown> }
   | { type: "ended"; failure?: Failure };

@@ -44,10 +44,10 @@ export class Settler {
     const written = verb === "retry" ? retryItem(id, verdict) : output ? { id, ...output } : id;
     const followUps = output?.then?.length ?? 0;
     // A split takes a call of its own. A quota or permission of a follow-up's queue must not affect other items.
-    const targets = output && JSON.stringify([...new Set(output.then?.map((each) => each.queue_name))]);
+    const targets = output && followUps && JSON.stringify([...new Set(output.then!.map((each) => each.queue_name))]);
     const variant = verb === "release" ? verdict.delayMs : verb === "split" ? id : targets;
     const lane = `${verb} ${lease.queue} ${lease.partition} ${variant}`;
-    const bytes = Buffer.byteLength(JSON.stringify(written));
+    const bytes = written === id ? id.length : Buffer.byteLength(JSON.stringify(written));
     return this.#gatherer.add(lane, { lease, verdict, traceparent, output, written, bytes, count: 1 + followUps });
   }
 
@@ -67,7 +67,7 @@ export class Settler {
     };
     const leases = batch.map((each) => each.lease);
     // An item with a group may pass its slot on to the next item of that group.
-    const freesSlots = verb === "complete" && !output && !leases.some((lease) => lease.item.group);
+    const freesSlots = verb === "complete" && !leases.some((lease) => lease.item.group);
     const gone = new Set((freesSlots && (await this.#refill(call, leases))) || (await this.#repeat(call, leases)));
     for (const { lease } of batch) lease.confirmed = !gone.has(lease.item.id);
     // If an item is gone while its lease lasts, the attempt whose answer was lost has settled it.
@@ -77,9 +77,10 @@ export class Settler {
   /** Resolves to the ids that were no longer leased, or to nothing if `call` still has to be made. */
   async #refill(call: Call, leases: Lease[]): Promise<string[] | undefined> {
     const { partition, patienceMs } = leases[0]!;
-    const ids = leases.map((lease) => lease.item.id);
+    const { ids, done } = call.fields!;
+    const completion = { partition, count: leases.length, ids, done, traceparent: call.traceparent, patienceMs };
     try {
-      const answer = await this.refiller.refill({ partition, ids, traceparent: call.traceparent, patienceMs });
+      const answer = await this.refiller.refill(completion);
       noteCancelled(leases, answer?.cancelled);
       return answer && (answer.lost ?? []);
     } catch (error) {
@@ -106,6 +107,7 @@ export class Settler {
 
 /** A job can be cancelled after the worker has last asked about it. */
 function noteCancelled(leases: Lease[], cancelled: string[] | undefined): void {
+  if (!cancelled) return;
   const ids = new Set(cancelled);
   for (const lease of leases) if (ids.has(lease.item.id)) lease.cancelMessage ??= "";
 }

@@ -7,6 +7,7 @@ import { atMost, deferred } from "../time.js";
 import { Deliveries, type Delivery } from "./deliveries.js";
 import { Intake } from "./intake.js";
 import { byGroup, leasesOf, type Lease } from "./leases.js";
+import { Prefetch } from "./prefetch.js";
 import type { Command, Failure, Plan, Report } from "./protocol.js";
 import type { Refiller } from "./settling.js";
 
@@ -14,6 +15,8 @@ const LAST_CALLS_MS = 4000;
 
 /**
  * Assigns leased items to slots, and stops cleanly. The handlers run on the main thread.
+ *
+ * There are `concurrency` plus `prefetch` slots. An item keeps its slot until a node has its result.
  *
  * The items of one group share a slot. An item that a node marks as isolated may have crashed a worker before, so it runs
  * while this worker holds no other item.
@@ -23,10 +26,15 @@ export class WorkLoop {
   readonly #deliveries: Deliveries;
   /** Groups that have arrived while no slot was free: at most one for each queue. */
   readonly #waiting: Lease[][] = [];
-  readonly #tasks = new Set<Promise<unknown>>();
+  readonly #prefetch: Prefetch;
+  /** The indexes of the slots that have been used and are free again. */
+  readonly #spareSlots: number[] = [];
   readonly #closed = new AbortController();
   readonly #graceOver = deferred();
-  #changed = deferred();
+  #onChange?: () => void;
+  #slotsUsed = 0;
+  /** How many groups are being worked on or released. */
+  #tasks = 0;
   #isolated?: Lease;
   #stopping = false;
   #failure?: Failure;
@@ -42,9 +50,10 @@ export class WorkLoop {
       refill: (completion) => (this.#mayStart ? this.#intake.refill(completion) : undefined),
     };
     this.#deliveries = new Deliveries(plan, connection, refiller, report, (error) => this.#fail(error));
-    this.#intake = new Intake(plan, connection, {
+    this.#prefetch = new Prefetch(plan);
+    this.#intake = new Intake(plan, connection, this.#prefetch, {
       received: (queue, answer, waitedMs) => this.#accept(queue, answer, waitedMs),
-      changed: () => this.#changed.resolve(),
+      changed: () => this.#changed(),
       failed: (error) => this.#fail(error),
       warn: (message, values) => report({ type: "warn", message, values }),
     });
@@ -53,7 +62,7 @@ export class WorkLoop {
   receive(command: Command): void {
     if (command.type !== "stop") return this.#deliveries.receive(command);
     this.#stopping = true;
-    this.#changed.resolve();
+    this.#changed();
     void atMost(command.graceMs, this.#graceOver.promise).then(this.#graceOver.resolve);
   }
 
@@ -76,8 +85,12 @@ export class WorkLoop {
   }
 
   #nextChange(): Promise<void> {
-    this.#changed = deferred();
-    return this.#changed.promise;
+    return new Promise((resolve) => (this.#onChange = resolve));
+  }
+
+  #changed(): void {
+    this.#onChange?.();
+    this.#onChange = undefined;
   }
 
   get #mayStart(): boolean {
@@ -87,6 +100,7 @@ export class WorkLoop {
   #accept(queue: string, answer: QueueLeaseResponse, waitedMs: number): void {
     const leases = leasesOf(queue, answer);
     this.report({ type: "received", queue, headers: leases.map((lease) => lease.item.headers ?? {}), waitedMs });
+    this.#prefetch.note(answer.items ?? []);
     for (const lease of leases) this.#deliveries.hold(lease);
     if (this.#mayStart && leases[0]?.item.isolated) this.#isolated = leases.shift();
     this.#waiting.push(...byGroup(leases));
@@ -95,6 +109,7 @@ export class WorkLoop {
 
   /** Starts the waiting groups for which there are slots, or releases them all if none may start. */
   #assign(): void {
+    if (!this.#mayStart) this.#prefetch.releaseAll();
     while (this.#waiting.length > 0 && (this.#intake.free > 0 || !this.#mayStart)) {
       const group = this.#waiting.shift()!;
       this.#spawn(this.#mayStart && group[0]!.mayStart ? this.#work(group) : this.#release(group));
@@ -104,15 +119,32 @@ export class WorkLoop {
   /** Each item of a group starts when the node has removed the one before. */
   async #work(group: Lease[]): Promise<void> {
     this.#intake.free--;
+    if (!this.#prefetch.tryEnter(group[0] === this.#isolated)) {
+      const entered = await this.#prefetch.wait();
+      if (!entered || !this.#mayStart || !group[0]!.mayStart) {
+        if (entered) this.#prefetch.leave();
+        await this.#release(group);
+        this.#intake.free++;
+        return;
+      }
+    }
+    const slot = this.#spareSlots.pop() ?? this.#slotsUsed++;
+    const leave = () => this.#prefetch.leave();
     let delivery: Delivery;
     do {
-      delivery = this.#deliveries.deliver(group.shift()!);
+      delivery = this.#deliveries.deliver(group.shift()!, slot);
+      // A prefetched item need not wait until a node has this result.
+      if (group.length === 0) void delivery.handled.then(leave);
     } while ((await delivery.removed) && group[0]?.mayStart && this.#mayStart);
-    if (group.length > 0) await Promise.all(group.map((lease) => this.#deliveries.drop(lease)));
+    if (group.length > 0) {
+      void delivery.handled.then(leave);
+      await Promise.all(group.map((lease) => this.#deliveries.drop(lease)));
+    }
     // A handler that ignores its cancellation keeps its slot.
     void delivery.handled.then(() => {
+      this.#spareSlots.push(slot);
       this.#intake.free++;
-      this.#changed.resolve();
+      this.#changed();
     });
   }
 
@@ -131,14 +163,18 @@ export class WorkLoop {
   }
 
   async #settledOrStopping(): Promise<void> {
-    while (this.#tasks.size > 0 && !this.#stopping) await this.#nextChange();
+    while (this.#tasks > 0 && !this.#stopping) await this.#nextChange();
+  }
+
+  async #settled(): Promise<void> {
+    while (this.#tasks > 0) await this.#nextChange();
   }
 
   async #windDown(): Promise<void> {
     if (this.#isolated) this.#waiting.push([this.#isolated]);
     this.#assign();
     await this.#intake.hangUp();
-    const settled = Promise.all(this.#tasks);
+    const settled = this.#settled();
     await Promise.race([settled, this.#graceOver.promise]);
     this.#graceOver.resolve();
     await atMost(LAST_CALLS_MS, settled);
@@ -148,14 +184,14 @@ export class WorkLoop {
 
   #spawn(work: Promise<void>): void {
     const ended = () => {
-      this.#tasks.delete(task);
-      this.#changed.resolve();
+      this.#tasks--;
+      this.#changed();
     };
-    const task = work.then(ended, (error) => {
+    this.#tasks++;
+    work.then(ended, (error) => {
       this.#fail(error);
       ended();
     });
-    this.#tasks.add(task);
   }
 
   #fail(error: unknown): void {

@@ -3,7 +3,7 @@ import { checkProduce } from "../checks.js";
 import type { ProduceOptions } from "../client.js";
 import { checkHandler, Route } from "../handlers.js";
 import { ITEM_OPTIONS, writeItem } from "../items.js";
-import type { Item, ItemOptions, JobItem, NewItem, Produced } from "../items.js";
+import type { Item, ItemOptions, JobItem, NewItem } from "../items.js";
 import type { JobRef } from "../jobs.js";
 import { readJson, writeJson } from "../json.js";
 import { checkOptions, type OptionNames } from "../options.js";
@@ -44,6 +44,7 @@ const TASK_OPTIONS: OptionNames<TaskOptions> = {
   timeZone: true,
 };
 const JOB_OPTIONS = Object.fromEntries(Object.entries(ITEM_OPTIONS).filter(([name]) => name !== "kind"));
+const ENQUEUE_OPTIONS = { ...JOB_OPTIONS, idempotencyKey: true } as const;
 
 /** A task with its code, for a `TaskWorker`. `Task.handler` makes one. */
 export interface TaskHandler extends Route {
@@ -74,20 +75,16 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
 
   /** Adds a job, and resolves when it is stored. It creates the queue if that is missing. */
   async enqueue(payload: P, options: JobOptions & ProduceOptions = {}): Promise<Job<RO>> {
-    checkOptions("the options of enqueue", options, { ...JOB_OPTIONS, idempotencyKey: true });
+    checkOptions("the options of enqueue", options, ENQUEUE_OPTIONS);
     const { idempotencyKey, ...others } = options;
-    return (await this.enqueueAll([{ ...others, payload }], { idempotencyKey }))[0]!;
+    return (await this.#add([this.#newItem(payload, others)], { idempotencyKey }))[0]!;
   }
 
   /** Adds up to 1,000 jobs in one request, as `Client.produceAll` does. */
   async enqueueAll(jobs: readonly ({ payload: P } & JobOptions)[], options: ProduceOptions = {}): Promise<Job<RO>[]> {
     checkOptions("the options of enqueueAll", options, { idempotencyKey: true });
     const items = jobs.map(({ payload, ...others }) => this.#newItem(payload, others));
-    await Promise.all(items.map(async ({ payload }) => this.#validate(payload)));
-    const produced = await this.#tasks.produce(items, options);
-    const handles: Job<RO>[] = [];
-    for (const each of produced) handles.push(await this.#handleOf(each));
-    return handles;
+    return this.#add(items, options);
   }
 
   /** The handle of a job that was added earlier, or that is still in the outbox. */
@@ -130,12 +127,19 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     return new Done(result, options) as Done & { readonly result: R };
   }
 
+  async #add(items: NewItem[], options: ProduceOptions): Promise<Job<RO>[]> {
+    await Promise.all(items.map(async ({ payload }) => this.#validate(payload)));
+    const produced = await this.#tasks.produce(items, options);
+    const handles: Job<RO>[] = [];
+    for (const each of produced) handles.push(each.duplicate ? await this.#existing(each.id) : this.job(each.id));
+    return handles;
+  }
+
   async #output(returned: unknown): Promise<Done | Split | undefined> {
     if (returned instanceof Split) return returned;
     const done = returned instanceof Done ? returned : new Done(returned);
     const { result: schema } = this.#options;
     if (schema) await validate(schema, readValue(writeValue("result", done.result)), `the result of '${this.kind}'`);
-    // A plain completion can share its call with the next lease.
     return returned === undefined ? undefined : done;
   }
 
@@ -158,17 +162,20 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   #newItem(payload: unknown, options: JobOptions): NewItem {
     checkOptions("the options of a job", options, JOB_OPTIONS);
     const { kind } = this;
-    const item = { ...options, kind, payload: readJson(writeJson(payload, "the payload of a task is JSON")) };
+    const item = Object.assign({}, options, {
+      kind,
+      payload: readJson(writeJson(payload, "the payload of a task is JSON")),
+    });
     if (options.uniqueKey) return { ...item, uniqueKey: `${kind}:${options.uniqueKey}` };
     return options.unique !== undefined || options.replace ? { ...item, uniqueKey: kind } : item;
   }
 
   /** For a duplicate, a node returns the current id of the existing job, which changes with that job's next retry. */
-  async #handleOf({ id, duplicate }: Produced): Promise<Job<RO>> {
+  async #existing(id: string): Promise<Job<RO>> {
     const { client, queue } = this.#tasks;
     // The job is stored, so a lookup that fails must not fail the enqueue.
-    const status = duplicate ? await client.status(queue, id).catch(() => undefined) : undefined;
-    return new Job(client, { queue, ref: status?.id || id, duplicate }, this.#options.result);
+    const status = await client.status(queue, id).catch(() => undefined);
+    return new Job(client, { queue, ref: status?.id || id, duplicate: true }, this.#options.result);
   }
 }
 

@@ -1,0 +1,78 @@
+import type { QueueLeaseItem } from "../messages.js";
+import type { Plan } from "./protocol.js";
+
+const PERIOD_MS = 200;
+/** With fewer items in a period, calls are not the bottleneck. */
+const HANDLED_MIN = 20;
+const WAIT_MS_MAX = 1000;
+const SUSPENSION_MS = 60_000;
+
+/**
+ * Limits how many handlers run at a time, and decides how many items may be leased beyond those. That is as many as the
+ * worker has recently handled in one period. Without the option `prefetch`, no item ever waits here.
+ */
+export class Prefetch {
+  readonly #waiting: { until: number; resolve: (mayRun: boolean) => void }[] = [];
+  #timer?: NodeJS.Timeout;
+  #running = 0;
+  #suspendedUntil = 0;
+  #period = 0;
+  #handledNow = 0;
+  #handledBefore = 0;
+
+  constructor(private readonly plan: Pick<Plan, "concurrency" | "prefetch">) {}
+
+  /** How many of the slots for prefetched items must stay empty for now. */
+  get withheld(): number {
+    const now = performance.now();
+    const period = Math.floor(now / PERIOD_MS);
+    if (period !== this.#period) {
+      this.#handledBefore = period === this.#period + 1 ? this.#handledNow : 0;
+      this.#handledNow = 0;
+      this.#period = period;
+    }
+    const handled = Math.max(this.#handledBefore, this.#handledNow);
+    const allowed = handled < HANDLED_MIN || now < this.#suspendedUntil ? 0 : handled;
+    return Math.max(this.plan.prefetch - allowed, 0);
+  }
+
+  /** An item that waits here would use up its tenant's limits and block its group, so such items suspend prefetching. */
+  note(items: readonly QueueLeaseItem[]): void {
+    if (items.some((item) => Boolean(item.tenant) || Boolean(item.group))) {
+      this.#suspendedUntil = performance.now() + SUSPENSION_MS;
+    }
+  }
+
+  /** Counts a handler as running, and returns true, if there is room for it or it is `forced`. */
+  tryEnter(forced: boolean): boolean {
+    if (this.#running >= this.plan.concurrency && !forced) return false;
+    this.#running++;
+    return true;
+  }
+
+  /** Resolves to true once the caller has taken the place of a handler, or to false if its item should be released. */
+  wait(): Promise<boolean> {
+    this.#timer ??= setTimeout(() => this.#checkOldest(), WAIT_MS_MAX);
+    return new Promise((resolve) => this.#waiting.push({ until: performance.now() + WAIT_MS_MAX, resolve }));
+  }
+
+  /** Passes the place of a handler that has ended to the item that has waited longest. */
+  leave(): void {
+    this.#handledNow++;
+    const next = this.#running > this.plan.concurrency ? undefined : this.#waiting.shift();
+    if (next) next.resolve(true);
+    else this.#running--;
+  }
+
+  releaseAll(): void {
+    this.#timer = void clearTimeout(this.#timer);
+    for (const { resolve } of this.#waiting.splice(0)) resolve(false);
+  }
+
+  /** All items are released once the oldest is overdue, so that newer ones do not overtake it. */
+  #checkOldest(): void {
+    const leftMs = (this.#waiting[0]?.until ?? 0) - performance.now();
+    if (leftMs > 0) this.#timer = setTimeout(() => this.#checkOldest(), leftMs);
+    else this.releaseAll();
+  }
+}
