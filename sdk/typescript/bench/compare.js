@@ -9,9 +9,12 @@ import { SIDES } from "./sides.js";
 import { format, median, spread } from "./statistics.js";
 
 const TICK_MICROSECONDS = 10_000;
-const PEER_WARM_UP_SECONDS = 4; // The JVM needs longer, so --warm-up applies in full only to Querator.
+const WARM_UP_STEP_SECONDS = 10;
+// The JVM needs longest, so --warm-up applies in full only to the first Querator side. Kept jobs run other code in it.
+const OTHER_CODE_WARM_UP_SECONDS = 30;
+const CLIENT_WARM_UP_SECONDS = 4;
 
-const defaults = { rounds: "5", seconds: "3", "warm-up": "80", sides: Object.keys(SIDES).join() };
+const defaults = { rounds: "5", seconds: "3", "warm-up": "90", sides: Object.keys(SIDES).join() };
 const { values: options } = parseArgs({
   options: Object.fromEntries(
     Object.entries(defaults).map(([name, value]) => [name, { type: "string", default: value }]),
@@ -55,7 +58,7 @@ async function startRole(role, name) {
 }
 
 async function measure(side, duration) {
-  const times = () => [[side.producer.pid], [side.worker.pid], servers.pids[side.name]].map(processorTime);
+  const times = () => [[side.producer.pid], [side.worker.pid], servers.pids[side.system]].map(processorTime);
   const [before, began] = [times(), performance.now()];
   const added = await side.producer.ask(duration);
   await side.worker.ask(added);
@@ -64,19 +67,52 @@ async function measure(side, duration) {
   return { rate: jobs / elapsed, costs: times().map((time, index) => (time - before[index]) / jobs) };
 }
 
+/** The node's load has no pauses, because its compiler would catch up during them. */
+async function warmUpSide(side, earlier) {
+  const onNode = earlier.filter(({ system }) => system === "querator");
+  if (side.system === "querator" && onNode.length === 0) {
+    side.curve = [];
+    for (let from = 0; from < warmUp; from += WARM_UP_STEP_SECONDS) {
+      const to = Math.min(from + WARM_UP_STEP_SECONDS, warmUp);
+      side.curve.push({ from, to, ...(await measure(side, to - from)) });
+    }
+  } else {
+    const runsOtherCode = side.system === "querator" && !onNode.some(({ keeps }) => keeps === side.keeps);
+    await measure(side, Math.min(warmUp, runsOtherCode ? OTHER_CODE_WARM_UP_SECONDS : CLIENT_WARM_UP_SECONDS));
+  }
+}
+
+const ratesOf = ({ results }) => results.map(({ rate }) => rate);
+const peerOf = (side, sides) => sides.find(({ system, keeps }) => system === "bullmq" && keeps === side.keeps);
+const printRow = (...cells) => console.log(`| ${cells.join(" | ")} |`);
+
 function print(sides) {
   const { dependencies } = JSON.parse(readFileSync(new URL("package.json", import.meta.url)));
   const peers = `BullMQ ${dependencies.bullmq}, pg-boss ${dependencies["pg-boss"]}`;
   console.log(`Node.js ${process.versions.node}, ${peers}, ${servers.versions()}, ${availableParallelism()} cores.`);
   console.log(`Median and range of ${rounds} rounds of ${seconds} s. Processor time is in µs per job.\n`);
-  console.log(`| | jobs/s | ${sides[0].name} is so many times as fast | producer | worker | servers | total |`);
+  printRow("", "jobs/s", "ratio to BullMQ", "producer", "worker", "servers", "total");
   console.log("|---|---:|---:|---:|---:|---:|---:|");
-  for (const { name, results } of sides) {
-    const rates = results.map(({ rate }) => rate);
-    const ratios = rates.map((rate, round) => sides[0].results[round].rate / rate);
-    const costs = [0, 1, 2].map((part) => median(results.map((result) => result.costs[part])));
-    const cells = [spread(rates), name === sides[0].name ? "" : spread(ratios, 2)];
-    console.log(`| ${[name, ...cells, ...[...costs, sum(costs)].map((cost) => format(cost))].join(" | ")} |`);
+  for (const side of sides) {
+    const [rates, peer] = [ratesOf(side), peerOf(side, sides) ?? side];
+    const ratios = ratesOf(peer).map((rate, round) => rates[round] / rate);
+    const costs = [0, 1, 2].map((part) => median(side.results.map((result) => result.costs[part])));
+    const times = [...costs, sum(costs)].map((cost) => format(cost));
+    printRow(side.name, spread(rates), peer === side ? "" : spread(ratios, 2), ...times);
+  }
+  const verified = sides.filter(({ keeps }) => keeps).map((side) => `${side.verified} of ${side.name}`);
+  if (verified.length > 0) {
+    console.log(`\nTasks are compared with bullmq-kept. Stored results that were checked: ${verified.join(", ")}.`);
+  }
+  for (const side of sides.filter(({ curve }) => curve)) printCurve(side, peerOf(side, sides));
+}
+
+function printCurve({ name, curve }, peer) {
+  console.log(`\nThe warm-up of a new node with ${name}, compared with BullMQ's median above:\n`);
+  printRow("seconds of load", "jobs/s", "ratio to BullMQ", "servers");
+  console.log("|---|---:|---:|---:|");
+  for (const { from, to, rate, costs } of curve) {
+    printRow(`${from} to ${to}`, format(rate), peer ? format(rate / median(ratesOf(peer)), 2) : "", format(costs[2]));
   }
 }
 
@@ -94,12 +130,15 @@ try {
   const sides = [];
   for (const name of names) {
     const [producer, worker] = [await startRole("producer", name), await startRole("worker", name)];
-    sides.push({ name, producer, worker, added: 0, results: [] });
-    await measure(sides.at(-1), name === "querator" ? warmUp : Math.min(warmUp, PEER_WARM_UP_SECONDS));
+    const { system, keeps = false } = SIDES[name];
+    const side = { name, system, keeps, producer, worker, added: 0, results: [] };
+    await warmUpSide(side, sides);
+    sides.push(side);
   }
   for (let round = 0; round < rounds; round++) {
     for (const side of round % 2 ? sides.toReversed() : sides) side.results.push(await measure(side, seconds));
   }
+  for (const side of sides) side.verified = await side.producer.ask("verify");
   print(sides);
 } finally {
   await stop();

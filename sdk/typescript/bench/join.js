@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { FlowProducer, Worker as BullWorker } from "bullmq";
 import { Client, Done, Split, Worker } from "../dist/cjs/index.js";
 import { Servers } from "./servers.js";
-import { CONCURRENCY } from "./sides.js";
+import { CONCURRENCY, PREFETCH } from "./sides.js";
 import { spread } from "./statistics.js";
 
 const [JOINS, PARTS] = ["node-joins", "node-parts"];
@@ -13,19 +13,20 @@ const TEXT = "x".repeat(100);
 const { values: options } = parseArgs({ options: { rounds: { type: "string" }, parts: { type: "string" } } });
 
 /** Each side starts its workers, and returns a function that runs one join. */
-async function querator() {
+async function querator(prefetch) {
+  const [joinQueue, partQueue] = [`${JOINS}-${prefetch}`, `${PARTS}-${prefetch}`];
   const client = new Client();
-  await client.putQueue(JOINS, { keepMs: 3_600_000 });
-  await client.putQueue(PARTS);
+  await client.putQueue(joinQueue, { keepMs: 3_600_000 });
+  await client.putQueue(partQueue);
   async function join(item) {
-    if (item.step === 0) return new Split(Array(item.payload).fill({ payload: TEXT, queue: PARTS }));
+    if (item.step === 0) return new Split(Array(item.payload).fill({ payload: TEXT, queue: partQueue }));
     let sum = 0;
     for await (const part of item.parts) sum += part.result;
     return new Done(sum);
   }
-  void new Worker(JOINS, join, { client }).run();
-  void new Worker(PARTS, async () => new Done(1), { client, concurrency: CONCURRENCY }).run();
-  return async (parts) => client.result(JOINS, (await client.produce(JOINS, parts)).id);
+  void new Worker(joinQueue, join, { client }).run();
+  void new Worker(partQueue, async () => new Done(1), { client, concurrency: CONCURRENCY, prefetch }).run();
+  return async (parts) => client.result(joinQueue, (await client.produce(joinQueue, parts)).id);
 }
 
 function bullmq(port) {
@@ -54,7 +55,8 @@ const servers = new Servers();
 try {
   await servers.startRedis();
   const sides = [
-    { name: "Node.js SDK join", join: await querator(), times: [] },
+    { name: "Node.js SDK join", join: await querator(0), times: [] },
+    { name: "Node.js SDK join with prefetch", join: await querator(PREFETCH), times: [] },
     { name: "BullMQ flow", join: bullmq(servers.addresses.redisPort), times: [] },
   ];
   const parts = Number(options.parts);

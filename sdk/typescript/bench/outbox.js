@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import pg from "pg";
 import { Client, outboxRow } from "../dist/cjs/index.js";
-import { QUEUE, SIDES, startBoss } from "./sides.js";
+import { SIDES, startBoss } from "./sides.js";
 import { spread } from "./statistics.js";
 
 const CONNECTIONS = 8;
@@ -19,23 +19,21 @@ const [rounds, samples, jobs] = [options.rounds, options.samples, options.jobs].
 const addresses = { postgresUrl: process.env.DATABASE_URL, queratorUrl: process.env.QUERATOR_URL };
 const pool = new pg.Pool({ connectionString: addresses.postgresUrl, max: CONNECTIONS });
 
-await new Client(addresses.queratorUrl).createQueue(QUEUE);
 const boss = await startBoss(addresses.postgresUrl);
-await boss.createQueue(QUEUE);
 
-/** How each side adds jobs to the transaction of the connection `db`, with one statement. */
+/** How each system adds jobs to the transaction of the connection `db`, with one statement. */
 const ENQUEUE = {
-  querator(db, payloads) {
-    const rows = payloads.map((payload) => outboxRow(QUEUE, payload));
+  querator(db, queue, payloads) {
+    const rows = payloads.map((payload) => outboxRow(queue, payload));
     return db.query(
       "INSERT INTO querator_outbox (queue, payload, options) SELECT * FROM unnest($1::text[], $2::text[], $3::text[])",
       ["queue", "payload", "options"].map((column) => rows.map((row) => row[column])),
     );
   },
-  "pg-boss"(db, payloads) {
+  "pg-boss"(db, queue, payloads) {
     const inTransaction = { db: { executeSql: (text, values) => db.query(text, values) } };
-    const inserted = payloads.map((data) => ({ name: QUEUE, data }));
-    return payloads.length === 1 ? boss.send(QUEUE, payloads[0], inTransaction) : boss.insert(inserted, inTransaction);
+    const inserted = payloads.map((data) => ({ name: queue, data }));
+    return payloads.length === 1 ? boss.send(queue, payloads[0], inTransaction) : boss.insert(inserted, inTransaction);
   },
 };
 
@@ -46,10 +44,12 @@ class Side {
 
   constructor(name) {
     this.name = name;
+    this.system = SIDES[name].system;
   }
 
   async startWorker() {
-    this.wake = await SIDES[this.name].worker(addresses, ({ n }) => {
+    await (this.system === "pg-boss" ? boss : new Client(addresses.queratorUrl)).createQueue(this.name);
+    this.wake = await SIDES[this.name].worker(addresses, this.name, ({ n }) => {
       this.#waiting.get(n)?.(performance.now());
       this.#waiting.delete(n);
     });
@@ -62,7 +62,7 @@ class Side {
     const db = await pool.connect();
     await db.query("BEGIN");
     await db.query("INSERT INTO orders (payload) VALUES ($1)", [TEXT]);
-    await ENQUEUE[this.name](db, payloads);
+    await ENQUEUE[this.system](db, this.name, payloads);
     const began = performance.now();
     await db.query("COMMIT");
     db.release();
@@ -94,12 +94,12 @@ class Side {
   }
 }
 
-const sides = Object.keys(ENQUEUE).map((name) => new Side(name));
+const sides = ["querator", "querator-prefetch", "pg-boss"].map((name) => new Side(name));
 for (const side of sides) await side.startWorker();
 
 // The node has not served a worker yet, and has to compile that code first.
 const warm = performance.now() + JVM_WARM_UP_MS;
-while (performance.now() < warm) await sides[0].rate(CONNECTIONS, 100);
+while (performance.now() < warm) for (const side of sides.slice(0, 2)) await side.rate(CONNECTIONS, 100);
 
 for (const [what, transactions, jobsEach] of [
   ["100 jobs", jobs / 100, 100],
@@ -112,5 +112,8 @@ for (const [what, transactions, jobsEach] of [
   }
   sides.forEach(({ name }, i) => console.log(`${name}, ${what} per transaction: ${spread(rates[i].slice(1))} jobs/s`));
 }
-for (const side of sides) console.log(`${side.name}, commit to handler: ${spread(await side.latencies(), 1)} ms`);
+// At this rate, a worker does not prefetch.
+for (const side of sides.filter(({ name, system }) => name === system)) {
+  console.log(`${side.name}, commit to handler: ${spread(await side.latencies(), 1)} ms`);
+}
 process.exit();

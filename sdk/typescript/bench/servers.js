@@ -32,7 +32,7 @@ export class Servers {
   #folder = mkdtempSync(join(tmpdir(), "querator-bench-"));
   #running = [];
   addresses = {};
-  /** The ids of the server processes that each side uses. */
+  /** The ids of the server processes that each system uses. */
   pids = {};
 
   async start() {
@@ -89,7 +89,7 @@ export class Servers {
   async #startNode() {
     const address = `127.0.0.1:${await freePort()}`;
     const url = (this.addresses.queratorUrl = `http://${address}`);
-    const program = fileURLToPath(new URL("../../../querator", import.meta.url));
+    const program = process.env.QUERATOR_COMMAND ?? fileURLToPath(new URL("../../../querator", import.meta.url));
     const isReady = async () => (await fetch(`${url}/health/ready`).catch(() => undefined))?.ok;
     return this.#spawn(program, ["--listen", address, "--storage", this.addresses.postgresUrl], {}, isReady);
   }

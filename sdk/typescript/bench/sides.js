@@ -1,36 +1,76 @@
 // Each queue as its users write it. A side has a `producer`, which returns a function that adds one job, and a `worker`,
-// which passes each payload to `handle`. A worker may return a function that makes it look for jobs at once.
-export const QUEUE = "bench";
+// which passes each payload to `handle`. A worker may return a function that makes it look for jobs at once. If a side
+// `keeps` its jobs, it stores what `handle` returns, and adding a job resolves to a function that reads that result.
+import { setTimeout as sleep } from "node:timers/promises";
+
 export const CONCURRENCY = 50;
+/** What the TypeScript guide advises for short jobs. */
+export const PREFETCH = 1000;
+const KEEP_SECONDS = 3600;
 
-const querator = {
-  async producer({ queratorUrl }) {
-    const { Client } = await import("../dist/cjs/index.js");
+const sdk = () => import("../dist/cjs/index.js");
+
+const querator = (prefetch) => ({
+  system: "querator",
+  async producer({ queratorUrl }, queue) {
+    const { Client } = await sdk();
     const client = new Client(queratorUrl);
-    await client.createQueue(QUEUE);
-    return (payload) => client.produce(QUEUE, payload);
+    await client.createQueue(queue);
+    return (payload) => client.produce(queue, payload);
   },
-  async worker({ queratorUrl }, handle) {
-    const { Client, Worker } = await import("../dist/cjs/index.js");
-    const options = { client: new Client(queratorUrl), concurrency: CONCURRENCY };
-    void new Worker(QUEUE, async (item) => handle(item.payload), options).run();
+  async worker({ queratorUrl }, queue, handle) {
+    const { Client, Worker } = await sdk();
+    const options = { client: new Client(queratorUrl), concurrency: CONCURRENCY, prefetch };
+    void new Worker(queue, async (item) => void handle(item.payload), options).run();
   },
-};
+});
 
-// Completed jobs are removed, as BullMQ's production guide recommends and as Querator does.
-const bullmq = {
-  async producer({ redisPort }) {
-    const { Queue } = await import("bullmq");
-    const connection = { host: "127.0.0.1", port: redisPort };
-    const queue = new Queue(QUEUE, { connection, defaultJobOptions: { removeOnComplete: true } });
-    return (payload) => queue.add("job", payload);
+async function defineTask({ queratorUrl }, queue) {
+  const { Client, Tasks } = await sdk();
+  return new Tasks(queue, { client: new Client(queratorUrl), keepMs: KEEP_SECONDS * 1000 }).task("job");
+}
+
+const queratorTasks = (prefetch) => ({
+  system: "querator",
+  keeps: true,
+  async producer(addresses, queue) {
+    const task = await defineTask(addresses, queue);
+    return async (payload) => {
+      const job = await task.enqueue(payload);
+      return () => job.result();
+    };
   },
-  async worker({ redisPort }, handle) {
+  async worker(addresses, queue, handle) {
+    const { TaskWorker } = await sdk();
+    const handler = (await defineTask(addresses, queue)).handler(async (payload) => handle(payload));
+    void new TaskWorker([handler], { concurrency: CONCURRENCY, prefetch }).run();
+  },
+});
+
+// Completed jobs are removed at once or by their age, as BullMQ's production guide recommends and as Querator does.
+const bullmq = (keeps) => ({
+  system: "bullmq",
+  keeps,
+  async producer({ redisPort }, name) {
+    const { Queue } = await import("bullmq");
+    const defaultJobOptions = { removeOnComplete: keeps ? { age: KEEP_SECONDS } : true };
+    const queue = new Queue(name, { connection: { host: "127.0.0.1", port: redisPort }, defaultJobOptions });
+    if (!keeps) return (payload) => queue.add("job", payload);
+    return async (payload) => {
+      const { id } = await queue.add("job", payload);
+      return async () => {
+        while ((await queue.getJobState(id)) === "active") await sleep(10);
+        return (await queue.getJob(id))?.returnvalue;
+      };
+    };
+  },
+  async worker({ redisPort }, queue, handle) {
     const { Worker } = await import("bullmq");
     const options = { connection: { host: "127.0.0.1", port: redisPort }, concurrency: CONCURRENCY };
-    await new Worker(QUEUE, async (job) => handle(job.data), options).waitUntilReady();
+    const work = keeps ? async (job) => handle(job.data) : async (job) => void handle(job.data);
+    await new Worker(queue, work, options).waitUntilReady();
   },
-};
+});
 
 export async function startBoss(connectionString) {
   const { default: PgBoss } = await import("pg-boss");
@@ -39,14 +79,15 @@ export async function startBoss(connectionString) {
 
 // pg-boss polls at most twice a second, so a batch of 50 would limit it to 100 jobs a second. It gets large batches.
 const pgBoss = {
-  async producer({ postgresUrl }) {
+  system: "pg-boss",
+  async producer({ postgresUrl }, queue) {
     const boss = await startBoss(postgresUrl);
-    await boss.createQueue(QUEUE);
-    return (payload) => boss.send(QUEUE, payload);
+    await boss.createQueue(queue);
+    return (payload) => boss.send(queue, payload);
   },
-  async worker({ postgresUrl }, handle) {
+  async worker({ postgresUrl }, queue, handle) {
     const boss = await startBoss(postgresUrl);
-    const id = await boss.work(QUEUE, { batchSize: 5000, pollingIntervalSeconds: 0.5 }, async (jobs) => {
+    const id = await boss.work(queue, { batchSize: 5000, pollingIntervalSeconds: 0.5 }, async (jobs) => {
       for (let first = 0; first < jobs.length; first += CONCURRENCY) {
         await Promise.all(jobs.slice(first, first + CONCURRENCY).map(async (job) => handle(job.data)));
       }
@@ -55,4 +96,13 @@ const pgBoss = {
   },
 };
 
-export const SIDES = { querator, bullmq, "pg-boss": pgBoss };
+/** Each side uses a queue of its own name. */
+export const SIDES = {
+  querator: querator(),
+  "querator-prefetch": querator(PREFETCH),
+  bullmq: bullmq(false),
+  "pg-boss": pgBoss,
+  "querator-tasks": queratorTasks(),
+  "querator-tasks-prefetch": queratorTasks(PREFETCH),
+  "bullmq-kept": bullmq(true),
+};
