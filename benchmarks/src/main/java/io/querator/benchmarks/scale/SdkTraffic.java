@@ -9,6 +9,7 @@ import io.querator.cli.bench.LoadShape;
 import io.querator.cli.bench.Pause;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
@@ -122,15 +123,18 @@ final class SdkTraffic implements Traffic {
   }
 
   /// Repeats a call whose short timeout has ended with 454 or without an answer, as happens on
-  /// nodes that are starting.
+  /// nodes that are starting. While the node still has the abandoned call, it refuses the repeated
+  /// call as a duplicate.
   private QueueLeaseResponse repeating(Supplier<QueueLeaseResponse> call) {
     long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
+    for (boolean first = true; ; first = false) {
       try {
         return call.get();
       } catch (QueratorException e) {
         boolean late =
-            e.code() == ReplyCode.RETRY_REQUEST.code() || e.code() == QueratorException.NO_ANSWER;
+            e.code() == ReplyCode.RETRY_REQUEST.code()
+                || e.code() == QueratorException.NO_ANSWER
+                || (!first && e.is(RefusalCode.DUPLICATE_CLIENT));
         if (!late || failed.isDone() || System.nanoTime() - deadlineNanos > 0) {
           throw e;
         }
