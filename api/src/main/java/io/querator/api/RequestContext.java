@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Everything about a call other than its request message: who makes it, how long it may take, and
 /// how it is cancelled. A transport fills it in before the handler runs, and handlers only read it,
-/// except that they may report a [Placement].
+/// except that they may report a [Placement] and offer a key.
 public final class RequestContext {
   private static final int NOT_COUNTED = -1;
   private static final int PARKED_BYTES_MAX = 4 << 10;
@@ -46,6 +46,7 @@ public final class RequestContext {
   private @Nullable CallTime time;
   private @Nullable CallAccess access;
   private Placement placement = Placement.UNKNOWN;
+  private String nextKey = "";
 
   private RequestContext(Caller caller, Instant arrival) {
     this.caller = requireNonNull(caller, "caller");
@@ -275,6 +276,15 @@ public final class RequestContext {
   /// What a transport sends along with a successful answer.
   public Placement placement() {
     return placement;
+  }
+
+  public void offerNextKey(String offer) {
+    nextKey = offer;
+  }
+
+  /// The value of [Placement#NEXT_KEY_HEADER] for a successful answer, or empty.
+  public String nextKey() {
+    return nextKey;
   }
 
   @Nullable Consumer<Message> stream() {

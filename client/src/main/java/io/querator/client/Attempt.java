@@ -7,10 +7,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of sending a request once.
 sealed interface Attempt<A> {
-  record Success<A>(A answer, Placement placement) implements Attempt<A> {
+  /// @param nextKey the value of [Placement#NEXT_KEY_HEADER], or empty
+  record Success<A>(A answer, Placement placement, String nextKey) implements Attempt<A> {
     public Success {
       requireNonNull(answer, "answer");
       requireNonNull(placement, "placement");
+      requireNonNull(nextKey, "nextKey");
+    }
+
+    Success(A answer) {
+      this(answer, Placement.UNKNOWN, "");
     }
   }
 

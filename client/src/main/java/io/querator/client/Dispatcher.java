@@ -11,6 +11,7 @@ import io.querator.client.QueratorException.Answer;
 import io.querator.client.message.QueueProduceRequest;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -37,6 +38,7 @@ final class Dispatcher implements AutoCloseable {
   private final LongSupplier clock;
   private final Endpoints endpoints;
   private final Owners owners;
+  private final NextKeys keys;
   private final HttpTransport transport;
   private final @Nullable LocalCalls local;
 
@@ -60,6 +62,7 @@ final class Dispatcher implements AutoCloseable {
     this.clock = clock;
     this.endpoints = new Endpoints(settings.nodes(), clock);
     this.owners = new Owners(endpoints);
+    this.keys = new NextKeys(owners, InstantSource.system());
     this.transport = new HttpTransport(settings);
     this.permits = new Semaphore(settings.callsMax());
   }
@@ -80,7 +83,9 @@ final class Dispatcher implements AutoCloseable {
     return repeating(
         deadline,
         repeatable,
-        Owners.partitionOf(request),
+        request instanceof QueueProduceRequest produce
+            ? keys.sending(produce.getIdempotencyKey())
+            : Owners.partitionOf(request),
         (route, first) -> {
           Duration remaining = deadline.remaining();
           // On a busy machine, the back-off may have overrun and left too little time.
@@ -96,7 +101,7 @@ final class Dispatcher implements AutoCloseable {
       return transport.send(route, call, request, timeout);
     }
     try {
-      return new Success<>(local.call(call, request, timeout), Placement.UNKNOWN);
+      return new Success<>(local.call(call, request, timeout));
     } catch (LocalCalls.RefusedException e) {
       return HttpTransport.refused(e.reply().getCode(), e.reply());
     }
@@ -162,6 +167,9 @@ final class Dispatcher implements AutoCloseable {
           Success<A> success = (Success<A>) result;
           endpoints.answered(endpoint);
           owners.answered(partition, route, success.answer(), success.placement());
+          if (partition != null && !success.nextKey().isEmpty()) {
+            keys.offered(partition.queue(), success.nextKey());
+          }
           return success.answer();
         }
         if (failure.kind() != Kind.FINAL || failure.outcome() == Outcome.UNKNOWN) {
@@ -238,6 +246,10 @@ final class Dispatcher implements AutoCloseable {
       Thread.currentThread().interrupt();
       return false;
     }
+  }
+
+  String newIdempotencyKey(String queue) {
+    return keys.take(queue);
   }
 
   boolean isClosed() {

@@ -35,6 +35,7 @@ final class HttpTransport {
   private static final String AGENT = "querator-java/0.4.0";
   private static final String NODE = Placement.NODE_HEADER.toLowerCase(Locale.ROOT);
   private static final String OWNER = Placement.OWNER_HEADER.toLowerCase(Locale.ROOT);
+  private static final String NEXT_KEY = Placement.NEXT_KEY_HEADER.toLowerCase(Locale.ROOT);
   private static final String CLOSED = "call ended; the client is closed";
   private static final Set<Integer> OF_GATEWAYS = Set.of(408, 429, 502, 503, 504);
 
@@ -125,8 +126,7 @@ final class HttpTransport {
         false,
         response ->
             response.status() == 200 || response.status() == 503
-                ? new Success<>(
-                    new String(response.body(), StandardCharsets.UTF_8), Placement.UNKNOWN)
+                ? new Success<>(new String(response.body(), StandardCharsets.UTF_8))
                 : foreign(uri, response));
   }
 
@@ -187,7 +187,8 @@ final class HttpTransport {
       // The parser of a message's default instance makes messages of its type.
       @SuppressWarnings("unchecked")
       A answer = (A) type.getParserForType().parseFrom(response.body());
-      return new Success<>(answer, new Placement(response.header(NODE), response.header(OWNER)));
+      Placement placement = new Placement(response.header(NODE), response.header(OWNER));
+      return new Success<>(answer, placement, response.header(NEXT_KEY));
     } catch (InvalidProtocolBufferException e) {
       Answer answer = new Answer(response.status(), "unreadable answer", Map.of(), false);
       return new Failure<>(Kind.FINAL, answer, Outcome.UNKNOWN, e);

@@ -90,8 +90,15 @@ final class Owners {
         answer instanceof QueueLeaseResponse lease
             ? new Partition(lease.getQueueName(), lease.getPartition())
             : partition;
-    if (placed != null && isId(placement.owner())) {
-      put(owners, placed, placement.owner(), PARTITIONS_MAX);
+    if (placed != null) {
+      ownedBy(placed, placement.owner());
+    }
+  }
+
+  /// Records a partition's owner, unless `node` is not an id.
+  synchronized void ownedBy(Partition partition, String node) {
+    if (isId(node)) {
+      put(owners, partition, node, PARTITIONS_MAX);
     }
   }
 
@@ -106,7 +113,7 @@ final class Owners {
   }
 
   /// Starts over when full, because later responses bring back the entries that are still in use.
-  private static <K, V> void put(Map<K, V> map, K key, V value, int sizeMax) {
+  static <K, V> void put(Map<K, V> map, K key, V value, int sizeMax) {
     if (map.size() >= sizeMax && !map.containsKey(key)) {
       map.clear();
     }

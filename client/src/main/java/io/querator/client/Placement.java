@@ -14,6 +14,10 @@ public record Placement(String node, String owner) {
   /// The request header with a key by which a load balancer picks the node. Nodes ignore it.
   public static final String ROUTE_HEADER = "Querator-Route";
 
+  /// The response header that offers an idempotency key for the next produce request. It holds the
+  /// key, the key's partition and, in a cluster, that partition's owner, separated by spaces.
+  public static final String NEXT_KEY_HEADER = "Querator-Next-Key";
+
   public static final Placement UNKNOWN = new Placement("", "");
 
   public Placement {

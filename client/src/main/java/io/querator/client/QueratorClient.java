@@ -117,7 +117,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -181,13 +180,20 @@ public final class QueratorClient implements AutoCloseable {
     QueueProduceRequest.Builder keyed = request.toBuilder();
     keyed.setRequestTimeout(given(request.getRequestTimeout()));
     if (settings.keys() && request.getIdempotencyKey().isEmpty()) {
-      keyed.setIdempotencyKey(UUID.randomUUID().toString());
+      keyed.setIdempotencyKey(newIdempotencyKey(request.getQueueName()));
     }
     return timed(
         Call.QUEUE_PRODUCE,
         keyed.build(),
         keyed.getRequestTimeout(),
         (again, timeout) -> again.toBuilder().setRequestTimeout(timeout).build());
+  }
+
+  /// Returns a random idempotency key for one produce request, for callers that resend requests
+  /// themselves. The client usually knows the partition of such a key, and sends the request
+  /// straight to its owner.
+  public String newIdempotencyKey(String queue) {
+    return dispatcher.newIdempotencyKey(queue);
   }
 
   /// Like [#produce(QueueProduceRequest)], but overrides the request's timeout.

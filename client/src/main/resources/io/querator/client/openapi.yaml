@@ -30,7 +30,8 @@ info:
 
     **Routing.** In a cluster, successful responses to lease, next, complete, retry, extend and release have the headers
     `Querator-Node` and `Querator-Owner`. They hold opaque ids of the node that responded and of the partition's owner. Any node
-    accepts any request, but a request that is sent to the owner does not have to be forwarded.
+    accepts any request, but a request that is sent to the owner does not have to be forwarded. The response to a produce with
+    an `idempotency_key` can have the header `Querator-Next-Key`, with an unused key, its partition and that partition's owner.
 
     **Durations** are strings in Go's format, such as `1m30s`, `300ms` or `1.5h`. **Lengths** (`x-max-bytes`) count bytes of
     UTF-8. **Item ids** are KSUIDs; within a partition, they sort in queue order.

@@ -72,6 +72,19 @@ final class ScriptedNode implements AutoCloseable {
     return answers(Reply.newBuilder().setCode(200).build());
   }
 
+  /// Succeeds with `offer` in [Placement#NEXT_KEY_HEADER].
+  ScriptedNode offersKey(String offer) {
+    script.add(exchange -> {
+      exchange.getResponseHeaders().set(Placement.NEXT_KEY_HEADER, offer);
+      send(
+          exchange,
+          200,
+          "application/protobuf",
+          Reply.newBuilder().setCode(200).build().toByteArray());
+    });
+    return this;
+  }
+
   ScriptedNode refuses(int code, String message) {
     return refuses(code, message, Map.of());
   }

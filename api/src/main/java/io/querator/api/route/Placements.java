@@ -5,20 +5,33 @@ import io.querator.api.CallHandler;
 import io.querator.api.RequestContext;
 import io.querator.client.Placement;
 import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.Reply;
 import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
+import io.querator.service.routing.NextKey;
 import io.querator.service.routing.PartitionSlot;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Adds a [Placement] to the successful answers of consumers' calls in a cluster. Thread-safe.
+/// Adds a [Placement] to the successful answers of a cluster, and offers producers a [NextKey].
+/// Thread-safe.
 ///
-/// A consumer's key may lack the permission to see node names and addresses, so a node is
-/// identified by the last 16 digits of its random incarnation. Refusals have no placement.
+/// An API key may lack the permission to see node names and addresses, so a node is identified by
+/// the last 16 digits of its random incarnation. Refusals have no placement.
 public record Placements(NodeService service) {
+  /// A request with this many items or bytes gains little from sharing a commit.
+  private static final int LARGE_ITEMS = 100;
+
+  private static final int LARGE_BYTES = 64 << 10;
+
+  /// This many concurrent requests share commits even if they are spread over all partitions.
+  private static final int MANY_REQUESTS = 32;
+
   /// Reports the owner of the partition that the request names.
   public <Q extends Message, A extends Message> CallHandler<Q, A> ofRequest(
       Address<Q> address, CallHandler<Q, A> handler) {
@@ -42,6 +55,51 @@ public record Placements(NodeService service) {
     };
   }
 
+  /// Offers a key for the next request to a producer that uses idempotency keys.
+  public CallHandler<QueueProduceRequest, Reply> ofProduce(
+      CallHandler<QueueProduceRequest, Reply> handler) {
+    return (request, context) -> {
+      ServedQueue queue =
+          request.getIdempotencyKey().isEmpty()
+              ? null
+              : service.queues().find(request.getQueueName());
+      if (queue == null) {
+        return handler.handle(request, context);
+      }
+      int othersBefore = queue.waiting().produces();
+      Reply answer = handler.handle(request, context);
+      int others = Math.max(othersBefore, queue.waiting().produces());
+      offerKey(queue, gainsFromSharing(request, others), context);
+      return answer;
+    };
+  }
+
+  private void offerKey(ServedQueue queue, boolean sharing, RequestContext context) {
+    List<Member> members = service.member().view().members();
+    boolean alone = members.size() < 2;
+    if (alone && queue.partitions().size() == 1) {
+      return;
+    }
+    List<PartitionSlot> active =
+        queue.partitions().stream().filter(PartitionSlot::isActive).toList();
+    NextKey next =
+        sharing
+            ? NextKey.favoured(active, service.clock().instant(), UUID::randomUUID)
+            : NextKey.any(active, UUID::randomUUID);
+    String owner = alone ? "" : owner(members, next.slot());
+    context.offerNextKey((next.key() + " " + next.slot().index() + " " + owner).strip());
+    // Name no owner, because HAProxy would send the connection's next completion there.
+    report(null, context);
+  }
+
+  /// @param others the number of concurrent produce requests for the queue on this node
+  private static boolean gainsFromSharing(QueueProduceRequest request, int others) {
+    return others > 0
+        && others < MANY_REQUESTS
+        && request.getItemsCount() < LARGE_ITEMS
+        && request.getSerializedSize() < LARGE_BYTES;
+  }
+
   private @Nullable PartitionSlot slot(String queueName, int partition) {
     ServedQueue queue = service.queues().find(queueName);
     return queue == null ? null : queue.partition(partition);
@@ -53,13 +111,13 @@ public record Placements(NodeService service) {
       return;
     }
     String here = id(members, service.member().node());
-    String owner = slot == null ? "" : slot.isServedHere() ? here : otherOwner(members, slot);
+    String owner = slot == null ? "" : owner(members, slot);
     context.reportPlacement(new Placement(here, owner));
   }
 
-  private String otherOwner(List<Member> members, PartitionSlot slot) {
-    List<NodeId> owners = service.router().ownersOf(List.of(slot));
-    return owners.isEmpty() ? "" : id(members, owners.getFirst());
+  private String owner(List<Member> members, PartitionSlot slot) {
+    NodeId owner = slot.isServedHere() ? service.member().node() : slot.owner();
+    return owner == null ? "" : id(members, owner);
   }
 
   /// Returns an empty string if `node` is not a member.

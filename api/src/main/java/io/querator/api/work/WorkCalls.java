@@ -79,7 +79,7 @@ public final class WorkCalls {
     Placements placements = new Placements(service);
     OwnerCalls onOwner = new OwnerCalls(calls, routes, placements);
     calls
-        .on(Call.QUEUE_PRODUCE, produce, produce.part())
+        .on(Call.QUEUE_PRODUCE, placements.ofProduce(produce), produce.part())
         .on(Call.QUEUE_LEASE, placements.ofLease(lease))
         .on(Call.QUEUE_NEXT, placements.ofLease(next), next::part);
     onOwner.add(

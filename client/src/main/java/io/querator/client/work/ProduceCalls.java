@@ -9,7 +9,6 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
 import java.time.Duration;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Splits the request timeout of a produce into parts that double in length, with one call each.
@@ -64,7 +63,7 @@ final class ProduceCalls {
       if (!client.settings().keys()) {
         return client.produceWithIds(request.build());
       }
-      request.setIdempotencyKey(UUID.randomUUID().toString());
+      request.setIdempotencyKey(client.newIdempotencyKey(request.getQueueName()));
     }
     long begunNanos = System.nanoTime();
     Duration timeout = client.settings().requestTimeout();

@@ -247,6 +247,17 @@ final class WorkerTest {
   }
 
   @Test
+  void sendsResultsWithTheCallThatLeases() throws Exception {
+    start(
+        Worker.builder(node.client(), "q")
+            .handle(Codec.text(), item -> item.setResult("done"))
+            .concurrency(1));
+    node.take(Call.QUEUE_LEASE).answer(items("1h", "a"));
+
+    assertThat(node.take(Call.QUEUE_NEXT).request().getDone(0).getId()).isEqualTo("a");
+  }
+
+  @Test
   void completesAgainUntilANodeConfirmsIt() throws Exception {
     Worker worker = start(worker().concurrency(1));
     node.take(Call.QUEUE_LEASE).answer(items("1h", "a"));

@@ -7,6 +7,7 @@ import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
+import io.querator.api.RequestContext;
 import io.querator.api.codec.Encoded;
 import io.querator.api.codec.MessageCodec;
 import io.querator.api.codec.Writable;
@@ -31,6 +32,7 @@ record Answer(Status status, Header contentType, Writable body, List<Header> hea
   private static final MessageCodec<Reply> REPLY = MessageCodec.of(Reply.getDefaultInstance());
   private static final HeaderName NODE = HeaderNames.create(Placement.NODE_HEADER);
   private static final HeaderName OWNER = HeaderNames.create(Placement.OWNER_HEADER);
+  private static final HeaderName NEXT_KEY = HeaderNames.create(Placement.NEXT_KEY_HEADER);
   private static final Header BINARY =
       HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/octet-stream");
 
@@ -51,13 +53,17 @@ record Answer(Status status, Header contentType, Writable body, List<Header> hea
     this(status, contentType, body, List.of());
   }
 
-  static Answer success(Writable body, Accepted accepted, Placement placement) {
+  static Answer success(Writable body, Accepted accepted, RequestContext context) {
+    Placement placement = context.placement();
     List<Header> headers = new ArrayList<>();
     if (!placement.node().isEmpty()) {
       headers.add(HeaderValues.create(NODE, placement.node()));
     }
     if (!placement.owner().isEmpty()) {
       headers.add(HeaderValues.create(OWNER, placement.owner()));
+    }
+    if (!context.nextKey().isEmpty()) {
+      headers.add(HeaderValues.create(NEXT_KEY, context.nextKey()));
     }
     return new Answer(Status.OK_200, accepted.format().header(), body, headers);
   }

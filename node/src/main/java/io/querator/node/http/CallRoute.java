@@ -96,7 +96,7 @@ final class CallRoute<Q extends Message, A extends Message> {
     try {
       A answer = api.readAndCall(call, () -> read(exchange, context), context);
       Writable body = list == null ? encode(answer, accepted) : list.end();
-      return Answer.success(body, wanted, context.placement());
+      return Answer.success(body, wanted, context);
     } catch (ReplyException e) {
       return Answer.refusal(withAdvice(e), wanted);
     } finally {
@@ -118,7 +118,7 @@ final class CallRoute<Q extends Message, A extends Message> {
     Accepted accepted = later ? wanted.withOptionalFields() : wanted;
     context.withAccepted(true, accepted.optionalFields(), accepted.optedIn());
     A answer = api.readAndCall(call, () -> read(frame, context, memory), context);
-    return Answer.success(accepted.encode(answers, answer), wanted, context.placement());
+    return Answer.success(accepted.encode(answers, answer), wanted, context);
   }
 
   private Writable encode(A answer, Accepted accepted) {

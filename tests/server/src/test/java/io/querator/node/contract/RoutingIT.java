@@ -12,13 +12,20 @@ import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueNextRequest;
+import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.Reply;
+import io.querator.client.work.NewItem;
+import io.querator.client.work.Producer;
 import java.io.IOException;
+import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -108,12 +115,74 @@ class RoutingIT {
     assertThat(placement(refusal)).isEqualTo(Placement.UNKNOWN);
   }
 
+  @Test
+  void offersAKeyThatEveryNodeDeduplicatesAlsoAfterRepartitioning() {
+    Answer first =
+        cluster.api("a").send(Call.QUEUE_PRODUCE, queue.produceRequest("x").setIdempotencyKey("k"));
+    String[] offer = first.header(Placement.NEXT_KEY_HEADER).split(" ", -1);
+    QueueProduceRequest.Builder request = queue.produceRequest("y").setIdempotencyKey(offer[0]);
+
+    Reply added = produceThrough("b", request);
+
+    assertThat(placement(first)).isEqualTo(new Placement(id("a"), ""));
+    assertThat(offer)
+        .endsWith(
+            String.valueOf(added.getPartition()),
+            id(String.valueOf(cluster.owners(queue).get(added.getPartition()))));
+    assertRepeatedEverywhere(request, added);
+    queue.update(info -> info.setRequestedPartitions(2 * PARTITIONS));
+    cluster.awaitServing(queue, 2 * PARTITIONS);
+    assertRepeatedEverywhere(request, added);
+  }
+
+  private static void assertRepeatedEverywhere(QueueProduceRequest.Builder request, Reply added) {
+    for (String node : cluster.names()) {
+      assertThat(produceThrough(node, request))
+          .isEqualTo(added.toBuilder().setRepeated(true).build());
+    }
+  }
+
+  private static Reply produceThrough(String node, QueueProduceRequest.Builder request) {
+    try (QueratorClient client = QueratorClient.to(uri(node))) {
+      return client.produceWithIds(request.build());
+    }
+  }
+
+  private static URI uri(String node) {
+    return URI.create("http://127.0.0.1:" + cluster.node(node).port());
+  }
+
+  @Test
+  void routesAProducerThatKnowsAllNodes() {
+    try (QueratorClient client =
+            QueratorClient.to(cluster.names().stream().map(RoutingIT::uri).toArray(URI[]::new));
+        Producer producer = Producer.to(client, queue.name())) {
+      awaitDirectProduces(() -> producer.produce(NewItem.text("x")).partition());
+    }
+  }
+
+  /// Waits for a round that reaches all partitions without forwarding. The round's first key may be
+  /// a random one, because an offer can expire while the metrics are read.
+  ///
+  /// @param producer adds one item and returns its partition
+  private static void awaitDirectProduces(IntSupplier producer) {
+    await()
+        .pollInSameThread()
+        .untilAsserted(() -> {
+          long before = forwarded(Call.QUEUE_PRODUCE);
+          assertThat(IntStream.generate(producer).limit(20).distinct()).hasSize(PARTITIONS);
+          assertThat(forwarded(Call.QUEUE_PRODUCE) - before).isLessThanOrEqualTo(1);
+        });
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"haproxy", "nginx"})
   void routesTheCallsOfAnSdk(String program) throws IOException {
     try (Balancer balancer = start(program);
         QueratorClient client = QueratorClient.to(balancer.uri())) {
       awaitNoForwarding(() -> consume(client));
+      awaitDirectProduces(
+          () -> client.produceWithIds(queue.produceRequest("x").build()).getPartition());
     }
   }
 
@@ -186,7 +255,7 @@ class RoutingIT {
   }
 
   private long forwardedInARound(Runnable consumer) {
-    long before = forwarded();
+    long before = forwarded(Call.QUEUE_COMPLETE);
     // A node puts new items into its own partition.
     for (String node : cluster.names()) {
       String[] payloads = Stream.generate(() -> "x").limit(ITEMS_PER_NODE).toArray(String[]::new);
@@ -195,7 +264,7 @@ class RoutingIT {
     for (int i = 0; i < ITEMS_PER_NODE * cluster.names().size(); i++) {
       consumer.run();
     }
-    return forwarded() - before;
+    return forwarded(Call.QUEUE_COMPLETE) - before;
   }
 
   private void consume(QueratorClient client) {
@@ -203,9 +272,9 @@ class RoutingIT {
     client.complete(complete(leased).build());
   }
 
-  /// How many complete calls the nodes have forwarded.
-  private static long forwarded() {
-    String series = "http_forward_duration_count{path=\"/v1/queue.complete\"} ";
+  /// How many such calls the nodes have forwarded.
+  private static long forwarded(Call<?, ?> call) {
+    String series = "http_forward_duration_count{path=\"" + call.path() + "\"} ";
     long count = 0;
     for (String node : cluster.names()) {
       Stream<String> lines = cluster.api(node).get("/metrics").text().lines();
