@@ -464,6 +464,8 @@ final class History {
           .as("releases of items that are gone")
           .isEmpty();
     }
+    // The filters of idempotency keys hold memory until those keys have expired.
+    clock.advance(Duration.ofMinutes(20));
     // A refill holds memory until the loop has seen its result, and each priority may need one.
     for (int round = 0; round < 20 && memory.usedBytes() > 0; round++) {
       step(source);

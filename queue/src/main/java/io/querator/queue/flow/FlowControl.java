@@ -3,6 +3,7 @@ package io.querator.queue.flow;
 import io.querator.queue.Command;
 import io.querator.queue.flow.affinity.AffinityPins;
 import io.querator.queue.flow.affinity.DisplacedKeyScan;
+import io.querator.queue.flow.affinity.PinCache;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.flow.limit.Throttle;
 import io.querator.queue.memory.PartitionMemory;
@@ -34,7 +35,7 @@ public final class FlowControl {
   public final SubqueueExpiry expiry = new SubqueueExpiry();
   public final UniqueKeys groupKeys = new UniqueKeys(KeyKind.UNIQUE_GROUP);
   public final UniqueKeys uniqueKeys = new UniqueKeys(KeyKind.UNIQUE_KEY);
-  public final AffinityPins pins = new AffinityPins();
+  public final AffinityPins pins;
   public final DisplacedKeyScan displacedKeyScan = new DisplacedKeyScan();
 
   /// How many items have overtaken a lower priority since an overdue item was last leased.
@@ -60,6 +61,7 @@ public final class FlowControl {
     subqueues = new Subqueues(tenants, groups, room);
     reader = new SubqueueReader(memory, subqueues, groups, room);
     contents = new ContentCache(memory.limits, memory.evictableShare());
+    pins = new AffinityPins(new PinCache(memory.limits.windowItems(), memory.evictableShare()));
   }
 
   /// Starts the scans for the subqueues, keys and pins that were stored before the load.

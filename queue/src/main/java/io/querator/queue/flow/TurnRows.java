@@ -240,12 +240,6 @@ public final class TurnRows {
     return stored;
   }
 
-  /// Reads the keys with these `hashes`, except those stored under an earlier minute than that of
-  /// `now`.
-  public Collection<KeyEntry> keys(Set<KeyHash> hashes, long now) {
-    return keysFrom(memory.keyMinute(now), hashes).values();
-  }
-
   /// Reads the keys with these `hashes` that are stored under `minute` or a later minute.
   public Map<KeyHash, KeyEntry> keysFrom(int minute, Set<KeyHash> hashes) {
     return store.keys(memory.opened(), hashes, minute);

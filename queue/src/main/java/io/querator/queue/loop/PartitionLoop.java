@@ -219,6 +219,7 @@ public final class PartitionLoop {
     next = Math.min(next, memory.endedLeases.due());
     next = Math.min(next, memory.checkpoints.nextStep());
     next = Math.min(next, memory.cancels.nextStep());
+    next = Math.min(next, memory.keyFilters.nextStep());
     next = Math.min(next, memory.chains.nextStep(state.settings));
     if (memory.hasFlow()) {
       next = Math.min(next, memory.flow().nextStep());
@@ -479,6 +480,7 @@ public final class PartitionLoop {
   }
 
   private CommitResult commit(Batch batch) {
+    current.get().keyFilters.add(batch.keys());
     CommitResult result;
     try {
       result = store.commit(List.of(batch)).getFirst();

@@ -4,7 +4,7 @@ import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.flow.affinity.ArrivalKeys;
-import io.querator.queue.flow.dedup.UniqueProduce;
+import io.querator.queue.flow.dedup.ItemIdentity;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.PartitionStore;
@@ -29,10 +29,14 @@ import java.util.Set;
 ///
 /// @param hasAskedKeys whether any command refers to a key
 /// @param keys the keys that were found in the store
+/// @param identities those of the unique items, which were computed to find their keys
 /// @param heads the rows that were found, by position
 public record TurnPrefetch(
-    boolean hasAskedKeys, Map<KeyHash, KeyEntry> keys, Map<Long, ItemHead> heads) {
-  static final TurnPrefetch NONE = new TurnPrefetch(false, Map.of(), Map.of());
+    boolean hasAskedKeys,
+    Map<KeyHash, KeyEntry> keys,
+    Map<Command.NewItem, ItemIdentity> identities,
+    Map<Long, ItemHead> heads) {
+  static final TurnPrefetch NONE = new TurnPrefetch(false, Map.of(), Map.of(), Map.of());
 
   /// How long an idempotency key is remembered.
   public static final int KEY_MINUTES = 15;
@@ -44,10 +48,10 @@ public record TurnPrefetch(
   /// @param now microseconds since 1970
   static TurnPrefetch of(
       List<Submission<?>> commands, PartitionStore store, PartitionMemory memory, long now) {
-    Set<KeyHash> hashes = new HashSet<>();
+    KeyLookup keys = new KeyLookup();
     Set<Long> positions = new HashSet<>();
     for (Submission<?> submission : commands) {
-      addKeys(submission.command, hashes);
+      addKeys(submission.command, keys);
       switch (submission.command) {
         case Command.ClearPage(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Reschedule(var ids, _) ->
@@ -60,25 +64,25 @@ public record TurnPrefetch(
         default -> {}
       }
     }
-    if (hashes.isEmpty() && positions.isEmpty()) {
+    if (keys.isEmpty() && positions.isEmpty()) {
       return NONE;
     }
-    Map<KeyHash, KeyEntry> keys =
-        hashes.isEmpty()
-            ? Map.of()
-            : store.keys(memory.opened(), hashes, memory.keyMinute(now) - KEY_MINUTES);
-    return new TurnPrefetch(!hashes.isEmpty(), keys, heads(positions, store, memory));
+    return new TurnPrefetch(
+        !keys.isEmpty(),
+        keys.read(store, memory, now),
+        keys.identities,
+        heads(positions, store, memory));
   }
 
-  private static void addKeys(Command<?> command, Set<KeyHash> keys) {
+  private static void addKeys(Command<?> command, KeyLookup keys) {
     switch (command) {
       case Command.Produce(var items, _, var key, _) -> {
         if (key != null) {
-          keys.add(key.key());
+          keys.requests.add(key.key());
         }
         for (Command.NewItem item : items) {
           if (item.unique() != null) {
-            keys.addAll(UniqueProduce.hashes(item, item.unique()));
+            keys.addUnique(item);
           } else {
             addUniqueKey(item.content(), keys);
           }
@@ -87,7 +91,7 @@ public record TurnPrefetch(
       case Command.Import(var imports, _) ->
           imports.forEach(item -> {
             if (!item.sourceId().isEmpty()) {
-              keys.add(ItemMoves.sourceKey(item.sourceId()));
+              keys.unfiltered.add(ItemMoves.sourceKey(item.sourceId()));
             }
             addUniqueKey(item.content(), keys);
           });
@@ -97,7 +101,7 @@ public record TurnPrefetch(
               .forEach(one -> {
                 switch (one.reason()) {
                   case DEAD_LETTER, REDRIVE, CRON_RUN -> {
-                    keys.add(ItemMoves.sourceKey(one.item().sourceId()));
+                    keys.unfiltered.add(ItemMoves.sourceKey(one.item().sourceId()));
                     addUniqueKey(one.item().content(), keys);
                   }
                   case FOLLOW_UP -> addFollowUpKeys(one.item().content(), keys);
@@ -107,18 +111,20 @@ public record TurnPrefetch(
       case Command.AcceptOutbox accept -> addKeys(accept.produce(), keys);
       case Command.LegacyTakeDead(var dead) ->
           dead.forEach(item -> {
-            keys.addAll(ReceivedRecord.hashes(item.sourceId()));
+            keys.unfiltered.addAll(ReceivedRecord.hashes(item.sourceId()));
             addUniqueKey(item.content(), keys);
-            keys.add(ItemMoves.sourceKey(item.sourceId()));
+            keys.unfiltered.add(ItemMoves.sourceKey(item.sourceId()));
           });
       case Command.AtAffinityKey<?> atAffinityKey -> {
         addKeys(atAffinityKey.brought(), keys);
+        List<KeyHash> arrivals =
+            atAffinityKey.brought() instanceof Command.Produce ? keys.requests : keys.unfiltered;
         for (int item = 0; item < atAffinityKey.items(); item++) {
-          keys.addAll(ArrivalKeys.of(atAffinityKey, item));
+          arrivals.addAll(ArrivalKeys.of(atAffinityKey, item));
         }
       }
-      case Command.FindAffinityKeys question -> keys.addAll(question.keys());
-      case Command.FindKey(var key) -> keys.add(key);
+      case Command.FindAffinityKeys question -> keys.unfiltered.addAll(question.keys());
+      case Command.FindKey(var key) -> keys.unfiltered.add(key);
       case Command.Complete _,
           Command.Retry _,
           Command.Split _,
@@ -155,15 +161,15 @@ public record TurnPrefetch(
     }
   }
 
-  private static void addFollowUpKeys(ItemContent outgoing, Set<KeyHash> keys) {
+  private static void addFollowUpKeys(ItemContent outgoing, KeyLookup keys) {
     if (ItemChain.mayBeUnique(outgoing.extra())) {
       addKeys(new Command.Produce(List.of(FollowUp.arrived(outgoing)), 0, null), keys);
     }
   }
 
-  private static void addUniqueKey(ItemContent item, Set<KeyHash> keys) {
+  private static void addUniqueKey(ItemContent item, KeyLookup keys) {
     if (ItemExtra.hasUniqueKey(item.extra())) {
-      keys.addAll(UniqueRecord.hashes(ItemExtra.waitsWith(item.extra())));
+      keys.unique.add(UniqueRecord.hash(ItemExtra.waitsWith(item.extra())));
     }
   }
 

@@ -9,6 +9,7 @@ import io.querator.queue.checkpoint.CheckpointMemory;
 import io.querator.queue.cron.CronSchedules;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.affinity.LayoutRecord;
+import io.querator.queue.flow.dedup.KeyFilters;
 import io.querator.queue.flow.limit.LocalLimit;
 import io.querator.queue.loop.LowWaterRecord;
 import io.querator.queue.transfer.TransferLanes;
@@ -51,6 +52,7 @@ public final class PartitionMemory {
   public final CheckpointMemory checkpoints;
   public final CancelMemory cancels;
   public final HeadCaches heads;
+  public final KeyFilters keyFilters;
   public final LeaseMemory leaseMemory;
   private boolean usesJobFormat;
   public final TransferState transfers = new TransferState();
@@ -127,6 +129,7 @@ public final class PartitionMemory {
     checkpoints = new CheckpointMemory(share());
     cancels = new CancelMemory(this);
     heads = new HeadCaches(this);
+    keyFilters = new KeyFilters(evictableShare(), clockOffset);
     lowWater = opened.lowWater();
     PositionRange stored = new PositionRange(lowWater.ready(), positions.last());
     backlogs = new PriorityBacklogs(new PriorityBacklog(this, limits, ItemHead.READY, stored));
@@ -171,7 +174,9 @@ public final class PartitionMemory {
     }
     if (flow != null) {
       flow.contents.evictExcess();
+      flow.pins.cache.evictExcess();
     }
+    keyFilters.evictExcess();
     heads.limit();
   }
 
@@ -234,6 +239,7 @@ public final class PartitionMemory {
     limit.follow(settings, flow, at);
     flowSettings = settings.flow();
     now = at;
+    keyFilters.advanceTime(at);
     if (flow != null) {
       flow.beginTurn(flowSettings, at);
     } else if (limit.current().limits()) {

@@ -5,9 +5,11 @@ import io.querator.queue.Command.ImportItem;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
+import io.querator.queue.flow.dedup.ItemIdentity;
 import io.querator.queue.flow.dedup.UniqueAnswers;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.queue.flow.dedup.UniqueProduce;
+import io.querator.queue.loop.TurnPrefetch;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PriorityBacklog;
@@ -21,10 +23,10 @@ import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.LocationRecord;
+import io.querator.storage.state.UniqueRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class IncomingItems {
   private final ItemMoves moves;
   private final PartitionMemory memory;
-  private final Map<KeyHash, KeyEntry> stored;
+  private final TurnPrefetch prefetch;
 
   /// Caches the decoded `extra` of the last item, because the items of a request usually have the
   /// same.
@@ -44,11 +46,10 @@ public final class IncomingItems {
   private long lastSubqueue = ItemHead.READY;
   private ItemFlow lastFlow = ItemFlow.PLAIN;
 
-  /// @param stored the keys that were prefetched for the turn's commands
-  IncomingItems(ItemMoves moves, Map<KeyHash, KeyEntry> stored) {
+  IncomingItems(ItemMoves moves, TurnPrefetch prefetch) {
     this.moves = moves;
     this.memory = moves.memory;
-    this.stored = stored;
+    this.prefetch = prefetch;
   }
 
   /// Returns the key with this hash, including this turn's changes, or null. A stored key is found
@@ -58,7 +59,12 @@ public final class IncomingItems {
     if (added != null) {
       return added;
     }
-    return moves.changes.removes(hash) ? null : stored.get(hash);
+    return moves.changes.removes(hash) ? null : prefetch.keys().get(hash);
+  }
+
+  public ItemIdentity identity(NewItem item) {
+    ItemIdentity known = prefetch.identities().get(item);
+    return known == null ? ItemIdentity.of(item) : known;
   }
 
   public Produced produce(Command.Produce produce) {
@@ -147,12 +153,15 @@ public final class IncomingItems {
   }
 
   /// Returns the item's [ItemFlow#subqueue], and enables subqueues for the partition if necessary.
-  private long hashedSubqueue(ItemContent content) {
+  public long hashedSubqueue(ItemContent content) {
     if (!Arrays.equals(content.extra(), lastExtra)) {
       lastExtra = content.extra();
-      lastFlow = ItemExtra.waitsWith(lastExtra);
-      lastSubqueue = lastFlow.subqueue();
-      memory.expect(lastSubqueue);
+      ItemFlow flow = ItemExtra.waitsWith(lastExtra);
+      if (!flow.equals(lastFlow)) {
+        lastFlow = flow;
+        lastSubqueue = flow.subqueue();
+        memory.expect(lastSubqueue);
+      }
     }
     return lastSubqueue;
   }
@@ -193,7 +202,7 @@ public final class IncomingItems {
   /// Lets later duplicates find the item whose subqueue was looked up last.
   private void rememberUniqueKey(ItemHead head) {
     if (!lastFlow.uniqueKey().isEmpty()) {
-      UniqueKeys.remember(lastFlow, head, 0, moves, this);
+      UniqueKeys.remember(UniqueRecord.hash(lastFlow), head, 0, moves, this);
     }
   }
 

@@ -78,7 +78,7 @@ public final class Turn {
     memory.beginTurn(settings, now);
     moves = new ItemMoves(store, memory, settings, totals, context, budget, now);
     time = new Timeouts(moves, rowsMax);
-    incoming = new IncomingItems(moves, prefetch.keys());
+    incoming = new IncomingItems(moves, prefetch);
     leased = new LeaseCommands(moves, context.random(), replies);
     removals = new RemovalCommands(moves, prefetch.heads());
   }

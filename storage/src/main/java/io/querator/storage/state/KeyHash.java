@@ -7,6 +7,9 @@ import java.security.NoSuchAlgorithmException;
 
 /// 16 bytes of the SHA-256 of a text: an idempotency key, a source id, or the content of a request.
 public record KeyHash(long high, long low) implements Comparable<KeyHash> {
+  /// Never updated. Copying a digest is cheaper than looking up its provider.
+  private static final MessageDigest EMPTY_SHA_256 = lookUpSha256();
+
   /// Hashes `kind` followed by `text`, so that equal texts of different kinds have different
   /// hashes.
   public static KeyHash of(char kind, String text) {
@@ -40,6 +43,14 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
   }
 
   public static MessageDigest sha256() {
+    try {
+      return (MessageDigest) EMPTY_SHA_256.clone();
+    } catch (CloneNotSupportedException e) {
+      return lookUpSha256();
+    }
+  }
+
+  private static MessageDigest lookUpSha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

@@ -21,6 +21,11 @@ public record UniqueRecord(long position, long placedAt, long until) {
         : hashes(KeyKind.UNIQUE_KEY, group + '\0' + flow.uniqueKey());
   }
 
+  /// The first of the [#hashes].
+  public static KeyHash hash(ItemFlow flow) {
+    return hashes(flow).getFirst();
+  }
+
   /// The hash of the record that shows where the item at `position` was before its delay ended. No
   /// tenant, group and unique key have the same text, because they contain no NUL.
   public static KeyHash hashOfFirstPlace(long position) {

@@ -1,5 +1,6 @@
 package io.querator.queue.flow.affinity;
 
+import io.querator.queue.flow.dedup.KeyFilters;
 import io.querator.queue.loop.ExpirySweep;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
@@ -28,10 +29,18 @@ import org.jspecify.annotations.Nullable;
 public final class AffinityPins {
   private static final int PAGE_KEYS = 1_000;
 
+  /// A pin that is extended for a deduplication period gets this fraction of the period in
+  /// addition, up to the maximum below. The next items of a busy group then need not write the pin
+  /// again.
+  private static final int SLACK_DIVISOR = 10;
+
+  private static final long SLACK_MICROS_MAX = 30_000_000;
+
   /// Sorts before all pins.
   static final KeyEntry FIRST = KeyKind.AFFINITY_PIN.start();
 
   public final ExpirySweep sweep = new ExpirySweep();
+  public final PinCache cache;
 
   /// The pins that the current turn has yet to write.
   private final Map<AffinityKey, AffinityPinRecord> wanted = new HashMap<>();
@@ -43,6 +52,10 @@ public final class AffinityPins {
   /// @param lasting the affinity keys of the pins that have not expired
   /// @param last the key after which the next page starts, or null if this is the last page
   record Page(List<AffinityKey> lasting, @Nullable KeyEntry last) {}
+
+  public AffinityPins(PinCache cache) {
+    this.cache = cache;
+  }
 
   /// Creates or extends a pin. It is written at the end of the turn.
   ///
@@ -65,24 +78,56 @@ public final class AffinityPins {
     if (wanted.isEmpty()) {
       return;
     }
-    Map<AffinityKey, KeyEntry> stored = stored(wanted.keySet(), moves);
+    Map<AffinityKey, KeyEntry> current = current(moves);
     wanted.forEach((affinityKey, pin) -> {
-      KeyEntry old = stored.get(affinityKey);
-      if (old == null) {
-        moves.changes.addKey(pin.encode(AffinityPinRecord.hash(affinityKey)));
-      } else {
-        prolong(old, pin.max(AffinityPinRecord.decode(old)), moves.changes);
-      }
-      watch(pin, moves);
+      KeyEntry old = current.get(affinityKey);
+      KeyEntry row =
+          old == null ? create(affinityKey, pin, moves.changes) : extend(old, pin, moves);
+      cache.put(affinityKey, row);
+      watch(AffinityPinRecord.decode(row), moves);
     });
     wanted.clear();
   }
 
-  private static void prolong(KeyEntry old, AffinityPinRecord pin, TurnChanges changes) {
-    if (changes.removes(old.hash()) || !pin.equals(AffinityPinRecord.decode(old))) {
-      changes.removeKey(old.hash());
-      changes.addKey(pin.encode(old.hash().twin()));
+  /// Returns the stored rows of the wanted pins, except those that this turn deletes. May block.
+  private Map<AffinityKey, KeyEntry> current(ItemMoves moves) {
+    Map<AffinityKey, KeyEntry> rows = new HashMap<>();
+    Set<AffinityKey> unknown = new HashSet<>();
+    for (AffinityKey affinityKey : wanted.keySet()) {
+      KeyEntry cached = cache.get(affinityKey);
+      if (cached != null) {
+        rows.put(affinityKey, cached);
+      } else if (moves.memory.keyFilters.mayHave(AffinityPinRecord.hash(affinityKey))) {
+        unknown.add(affinityKey);
+      }
     }
+    if (!unknown.isEmpty()) {
+      rows.putAll(stored(unknown, moves));
+      rows.values().removeIf(row -> moves.changes.removes(row.hash()));
+    }
+    return rows;
+  }
+
+  private static KeyEntry create(
+      AffinityKey affinityKey, AffinityPinRecord pin, TurnChanges changes) {
+    KeyHash hash = AffinityPinRecord.hash(affinityKey);
+    KeyEntry row = pin.encode(changes.removes(hash) ? hash.twin() : hash);
+    changes.addKey(row);
+    return row;
+  }
+
+  /// Returns `old` if it lasts as long as `pin`, and otherwise the row that replaces it.
+  private static KeyEntry extend(KeyEntry old, AffinityPinRecord pin, ItemMoves moves) {
+    AffinityPinRecord stored = AffinityPinRecord.decode(old);
+    if (stored.max(pin).equals(stored)) {
+      return old;
+    }
+    long period = pin.until() - (moves.now + moves.memory.clockOffset);
+    long until = pin.until() + Math.clamp(period / SLACK_DIVISOR, 0, SLACK_MICROS_MAX);
+    KeyEntry row = stored.max(new AffinityPinRecord(pin.dueAt(), until)).encode(old.hash().twin());
+    moves.changes.removeKey(old.hash());
+    moves.changes.addKey(row);
+    return row;
   }
 
   /// Prunes one page of pins if that is due.
@@ -90,7 +135,15 @@ public final class AffinityPins {
     if (moves.now < sweep.nextStep()) {
       return;
     }
-    Page page = prune(sweep.begin() ? FIRST : last, moves);
+    KeyFilters filters = moves.memory.keyFilters;
+    if (sweep.begin()) {
+      filters.beginScan(KeyKind.AFFINITY_PIN);
+    }
+    Page page = prune(last, moves);
+    page.lasting().forEach(affinityKey -> filters.retain(AffinityPinRecord.hash(affinityKey)));
+    if (page.last() == null) {
+      filters.endScan(KeyKind.AFFINITY_PIN);
+    }
     last = Objects.requireNonNullElse(page.last(), FIRST);
     int removed = PAGE_KEYS - page.lasting().size();
     sweep.end(page.last() == null, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now);
@@ -107,6 +160,7 @@ public final class AffinityPins {
         watch(AffinityPinRecord.decode(key), moves);
       } else {
         moves.changes.removeKey(key.hash());
+        cache.remove(AffinityPinRecord.affinityKey(key));
       }
     }
     return new Page(lasting, page.size() < PAGE_KEYS ? null : page.getLast());
@@ -133,7 +187,7 @@ public final class AffinityPins {
       hashes.add(AffinityPinRecord.hash(affinityKey));
       hashes.add(AffinityPinRecord.hash(affinityKey).twin());
     }
-    return moves.rows().keys(hashes, moves.now).stream()
+    return moves.rows().keysFrom(KeyEntry.KEPT, hashes).values().stream()
         .collect(Collectors.toMap(AffinityPinRecord::affinityKey, key -> key));
   }
 }

@@ -16,7 +16,7 @@ import java.util.Map;
 /// partition loop; lives for one command.
 final class UniqueKeySearch {
 
-  /// The newest waiting item of each [UniqueProduce#identity].
+  /// The newest waiting item of each [ItemIdentity#flow].
   final Map<ItemFlow, ItemHead> waiting = new HashMap<>();
 
   final Map<ItemFlow, ItemHead> leased = new HashMap<>();

@@ -11,9 +11,9 @@ import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.UniqueRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +36,7 @@ public final class UniqueKeys {
   private final ExpirySweep sweep = new ExpirySweep();
   private KeyEntry last;
 
-  /// Whether a key may point to an item that waits in its subqueue.
+  /// Whether a key may be needed only because its item waits in its subqueue.
   private boolean pointsToQueued;
 
   /// @param kind [KeyKind#UNIQUE_GROUP] or [KeyKind#UNIQUE_KEY]
@@ -45,23 +45,20 @@ public final class UniqueKeys {
     last = kind.start();
   }
 
-  /// Returns the key of `flow`, including this turn's changes, or null.
-  static @Nullable KeyEntry find(ItemFlow flow, IncomingItems incoming) {
-    return UniqueRecord.hashes(flow).stream()
-        .map(incoming::known)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
+  /// Returns the key with `hash` or its twin, including this turn's changes, or null.
+  static @Nullable KeyEntry find(KeyHash hash, IncomingItems incoming) {
+    KeyEntry key = incoming.known(hash);
+    return key == null ? incoming.known(hash.twin()) : key;
   }
 
-  /// Points the key of `flow` to a new item. A deduplication period that has begun is kept.
+  /// Points the key with `hash` to a new item. A deduplication period that has begun is kept.
   ///
   /// @param windowMicros the deduplication period that begins otherwise, or 0
   /// @return when the period ends, by the database's clock
   public static long remember(
-      ItemFlow flow, ItemHead head, long windowMicros, ItemMoves moves, IncomingItems incoming) {
+      KeyHash hash, ItemHead head, long windowMicros, ItemMoves moves, IncomingItems incoming) {
     long now = moves.now + moves.memory.clockOffset;
-    KeyEntry old = find(flow, incoming);
+    KeyEntry old = find(hash, incoming);
     long until =
         old != null && UniqueRecord.decode(old).until() > now
             ? UniqueRecord.decode(old).until()
@@ -73,7 +70,7 @@ public final class UniqueKeys {
         new FirstIds(moves).shorten(UniqueRecord.decode(old), head);
       }
     }
-    write(UniqueRecord.hashes(flow).getFirst(), head, until, moves);
+    write(hash, head, until, moves);
     return until;
   }
 
@@ -94,7 +91,7 @@ public final class UniqueKeys {
             .collect(Collectors.toSet());
     return hashes.isEmpty()
         ? Map.of()
-        : moves.rows().keys(hashes, moves.now).stream()
+        : moves.rows().keysFrom(KeyEntry.KEPT, hashes).values().stream()
             .filter(key -> !moves.changes.removes(key.hash()))
             .collect(Collectors.toMap(key -> UniqueRecord.decode(key).position(), key -> key));
   }
@@ -159,8 +156,18 @@ public final class UniqueKeys {
     moves.changes.addKey(new UniqueRecord(head.position(), head.placedAt(), until).encode(free));
     FlowControl flow = moves.memory.flow();
     UniqueKeys keys = KeyKind.UNIQUE_GROUP.isPrefixOf(hash) ? flow.groupKeys : flow.uniqueKeys;
-    keys.watch(Math.max(until - moves.memory.clockOffset, keys.neededUntil(head)));
-    keys.pointsToQueued |= head.isQueued();
+    long periodEnd = until - moves.memory.clockOffset;
+    if (periodEnd > moves.now) {
+      keys.watch(periodEnd);
+    } else {
+      keys.watchItem(head);
+    }
+  }
+
+  /// Schedules a scan for when an item no longer needs its key.
+  private void watchItem(ItemHead head) {
+    sweep.watch(neededUntil(head));
+    pointsToQueued |= head.isQueued();
   }
 
   /// Returns the latest time until which a waiting item needs its key, by the loop's clock, or 0 if
@@ -194,7 +201,9 @@ public final class UniqueKeys {
     if (moves.now < sweep.nextStep()) {
       return;
     }
+    KeyFilters filters = moves.memory.keyFilters;
     if (sweep.begin()) {
+      filters.beginScan(kind);
       last = kind.start();
       pointsToQueued = false;
     }
@@ -202,25 +211,44 @@ public final class UniqueKeys {
         moves.rows().keysAfter(last, PAGE_KEYS).stream()
             .filter(key -> kind.isPrefixOf(key.hash()))
             .toList();
-    List<KeyEntry> own = page.stream().filter(UniqueRecord::is).toList();
+    int removed = prune(page.stream().filter(UniqueRecord::is).toList(), moves);
+    page.stream()
+        .map(KeyEntry::hash)
+        .filter(hash -> !moves.changes.removes(hash))
+        .forEach(filters::retain);
+    boolean isLastPage = page.size() < PAGE_KEYS;
+    if (isLastPage) {
+      filters.endScan(kind);
+    } else {
+      last = page.getLast();
+    }
+    sweep.end(isLastPage, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now);
+  }
+
+  /// Deletes the `keys` that are no longer needed, and returns their number. A key's item is read
+  /// only after the deduplication period has ended.
+  private int prune(List<KeyEntry> keys, ItemMoves moves) {
+    List<KeyEntry> ended = new ArrayList<>();
+    for (KeyEntry key : keys) {
+      long periodEnd = UniqueRecord.decode(key).until() - moves.memory.clockOffset;
+      if (periodEnd > moves.now) {
+        sweep.watch(periodEnd);
+      } else {
+        ended.add(key);
+      }
+    }
     Map<Long, ItemHead> heads =
-        moves.rows().heads(own.stream().map(key -> UniqueRecord.decode(key).position()).toList());
+        moves.rows().heads(ended.stream().map(key -> UniqueRecord.decode(key).position()).toList());
     int removed = 0;
-    for (KeyEntry key : own) {
-      UniqueRecord stored = UniqueRecord.decode(key);
-      long until = stored.until() - moves.memory.clockOffset;
-      ItemHead head = heads.get(stored.position());
+    for (KeyEntry key : ended) {
+      ItemHead head = heads.get(UniqueRecord.decode(key).position());
       if (head != null && neededUntil(head) != 0 && moves.rows().waits(head)) {
-        sweep.watch(Math.max(until, neededUntil(head)));
-        pointsToQueued |= head.isQueued();
-      } else if (until > moves.now) {
-        sweep.watch(until);
+        watchItem(head);
       } else {
         moves.changes.removeKey(key.hash());
         removed++;
       }
     }
-    last = page.isEmpty() ? last : page.getLast();
-    sweep.end(page.size() < PAGE_KEYS, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now);
+    return removed;
   }
 }

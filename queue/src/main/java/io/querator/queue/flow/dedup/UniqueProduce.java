@@ -12,14 +12,12 @@ import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.IncomingItems;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RemovalCommands;
-import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
-import io.querator.storage.state.SqsNames;
 import io.querator.storage.state.UniqueRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +39,7 @@ public final class UniqueProduce {
   private final IncomingItems incoming;
   private final List<NewItem> items;
 
-  /// The [#identity] of each item.
-  private final List<ItemFlow> identities;
+  private final List<ItemIdentity> identities;
 
   /// By identity, the item that a new one would duplicate or replace.
   private final Map<ItemFlow, ItemHead> waiting = new HashMap<>();
@@ -58,15 +55,22 @@ public final class UniqueProduce {
     this.incoming = incoming;
     this.items = items;
     memory = moves.memory;
-    identities = items.stream().map(UniqueProduce::identity).toList();
+    identities = items.stream().map(incoming::identity).toList();
     Set<ItemFlow> byGroup = new HashSet<>();
     Set<ItemFlow> byKey = new HashSet<>();
     for (int i = 0; i < items.size(); i++) {
       Unique unique = items.get(i).unique();
       if (unique != null && unique.partitionKey().isEmpty()) {
-        (identities.get(i).uniqueKey().isEmpty() ? byGroup : byKey).add(identities.get(i));
+        ItemFlow flow = identities.get(i).flow();
+        (flow.uniqueKey().isEmpty() ? byGroup : byKey).add(flow);
       }
     }
+    if (!byGroup.isEmpty() || !byKey.isEmpty()) {
+      findExisting(byGroup, byKey);
+    }
+  }
+
+  private void findExisting(Set<ItemFlow> byGroup, Set<ItemFlow> byKey) {
     GroupSearch inGroups = new GroupSearch(moves, byGroup);
     UniqueKeySearch withKeys = new UniqueKeySearch(moves, byKey);
     waiting.putAll(inGroups.waiting);
@@ -88,38 +92,11 @@ public final class UniqueProduce {
     waiting.putIfAbsent(flow.withPriority(Subqueue.PRIORITY_NORMAL), job);
   }
 
-  /// What an item has in common with its duplicates: tenant, group and unique key.
-  private static ItemFlow identity(NewItem item) {
-    return ItemExtra.decode(item.content().extra()).flow().withPriority(Subqueue.PRIORITY_NORMAL);
-  }
-
-  /// Returns the hashes of the stored keys that show whether `item` is a duplicate.
-  public static List<KeyHash> hashes(NewItem item, Unique unique) {
-    return keysOf(identity(item), unique).stream()
-        .flatMap(key -> UniqueRecord.hashes(key).stream())
-        .toList();
-  }
-
-  /// Returns what the stored keys of an item are derived from. A [Unique#partitionKey] has no
-  /// group.
-  ///
-  /// An SQS message always has a key for its own group, so that a repeat is still recognized after
-  /// the queue's deduplication scope has changed.
-  private static List<ItemFlow> keysOf(ItemFlow identity, Unique unique) {
-    String key = unique.partitionKey();
-    if (key.isEmpty()) {
-      return List.of(identity);
-    }
-    return Stream.concat(SqsNames.inGroupScope(key, identity.group()).stream(), Stream.of(key))
-        .map(one -> new ItemFlow(identity.priority(), identity.tenant(), "", one))
-        .toList();
-  }
-
   /// Finds the waiting items that only a stored key points to.
   private void followKeys(List<ItemFlow> wanted) {
     Map<ItemFlow, Long> positions = new HashMap<>();
     for (ItemFlow identity : wanted) {
-      KeyEntry key = UniqueKeys.find(identity, incoming);
+      KeyEntry key = UniqueKeys.find(UniqueRecord.hash(identity), incoming);
       if (key != null) {
         positions.put(identity, UniqueRecord.decode(key).position());
       }
@@ -138,14 +115,14 @@ public final class UniqueProduce {
   public Produced add(long createdAt) {
     for (int i = 0; i < items.size(); i++) {
       NewItem item = items.get(i);
-      ItemFlow identity = identities.get(i);
+      ItemIdentity identity = identities.get(i);
       Unique unique = item.unique();
-      ItemHead earlier = waiting.get(identity);
+      ItemHead earlier = waiting.get(identity.flow());
       ItemId original = unique == null ? null : original(identity, unique);
       if (unique != null && unique.replace() && earlier != null) {
-        added(identity, unique, replace(earlier, item));
+        added(item, identity, replace(earlier, item));
       } else if (original == null) {
-        added(identity, unique, incoming.insert(bounded(item, createdAt), createdAt));
+        added(item, identity, incoming.insert(bounded(item, createdAt), createdAt));
       } else {
         duplicates.add(i);
         ids.add(original);
@@ -187,10 +164,10 @@ public final class UniqueProduce {
   }
 
   /// Returns the id of the existing item that a new item would duplicate, or null.
-  private @Nullable ItemId original(ItemFlow identity, Unique unique) {
+  private @Nullable ItemId original(ItemIdentity identity, Unique unique) {
     if (unique.during() == Unique.While.WITHIN) {
-      for (ItemFlow flow : keysOf(identity, unique)) {
-        KeyEntry key = UniqueKeys.find(flow, incoming);
+      for (KeyHash hash : identity.keys()) {
+        KeyEntry key = UniqueKeys.find(hash, incoming);
         UniqueRecord last = key == null ? null : UniqueRecord.decode(key);
         if (last != null && last.until() > moves.now + memory.clockOffset) {
           return ItemId.of(memory.key(), last.placedAt(), last.position());
@@ -198,9 +175,9 @@ public final class UniqueProduce {
       }
       return null;
     }
-    ItemHead head = waiting.get(identity);
+    ItemHead head = waiting.get(identity.flow());
     if (head == null && unique.during() == Unique.While.NOT_DONE) {
-      head = leased.get(identity);
+      head = leased.get(identity.flow());
     }
     return head == null ? null : ItemId.of(memory.key(), head);
   }
@@ -240,19 +217,20 @@ public final class UniqueProduce {
             item.content(), Math.min(item.enqueueAt(), firstAt + unique.maxDelayMicros()), unique);
   }
 
-  private void added(ItemFlow identity, @Nullable Unique unique, ItemHead head) {
+  private void added(NewItem item, ItemIdentity identity, ItemHead head) {
     ids.add(ItemId.of(memory.key(), head));
-    boolean byKey = !identity.uniqueKey().isEmpty();
+    Unique unique = item.unique();
+    boolean byKey = !identity.flow().uniqueKey().isEmpty();
     if (byKey) {
-      waiting.put(identity, head);
+      waiting.put(identity.flow(), head);
     }
     if (head.isQueued() || (unique != null && !byKey && unique.partitionKey().isEmpty())) {
-      waiting.putIfAbsent(GroupSearch.group(identity), head);
+      waiting.putIfAbsent(GroupSearch.group(identity.flow()), head);
     }
     if (unique != null && (head.isScheduled() || unique.during() == Unique.While.WITHIN)) {
-      for (ItemFlow key : keysOf(identity, unique)) {
-        long until = UniqueKeys.remember(key, head, unique.windowMicros(), moves, incoming);
-        moves.pin(identity.subqueue(), 0, until);
+      for (KeyHash hash : identity.keys()) {
+        long until = UniqueKeys.remember(hash, head, unique.windowMicros(), moves, incoming);
+        moves.pin(incoming.hashedSubqueue(item.content()), 0, until);
       }
     }
   }
