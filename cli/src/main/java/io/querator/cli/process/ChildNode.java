@@ -59,12 +59,6 @@ public final class ChildNode {
           "-XX:Tier0ProfileDelayFactor=1",
           "-XX:Tier2ProfileDelayFactor=1");
 
-  /// The inlining limits of `bin/run-java`, which shorten the warm-up.
-  private static final List<String> INLINING =
-      List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600");
-
-  private static final Pattern INLINING_LIMIT = Pattern.compile("FreqInlineSize|InlineSmallCode");
-
   /// The environment variables from which a JVM reads further options.
   private static final List<String> OPTION_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
@@ -121,9 +115,8 @@ public final class ChildNode {
         && jvm.stream().noneMatch(FILE_OF_CLASSES.asPredicate())) {
       command.addAll(cache(Path.of(program.getLast())));
     }
-    if (!environmentHas(INLINING_LIMIT)) {
-      command.addAll(INLINING);
-    }
+    String given = environmentOptions() + " " + String.join(" ", jvm);
+    command.addAll(JvmTuning.options(given, JvmTuning.HUGE_PAGE_SETTINGS));
     command.addAll(jvm);
     command.addAll(program);
     command.addAll(List.of("server", "--log-format=json"));
@@ -158,15 +151,16 @@ public final class ChildNode {
   /// does not match, the JVM silently loads all classes from the jar.
   public static List<String> cache(Path jar) {
     Path cache = jar.resolveSibling(jar.getFileName().toString().replace(".jar", ".aot"));
-    return Files.exists(cache) && !environmentHas(FILE_OF_CLASSES)
+    boolean hasOther = FILE_OF_CLASSES.matcher(environmentOptions()).find();
+    return Files.exists(cache) && !hasOther
         ? Stream.concat(Stream.of("-XX:AOTCache=" + cache), WITH_CACHE.stream()).toList()
         : List.of();
   }
 
-  private static boolean environmentHas(Pattern option) {
+  private static String environmentOptions() {
     return OPTION_VARIABLES.stream()
         .map(name -> System.getenv().getOrDefault(name, ""))
-        .anyMatch(option.asPredicate());
+        .collect(Collectors.joining(" "));
   }
 
   private static List<String> program(String classPath) {

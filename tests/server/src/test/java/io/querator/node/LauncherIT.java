@@ -296,7 +296,7 @@ final class LauncherIT {
 
   @Test
   void limitsInliningForANodeUnlessTheUserSetsALimit() throws Exception {
-    assertThat(launch().output()).contains("<-XX:FreqInlineSize=60><-XX:InlineSmallCode=600>");
+    assertThat(launch().output()).contains("<-XX:FreqInlineSize=150><-XX:InlineSmallCode=1000>");
     assertThat(launch("queues").output()).doesNotContain("Inline");
     for (String variable : List.of("QUERATOR_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
       Map<String, String> environment = environment();
@@ -304,8 +304,18 @@ final class LauncherIT {
 
       assertThat(finish(start(environment)).output())
           .contains("<-jar>")
-          .doesNotContain("FreqInlineSize=60", "InlineSmallCode");
+          .doesNotContain("FreqInlineSize=150", "InlineSmallCode");
     }
+  }
+
+  @Test
+  void asksForHugePagesOnlyIfTheUserHasNotTurnedThemOff() throws Exception {
+    Map<String, String> environment = environment();
+    environment.put("JAVA_TOOL_OPTIONS", "-XX:-UseTransparentHugePages");
+
+    assertThat(finish(start(environment)).output())
+        .contains("<-jar>")
+        .doesNotContain("+UseTransparentHugePages");
   }
 
   @Test
