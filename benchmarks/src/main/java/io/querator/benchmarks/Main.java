@@ -18,6 +18,8 @@ import io.querator.benchmarks.simulation.SimulationFlags;
 import io.querator.benchmarks.sqs.SqsBench;
 import io.querator.benchmarks.sqs.SqsFlags;
 import io.querator.benchmarks.sqs.SqsReport;
+import io.querator.benchmarks.steady.SteadyBench;
+import io.querator.benchmarks.steady.SteadyFlags;
 import io.querator.cli.Arguments;
 import io.querator.cli.bench.BenchException;
 import io.querator.cli.shell.CommandFailure;
@@ -37,7 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `push`, `chains`, `sqs`,
+/// `querator bench compare`, `guard`, `scale`, `idle`, `outbox`, `push`, `chains`, `sqs`, `steady`,
 /// `simulate` and `micro`. Progress goes to the standard error.
 public final class Main {
   private static final int USAGE = 2;
@@ -72,11 +74,12 @@ public final class Main {
       case "sqs", "--sqs" -> System.exit(run(Main::sqs, rest, new SqsFlags()));
       case "push" -> System.exit(report(PushBench::run, rest, new PushFlags()));
       case "chains" -> System.exit(report(ChainsBench::run, rest, new ChainsFlags()));
+      case "steady" -> System.exit(report(SteadyBench::run, rest, new SteadyFlags()));
       case "simulate" -> System.exit(run(Main::simulate, rest, new SimulationFlags()));
       case "micro" -> org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
       default -> {
         System.err.println(
-            "querator: the first argument must be one of compare, guard, scale, idle, outbox, push, chains, sqs, simulate and micro");
+            "querator: the first argument must be one of compare, guard, scale, idle, outbox, push, chains, steady, sqs, simulate and micro");
         System.exit(USAGE);
       }
     }

@@ -26,7 +26,15 @@ abstract class BenchFixture {
 
   /// Sets `flags` to `arguments`, with one round and no warm-up.
   final <T> T oneRound(T flags, String... arguments) {
-    Stream<String> common = Stream.of("--rounds=1", "--warm-up=0", "--directory=" + directory);
-    return Arguments.parse(flags, Stream.concat(common, Stream.of(arguments)).toList());
+    return parse(
+        flags,
+        Stream.concat(Stream.of("--rounds=1", "--warm-up=0"), Stream.of(arguments))
+            .toArray(String[]::new));
+  }
+
+  /// Sets `flags` to `arguments` and the temporary directory.
+  final <T> T parse(T flags, String... arguments) {
+    return Arguments.parse(
+        flags, Stream.concat(Stream.of("--directory=" + directory), Stream.of(arguments)).toList());
   }
 }
