@@ -140,6 +140,15 @@ public interface PartitionStore extends AutoCloseable {
   /// @throws IllegalArgumentException if `max` is out of range
   List<KeyEntry> keysAfter(Opened partition, @Nullable KeyEntry after, int max);
 
+  /// Like [#keysAfter], for the [KeyEntry#KEPT] keys after `after`, up to and including `last`. A
+  /// database that keeps deleted rows for old snapshots must not read beyond `last`, because it may
+  /// have to step over millions of them to fill the page.
+  default List<KeyEntry> keysBetween(Opened partition, KeyHash after, KeyHash last, int max) {
+    return keysAfter(partition, new KeyEntry(after, KeyEntry.KEPT, after, 0, 0), max).stream()
+        .takeWhile(key -> key.hash().compareTo(last) <= 0)
+        .toList();
+  }
+
   /// Reads one page of the partition's state records of `kind`, in the order of their names. A
   /// record that is put or deleted during the read may be missing from the page.
   ///

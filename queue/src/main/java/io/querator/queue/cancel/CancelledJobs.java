@@ -93,7 +93,7 @@ final class CancelledJobs {
       }
     }
     after = page.isEmpty() ? after : page.getLast();
-    boolean isLast = page.size() < PAGE_KEYS || !KeyKind.CANCELLED_JOB.isPrefixOf(after.hash());
+    boolean isLast = page.size() < PAGE_KEYS;
     sweep.end(isLast, ExpirySweep.isWorthwhile(expired, PAGE_KEYS), moves.now);
   }
 }

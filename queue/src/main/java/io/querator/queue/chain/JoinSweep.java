@@ -1,5 +1,6 @@
 package io.querator.queue.chain;
 
+import io.querator.queue.loop.NumberedKeys;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.DueRange;
@@ -18,6 +19,9 @@ final class JoinSweep {
   /// The pause when nothing is left, so that the results of small joins are deleted in batches.
   private static final long PAUSE_MICROS = 1_000_000;
 
+  /// The [FinishedJoinRecord]s.
+  final NumberedKeys finished = new NumberedKeys(KeyKind.FINISHED_JOIN);
+
   private long notBefore;
 
   long nextStep(ChainMemory chains) {
@@ -31,9 +35,7 @@ final class JoinSweep {
       return;
     }
     List<KeyEntry> joins =
-        moves.rows().keysAfter(KeyKind.FINISHED_JOIN.start(), JOINS_MAX).stream()
-            .filter(FinishedJoinRecord::is)
-            .toList();
+        finished.first(JOINS_MAX, moves.rows()).stream().filter(FinishedJoinRecord::is).toList();
     List<DueRange> ranges =
         joins.stream()
             .map(key -> ChainRows.partResults(FinishedJoinRecord.decode(key).join(), 0))

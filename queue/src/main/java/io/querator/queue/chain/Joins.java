@@ -78,7 +78,8 @@ final class Joins {
     changed.add(hash);
     JoinRecord join = current.remove(hash);
     if (join != null && join.ended() > 0) {
-      moves.changes.addKey(new FinishedJoinRecord(join.number()).encode());
+      moves.memory.chains.joinSweep.finished.add(
+          new FinishedJoinRecord(join.number()).encode(), moves.changes);
       moves.memory.chains.finishedJoins++;
     }
   }

@@ -46,13 +46,17 @@ final class KeptJoins {
     long first = firstKept(chains);
     if (isDue(chains)) {
       List<KeyEntry> expired =
-          moves.rows().keysAfter(KeyKind.KEPT_JOIN.start(), PAGE).stream()
-              .filter(key -> KeptJoinRecord.is(key) && key.hash().low() < first)
+          moves
+              .rows()
+              .keysBetween(
+                  KeyKind.KEPT_JOIN.numbered(Math.max(0, sweptBelow - 1)),
+                  KeyKind.KEPT_JOIN.numbered(first - 1),
+                  PAGE)
+              .stream()
+              .filter(KeptJoinRecord::is)
               .toList();
       release(expired, moves, joins);
-      if (expired.size() < PAGE) {
-        sweptBelow = first;
-      }
+      sweptBelow = expired.size() < PAGE ? first : expired.getLast().hash().low() + 1;
     }
     deleted.removeIf(hash -> hash.low() < first);
     if (!deleted.isEmpty()) {

@@ -14,8 +14,14 @@ import java.util.List;
 /// ended, so the sweep only reads the oldest rows. Owned by the partition loop.
 
 final class KeptSweep {
-  /// The pause after a page that was not full, so that rows are deleted in batches.
-  private static final long PAUSE_MICROS = 1_000_000;
+  /// The pause after all due rows were deleted, so that rows are deleted in batches.
+  private static final long PAUSE_MICROS_MAX = 1_000_000;
+
+  private static final long PAUSE_MICROS_MIN = 20_000;
+
+  /// A busy queue pauses only until about so many rows are due, because requests wait for each
+  /// step.
+  private static final int STEP_ROWS = 500;
 
   private static final int PAGE_ROWS_MIN = 100;
 
@@ -66,6 +72,14 @@ final class KeptSweep {
     if (!more && old.size() < page.size()) {
       oldestEndedAt = page.get(old.size()).placedAt() - memory.clockOffset;
     }
-    notBefore = more ? Long.MIN_VALUE : moves.now + PAUSE_MICROS;
+    notBefore = more ? Long.MIN_VALUE : moves.now + pauseAfter(page);
+  }
+
+  private static long pauseAfter(List<ItemHead> page) {
+    if (page.size() < PAGE_ROWS_MIN) {
+      return PAUSE_MICROS_MAX;
+    }
+    long microsPerRow = (page.getLast().placedAt() - page.getFirst().placedAt()) / page.size();
+    return Math.clamp(STEP_ROWS * microsPerRow, PAUSE_MICROS_MIN, PAUSE_MICROS_MAX);
   }
 }

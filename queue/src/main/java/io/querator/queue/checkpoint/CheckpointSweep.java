@@ -1,9 +1,11 @@
 package io.querator.queue.checkpoint;
 
 import io.querator.queue.ItemId;
+import io.querator.queue.loop.NumberedKeys;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
@@ -21,6 +23,7 @@ final class CheckpointSweep {
   /// The pause when nothing is left, so that the checkpoints of small jobs are deleted in batches.
   private static final long PAUSE_MICROS = 1_000_000;
 
+  private final NumberedKeys discards = new NumberedKeys(KeyKind.DISCARDED_CHECKPOINTS);
   private boolean hasWork;
   private long notBefore = Long.MIN_VALUE;
 
@@ -34,8 +37,9 @@ final class CheckpointSweep {
   /// Schedules the deletion of a job's checkpoints; see [DiscardRecord#before].
   void add(String origin, long before, TurnChanges changes) {
     ItemId id = ItemId.parse(origin);
-    changes.addKey(
-        new DiscardRecord(before, id.second(), id.partition().bits(), id.serial()).encode());
+    discards.add(
+        new DiscardRecord(before, id.second(), id.partition().bits(), id.serial()).encode(),
+        changes);
     request();
   }
 
@@ -46,7 +50,7 @@ final class CheckpointSweep {
   /// Deletes one page. Must be called before the turn changes any checkpoint. Blocks.
   void step(ItemMoves moves, TurnRecords records) {
     List<DiscardRecord> jobs =
-        moves.rows().keysAfter(DiscardRecord.START, JOBS_MAX).stream()
+        discards.first(JOBS_MAX, moves.rows()).stream()
             .filter(DiscardRecord::is)
             .map(DiscardRecord::decode)
             .toList();

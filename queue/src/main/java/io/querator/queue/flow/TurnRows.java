@@ -18,6 +18,7 @@ import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import io.querator.storage.state.KeyKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -245,9 +246,14 @@ public final class TurnRows {
     return store.keys(memory.opened(), hashes, minute);
   }
 
-  /// The first `max` stored keys after `after`.
+  /// The first `max` stored keys after `after` that have the prefix of its [KeyKind].
   public List<KeyEntry> keysAfter(KeyEntry after, int max) {
-    return store.keysAfter(memory.opened(), after, max);
+    return keysBetween(after.hash(), KeyKind.lastWithPrefixOf(after.hash()), max);
+  }
+
+  /// See [PartitionStore#keysBetween].
+  public List<KeyEntry> keysBetween(KeyHash after, KeyHash last, int max) {
+    return store.keysBetween(memory.opened(), after, last, max);
   }
 
   private static void inPages(Collection<Long> positions, Consumer<long[]> read) {

@@ -23,6 +23,9 @@ public final class PartitionMaintenance {
 
   private static final long PRUNE_MICROS = 60_000_000;
 
+  /// A partition without keys deletes its superseded low-water marks after it has written so many.
+  private static final int PRUNE_MARKS = 100;
+
   private final PartitionStore store;
   private final PartitionContext context;
   private final BackgroundTasks background;
@@ -30,6 +33,7 @@ public final class PartitionMaintenance {
   private long markedAt;
   private boolean hasKeys;
   private long prunedAt;
+  private int marksSincePrune;
 
   PartitionMaintenance(PartitionStore store, PartitionContext context, Mailbox mailbox) {
     this.store = store;
@@ -52,7 +56,8 @@ public final class PartitionMaintenance {
   /// Starts the background tasks that are due. Called after each turn.
   void begin(PartitionMemory memory, QueueSettings settings, long now) {
     background.begin(memory, settings, now);
-    if (hasKeys && now - prunedAt > PRUNE_MICROS) {
+    if ((hasKeys || marksSincePrune >= PRUNE_MARKS) && now - prunedAt > PRUNE_MICROS) {
+      marksSincePrune = 0;
       prunedAt = now;
       Opened at = memory.opened();
       int before = memory.keyMinute(now) - TurnPrefetch.KEY_MINUTES - 1;
@@ -136,6 +141,7 @@ public final class PartitionMaintenance {
     if (due && !turn.changes().isEmpty()) {
       turn.lowWater(turn.memory().raiseLowWater());
       removalsSinceMark = 0;
+      marksSincePrune++;
       markedAt = now;
     }
   }

@@ -77,7 +77,7 @@ public final class MemoryLoader {
       boolean hasMarks = leases.removeIf(memory::loadLowWaterRecord);
       // After a downgrade the records may be missing, because an older version deletes them. It
       // keeps the rows in subqueues, so look for those too.
-      boolean hasSubqueueRows = notQueued();
+      boolean hasSubqueueRows = notQueued(hasMarks && opened.mayHaveState());
       if (hasMarks || hasSubqueueRows) {
         memory.foundSubqueues();
       }
@@ -220,12 +220,15 @@ public final class MemoryLoader {
 
   /// Loads the delayed items, the cron schedules, and the items that wait for a transfer.
   ///
-  /// @return whether there are rows in subqueues
-  private boolean notQueued() {
+  /// @param mayKeep whether the partition has subqueues and may have kept items. Those rows are
+  ///   then skipped, because a long transaction can leave millions of deleted rows among them
+  /// @return whether there may be rows in subqueues
+  private boolean notQueued(boolean mayKeep) {
     int max = memory.heads.delayedMax();
     // Redriven and dead items sort last in the index, so in a small partition this one query finds
     // them too.
-    List<ItemHead> rows = rows(() -> store.due(opened, Due.FIRST, ItemHead.NEVER, max));
+    long until = mayKeep ? DelayedItems.END.dueAt() : ItemHead.NEVER;
+    List<ItemHead> rows = rows(() -> store.due(opened, Due.FIRST, until, max));
     boolean all = rows.size() < max;
     List<ItemHead> scheduled =
         new ArrayList<>(rows.stream().filter(ItemHead::isScheduled).toList());
@@ -233,7 +236,7 @@ public final class MemoryLoader {
     Due to = allScheduled ? DelayedItems.END : DelayedItems.due(scheduled.getLast());
     scheduled.removeIf(memory::isCleared);
     memory.delayed.load(scheduled, to);
-    if (all) {
+    if (all && !mayKeep) {
       memory.lanes.redriven.load(memory.withoutCleared(inState(RowState.REDRIVEN, rows)), true);
       memory.lanes.dead.load(memory.withoutCleared(inState(RowState.DEAD, rows)), true);
       loadCron(rows);
@@ -242,8 +245,9 @@ public final class MemoryLoader {
     // Subqueues sort just before the redriven rows, so detecting that there are none needs no extra
     // query.
     int chunk = memory.heads.outgoingMax(limits.chunkItems());
-    List<ItemHead> redriven = store.due(opened, Due.FIRST_SUBQUEUE, ItemHead.REDRIVEN, chunk);
-    boolean subqueues = hasSubqueues(redriven);
+    List<ItemHead> redriven =
+        mayKeep ? List.of() : store.due(opened, Due.FIRST_SUBQUEUE, ItemHead.REDRIVEN, chunk);
+    boolean subqueues = mayKeep || hasSubqueues(redriven);
     if (subqueues) {
       redriven = store.due(opened, CronSchedules.FIRST, ItemHead.REDRIVEN, chunk);
     }

@@ -11,8 +11,8 @@ import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.ChainSummary;
 import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.LocationRecord;
-import io.querator.storage.state.StateKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,7 +44,8 @@ record JobIndexes(PartitionStore store, Opened opened) {
     int size = Math.min(KEYS_MAX, ROWS_PER_JOB * starts.size());
     KeyEntry after = starts.isEmpty() ? null : starts.firstKey();
     while (after != null) {
-      List<KeyEntry> page = store.keysAfter(opened, after, size);
+      KeyHash end = new KeyHash(starts.lastKey().hash().high(), -1);
+      List<KeyEntry> page = store.keysBetween(opened, after.hash(), end, size);
       int before = positions.size();
       page.stream()
           .filter(row ->
@@ -100,7 +101,7 @@ record JobIndexes(PartitionStore store, Opened opened) {
 
   /// Returns the highest position number at which an unfinished job may lack a location.
   long lastUnindexed() {
-    return store.state(opened, StateKind.CHAIN_SUMMARY, "", 1).stream()
+    return store.state(opened, Set.of(ChainSummary.KEY)).stream()
         .mapToLong(entry -> ChainSummary.decode(entry).locatedFrom() - 1)
         .filter(number -> number >= 0)
         .findFirst()

@@ -11,6 +11,7 @@ import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.state.AliasRecord;
 import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,10 +73,10 @@ final class JobSearch {
 
   /// Returns the newest job that has `alias`. The record of a cleared job can still exist.
   Optional<Job> byAlias(String alias) {
-    KeyEntry start = AliasRecord.start(alias);
-    KeyEntry after = start;
+    KeyHash after = AliasRecord.start(alias).hash();
+    KeyHash last = new KeyHash(after.high(), -1);
     for (int size = ALIASES_MIN; ; size = Math.min(PAGE_MAX, 4 * size)) {
-      List<KeyEntry> page = rows.store.keysAfter(rows.opened, after, size);
+      List<KeyEntry> page = rows.store.keysBetween(rows.opened, after, last, size);
       Optional<Job> newest =
           newest(
               page.stream()
@@ -85,12 +86,12 @@ final class JobSearch {
       if (newest.isPresent()) {
         return newest;
       }
-      if (page.size() < size || page.getLast().hash().high() != start.hash().high()) {
+      if (page.size() < size) {
         rows.checkStillOpen();
         return Optional.empty();
       }
       checkTime();
-      after = page.getLast();
+      after = page.getLast().hash();
     }
   }
 

@@ -86,7 +86,7 @@ final class MysqlDialect implements SqlDialect {
     AND NOT EXISTS (SELECT 1 FROM %s WHERE partition_key = %4$d)
     AND NOT EXISTS (SELECT 1 FROM %5$s WHERE partition_key = %4$d)
     """
-        .formatted(items(key), from.ready(), tables.due(), key.bits(), tables.lease());
+        .formatted(items(key), from.ready(), tables.lease(), key.bits(), tables.due());
   }
 
   @Override

@@ -55,8 +55,8 @@ final class MysqlQueries implements PartitionQueries {
   private static final String ITEM =
       HEAD + ", q.source_id, q.kind, q.reference, q.encoding, q.payload, q.extra";
 
-  /// The maximum number of keys that one cleanup deletes, which bounds its transaction.
-  private static final int PRUNED_MAX = 50_000;
+  /// The maximum number of keys that one statement deletes, which bounds its transaction.
+  static final int PRUNED_MAX = 50_000;
 
   /// How many minutes are probed for a key: the retention period, the current minute and the next.
   private static final int PROBED_MINUTES = 17;
@@ -309,6 +309,15 @@ final class MysqlQueries implements PartitionQueries {
     return found;
   }
 
+  @Override
+  public List<KeyEntry> keysBetween(Connection connection, KeyHash after, KeyHash last, int max)
+      throws SQLException {
+    SqlText sql = allKeys().add(" AND minute = ").add(KeyEntry.KEPT);
+    sql.add(" AND hash > ").add(after.high(), after.low());
+    sql.add(" AND hash <= ").add(last.high(), last.low());
+    return sql.add(" ORDER BY hash LIMIT ").add(max).list(connection, MysqlQueries::key);
+  }
+
   SqlText keysOfMinuteAfter(KeyEntry after, int max) {
     SqlText sql = allKeys().add(" AND minute = ").add(after.minute()).add(" AND hash > ");
     sql.add(after.hash().high(), after.hash().low());
@@ -374,7 +383,13 @@ final class MysqlQueries implements PartitionQueries {
     marks.add(" WHERE partition_key = ").add(partition);
     marks.add(" AND ready < (SELECT ready FROM (SELECT MAX(ready) AS ready FROM ");
     marks.add(tables.lowWater()).add(" WHERE partition_key = ").add(partition).add(") highest)");
-    return keys.update(connection) + marks.update(connection);
+    int total = 0;
+    int deleted;
+    do {
+      deleted = keys.update(connection);
+      total += deleted;
+    } while (deleted == PRUNED_MAX);
+    return total + marks.update(connection);
   }
 
   private static ItemHead head(ResultSet row) throws SQLException {

@@ -240,22 +240,26 @@ final class PostgresQueries implements PartitionQueries {
   /// Keys are indexed by minute first, so that new keys share pages. There are few distinct
   /// minutes, so the query skips through them along the index and probes each for every hash.
   /// Before PostgreSQL 17, `hash = ANY` may scan a whole minute.
+  ///
+  /// The minute [KeyEntry#KEPT] is always probed. Finding out whether it has a key would step over
+  /// all its deleted keys that vacuum has not removed.
   @Override
   public Map<KeyHash, KeyEntry> keys(Connection connection, Set<KeyHash> hashes, int fromMinute)
       throws SQLException {
     String sql =
         """
         WITH RECURSIVE m (minute) AS (
-          (SELECT minute FROM %1$s WHERE partition = ? AND minute >= ? ORDER BY minute LIMIT 1)
+          (SELECT minute FROM %1$s WHERE partition = ? AND minute >= ? AND minute < %2$s ORDER BY minute LIMIT 1)
           UNION ALL
-          SELECT (SELECT k.minute FROM %1$s k WHERE k.partition = ? AND k.minute > m.minute ORDER BY k.minute LIMIT 1)
+          SELECT (SELECT k.minute FROM %1$s k WHERE k.partition = ? AND k.minute > m.minute AND k.minute < %2$s ORDER BY k.minute LIMIT 1)
           FROM m WHERE m.minute IS NOT NULL)
         SELECT k.minute, k.hash, k.request, k.first, k.count
-        FROM m CROSS JOIN unnest(?) AS h (hash) CROSS JOIN LATERAL (
+        FROM (SELECT minute FROM m WHERE minute IS NOT NULL UNION ALL SELECT %2$s) m
+        CROSS JOIN unnest(?) AS h (hash) CROSS JOIN LATERAL (
           SELECT * FROM %1$s k WHERE k.partition = ? AND k.minute = m.minute AND k.hash = h.hash OFFSET 0) k
         ORDER BY k.minute
         """
-            .formatted(tables.key());
+            .formatted(tables.key(), KeyEntry.KEPT);
     return Query.of(sql, partition, fromMinute, partition, ArrayParameter.uuid(hashes), partition)
         .map(connection, row -> hash(row, 2), PostgresQueries::key);
   }
@@ -265,7 +269,7 @@ final class PostgresQueries implements PartitionQueries {
   public List<KeyEntry> keysAfter(Connection connection, @Nullable KeyEntry after, int max)
       throws SQLException {
     int minute = after == null ? Integer.MIN_VALUE : after.minute();
-    UUID hash = after == null ? new UUID(0, 0) : new UUID(after.hash().high(), after.hash().low());
+    UUID hash = after == null ? new UUID(0, 0) : uuid(after.hash());
     return Query.of(keysAfterSql(), partition, minute, hash, max)
         .list(connection, PostgresQueries::key);
   }
@@ -276,6 +280,23 @@ final class PostgresQueries implements PartitionQueries {
     WHERE partition = ? AND (minute, hash) > (?, ?) ORDER BY minute, hash LIMIT ?
     """
         .formatted(tables.key());
+  }
+
+  @Override
+  public List<KeyEntry> keysBetween(Connection connection, KeyHash after, KeyHash last, int max)
+      throws SQLException {
+    String sql =
+        """
+        SELECT minute, hash, request, first, count FROM %s
+        WHERE partition = ? AND minute = ? AND hash > ? AND hash <= ? ORDER BY hash LIMIT ?
+        """
+            .formatted(tables.key());
+    return Query.of(sql, partition, KeyEntry.KEPT, uuid(after), uuid(last), max)
+        .list(connection, PostgresQueries::key);
+  }
+
+  private static UUID uuid(KeyHash hash) {
+    return new UUID(hash.high(), hash.low());
   }
 
   private static KeyEntry key(ResultSet row) throws SQLException {
@@ -299,15 +320,28 @@ final class PostgresQueries implements PartitionQueries {
             row -> new StateEntry(new StateKey(kind, row.getString(1)), row.getBytes(2)));
   }
 
+  /// Returns a subquery for the state record with the key `u.kind` and `u.key`. Its parameter is
+  /// the partition.
+  ///
+  /// Some records are replaced in every turn, and a long transaction keeps all their versions. An
+  /// index sorts equal keys by their place in the table, so a backward scan usually meets the
+  /// newest version first. With `key = u.key`, the planner would drop the order and scan forward.
+  static String stateRecord(Tables tables, String column) {
+    return "SELECT "
+        + column
+        + " FROM "
+        + tables.state()
+        + " WHERE partition = ? AND kind = u.kind AND key BETWEEN u.key AND u.key ORDER BY key DESC LIMIT 1";
+  }
+
   /// The lateral join makes every version of PostgreSQL probe the primary key once for each key.
   @Override
   public List<StateEntry> state(Connection connection, Set<StateKey> keys) throws SQLException {
     String sql =
         """
-        SELECT u.kind, u.key, s.value FROM unnest(?, ?) AS u (kind, key) CROSS JOIN LATERAL (
-          SELECT value FROM %s WHERE partition = ? AND kind = u.kind AND key = u.key OFFSET 0) s
+        SELECT u.kind, u.key, s.value FROM unnest(?, ?) AS u (kind, key) CROSS JOIN LATERAL (%s) s
         """
-            .formatted(tables.state());
+            .formatted(stateRecord(tables, "value"));
     ArrayParameter kinds = new ArrayParameter(ArrayParameter.Element.INT4, keys.size());
     ArrayParameter names = new ArrayParameter(ArrayParameter.Element.TEXT, keys.size());
     for (StateKey key : keys) {
@@ -327,8 +361,8 @@ final class PostgresQueries implements PartitionQueries {
     String sql =
         """
         WITH k AS (DELETE FROM %1$s WHERE partition = ? AND minute < ? RETURNING 1),
-          w AS (DELETE FROM %2$s WHERE partition = ? AND ready < (
-            SELECT w.ready FROM %2$s w WHERE w.partition = ?
+          w AS (DELETE FROM %2$s WHERE partition = ? AND ctid <> (
+            SELECT w.ctid FROM %2$s w WHERE w.partition = ?
             ORDER BY w.partition DESC, w.ready DESC, w.not_ready DESC LIMIT 1) RETURNING 1)
         SELECT (SELECT count(*) FROM k) + (SELECT count(*) FROM w)
         """

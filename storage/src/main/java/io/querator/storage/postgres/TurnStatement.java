@@ -20,7 +20,7 @@ import java.util.Collections;
 ///   that feeds an insert;
 /// - existing rows are selected only with `= ANY (array)`, see [#keyEndsInAny], which remains an
 ///   index scan at any table size;
-/// - only state records, which a put may replace, are inserted with `ON CONFLICT`.
+/// - nothing is inserted with `ON CONFLICT`, which would read every old version of a state record.
 ///
 /// `f` also finds no row on a server other than the one that raised the epoch. The statement checks
 /// this itself, because behind a pooler a connection can outlive a failover.
@@ -225,11 +225,13 @@ final class TurnStatement {
     boolean jobs = batch.state().marksJobFormat();
     sql.append(
         """
-        , s AS (INSERT INTO %1$s (partition, kind, key, value) SELECT ?, unnest(?), unnest(?), unnest(?) FROM f
-          ON CONFLICT (partition, kind, key) DO UPDATE SET value = excluded.value RETURNING 1),
+        , p AS MATERIALIZED (SELECT u.*, (%6$s) AS stored
+          FROM f, unnest(?, ?, ?) AS u (kind, key, value)),
+        c AS (UPDATE %1$s SET value = p.value FROM p WHERE ctid = p.stored RETURNING 1),
+        s AS (INSERT INTO %1$s (partition, kind, key, value)
+          SELECT ?, kind, key, value FROM p WHERE stored IS NULL RETURNING 1),
         x AS (DELETE FROM %1$s USING f WHERE ctid = ANY (ARRAY(
-          SELECT (SELECT ctid FROM %1$s WHERE partition = ? AND kind = u.kind AND key = u.key)
-          FROM unnest(?, ?) AS u (kind, key))) RETURNING 1),
+          SELECT (%6$s) FROM unnest(?, ?) AS u (kind, key))) RETURNING 1),
         n AS (UPDATE %2$s SET format = %4$d FROM f WHERE partition = ? AND format < %4$d RETURNING 1),
         v AS (UPDATE %3$s SET oldest_reader = %5$d FROM n WHERE oldest_reader < %5$d RETURNING 1)\
         """
@@ -238,7 +240,8 @@ final class TurnStatement {
                 tables.fence(),
                 tables.schemaVersion(),
                 jobs ? Fence.JOB_FORMAT : Fence.STATE_FORMAT,
-                jobs ? PostgresSchema.WITH_JOBS : PostgresSchema.WITH_STATE));
+                jobs ? PostgresSchema.WITH_JOBS : PostgresSchema.WITH_STATE,
+                PostgresQueries.stateRecord(tables, "ctid")));
   }
 
   void bind(Parameters parameters) throws SQLException {
@@ -270,6 +273,7 @@ final class TurnStatement {
     }
     if (has(Part.STATE)) {
       TurnArrays.addStateEntries(parameters.add(partition), batch.state().puts());
+      parameters.add(partition);
       TurnArrays.addStateKeys(parameters.add(partition), batch.state().deletes());
       parameters.add(partition);
     }

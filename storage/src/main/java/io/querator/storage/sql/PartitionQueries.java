@@ -51,6 +51,9 @@ public interface PartitionQueries {
   List<KeyEntry> keysAfter(Connection connection, @Nullable KeyEntry after, int max)
       throws SQLException;
 
+  List<KeyEntry> keysBetween(Connection connection, KeyHash after, KeyHash last, int max)
+      throws SQLException;
+
   List<StateEntry> state(Connection connection, StateKind kind, String after, int max)
       throws SQLException;
 

@@ -262,6 +262,12 @@ public abstract class SqlPartitionStore implements PartitionStore {
   }
 
   @Override
+  public List<KeyEntry> keysBetween(Opened opened, KeyHash after, KeyHash last, int max) {
+    PartitionStore.checkKeysMax(max);
+    return read(opened, "read all keys", c -> rows(opened).keysBetween(c, after, last, max));
+  }
+
+  @Override
   public List<StateEntry> state(Opened opened, StateKind kind, String after, int max) {
     PartitionStore.checkStatePage(max);
     return read(opened, "read state", c -> rows(opened).state(c, kind, after, max));

@@ -31,7 +31,7 @@ public record ChainSummary(
     long clearedNotQueued,
     List<String> nestedQueues,
     long locatedFrom) {
-  private static final StateKey KEY = new StateKey(StateKind.CHAIN_SUMMARY, "summary");
+  public static final StateKey KEY = new StateKey(StateKind.CHAIN_SUMMARY, "summary");
 
   public StateEntry encode() {
     return new StateEntry(KEY, StoredJson.write(this));

@@ -75,6 +75,16 @@ public enum KeyKind implements StoredKind {
     return new KeyEntry(hash, KeyEntry.KEPT, hash, 0, 0);
   }
 
+  /// Returns the hash that consists of this kind's prefix and a number.
+  public KeyHash numbered(long number) {
+    return new KeyHash(prefix, number);
+  }
+
+  /// Returns the highest hash that has the same prefix as `hash`.
+  public static KeyHash lastWithPrefixOf(KeyHash hash) {
+    return new KeyHash(hash.high() | 0xFFFF_FFFFL, -1);
+  }
+
   @Override
   public String table() {
     return "key";

@@ -10,6 +10,7 @@ import io.querator.storage.state.KeyHash;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// How every [PartitionStore] must give all keys of a partition, page by page.
@@ -69,6 +70,23 @@ abstract class KeyPagesContract extends ContractPart {
     assertThat(store().keysAfter(opened, two, 9)).containsExactly(kept);
     assertThat(store().keysAfter(opened, kept, 9)).isEmpty();
     assertThat(store().keysAfter(opened(), null, 9)).isEmpty();
+  }
+
+  @Test
+  void readsTheKeysBetweenTwoHashes() {
+    Opened opened = opened();
+    KeyEntry[] keys =
+        LongStream.of(1, 2, -2, -1)
+            .mapToObj(low -> entry("", KeyEntry.KEPT).withHash(new KeyHash(-5, low)))
+            .toArray(KeyEntry[]::new);
+    committed(batch(opened).keys(keys));
+    committed(batch(opened).keys(entry("", 10).withHash(new KeyHash(-5, 3))));
+
+    assertThat(store().keysBetween(opened, keys[0].hash(), keys[2].hash(), 9))
+        .containsExactly(keys[1], keys[2]);
+    assertThat(store().keysBetween(opened, keys[0].hash(), keys[2].hash(), 1))
+        .containsExactly(keys[1]);
+    assertThat(store().keysBetween(opened, keys[1].hash(), keys[1].hash(), 9)).isEmpty();
   }
 
   @Test

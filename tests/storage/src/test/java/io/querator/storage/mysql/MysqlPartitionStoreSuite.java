@@ -135,6 +135,21 @@ abstract class MysqlPartitionStoreSuite extends PartitionStoreContract {
     }
   }
 
+  @Test
+  void prunesMoreKeysThanOneStatementDeletes() throws SQLException {
+    MysqlQueries queries = new MysqlQueries(tables(), new PartitionKey(36));
+    SqlText sql = new SqlText().add("INSERT INTO ").add(tables().key()).add(" VALUES ");
+    for (int i = 0; i <= MysqlQueries.PRUNED_MAX; i++) {
+      sql.add("(36,1,").add(0, i).add(",").add(0, 0).add(",1,1),");
+    }
+    sql.endList("");
+    try (Connection connection = database.connect()) {
+      sql.update(connection);
+
+      assertThat(queries.prune(connection, 2)).isEqualTo(MysqlQueries.PRUNED_MAX + 1);
+    }
+  }
+
   private static long rowsRead(Connection connection) throws SQLException {
     long sum = 0;
     try (Statement statement = connection.createStatement();

@@ -216,7 +216,8 @@ final class PostgresPlansIT {
           .containsPattern("(Hash|Merge) Full Join")
           .containsPattern("(Scan using|Bitmap Index Scan on) q_\\w+_pkey")
           .containsPattern("(Scan using|Bitmap Index Scan on) lease_pkey")
-          .containsPattern("Index Cond: .*kind = u\\w*.kind.*key = u\\w*.key")
+          .containsPattern("Index Cond: .*kind = u\\w*.kind.*key >= u\\w*.key")
+          .contains("Index Scan Backward using state_pkey")
           .containsPattern("(Scan using|Bitmap Index Scan on) key_pkey");
     }
     assertThat(explainKeysAfter())
