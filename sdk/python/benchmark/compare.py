@@ -2,6 +2,9 @@
 
 In one process, 16 threads or tasks each add one job of 100 bytes at a time. A worker in another process runs
 50 jobs at a time. A round lasts from the first job added to the last job done. The sides take turns.
+
+The sides `tasks-*` and `celery-results*` also store a result of 100 bytes for each job, and have their own
+table. After the last round, the stored results are counted, and some are read.
 """
 
 import argparse
@@ -32,6 +35,8 @@ class Recipe(NamedTuple):
     worker: str
     """The arguments of `python -m`."""
     prepare: str = ""
+    backend: str = ""
+    """The server that stores the results, if the jobs have any."""
 
 
 CELERY = f"celery --app with_celery worker --pool gevent --concurrency {CONCURRENCY}"
@@ -55,6 +60,26 @@ RECIPES = {
         "with_procrastinate prepare",
     ),
 }
+RECIPES |= {
+    f"tasks-{style}": Recipe(
+        f"Querator tasks, {style}",
+        "querator",
+        f"querator_tasks produce {style}",
+        f"querator_tasks work {style}",
+        backend="querator",
+    )
+    for style in ("threads", "asyncio")
+}
+RECIPES |= {
+    name: Recipe(
+        f"Celery {version('celery')}, {broker}, results in Redis",
+        broker.lower(),
+        "celery_results",
+        CELERY.replace("with_celery", "celery_results"),
+        backend="redis",
+    )
+    for name, broker in (("celery-results", "RabbitMQ"), ("celery-results-redis", "Redis"))
+}
 
 
 class Round(NamedTuple):
@@ -74,6 +99,7 @@ class Side:
         self.rounds: list[Round] = []
         self._added = 0
         self._server: Server = getattr(servers, self.recipe.server)
+        self._backend: Server = getattr(servers, self.recipe.backend or self.recipe.server)
         self._progress = servers.folder / f"{name}.progress"
         self._progress.write_bytes(bytes(PROGRESS.size))
         if self.recipe.prepare and self._python(self.recipe.prepare).wait():
@@ -84,6 +110,7 @@ class Side:
     def _python(self, arguments: str, **options: int) -> "subprocess.Popen[str]":
         environment = {
             "BENCHMARK_URL": self._server.url,
+            "BENCHMARK_BACKEND_URL": self._backend.url,
             "BENCHMARK_PROGRESS": str(self._progress),
             "PYTHONPATH": os.pathsep.join((str(HERE), str(HERE / "sides"))),
         }
@@ -103,12 +130,18 @@ class Side:
         used = (now - then for now, then in zip(self._processor_seconds(), before, strict=True))
         return Round(jobs / (ended - began), *(1e6 * each / jobs for each in used))
 
+    def verify_results(self) -> None:
+        """The producer checks the results when its input ends, and prints how many are stored."""
+        if self._producer.communicate()[0].strip() != str(self._added):
+            self._servers.fail(self.name, f"did not store the results of its {self._added} jobs")
+        print(f"{self.name} has stored all {self._added:,} results", file=sys.stderr)
+
     def stop(self) -> None:
         stop(self._producer)
         stop(self._worker)
 
     def _processor_seconds(self) -> list[float]:
-        groups = ((self._producer.pid,), (self._worker.pid,), self._server.pids)
+        groups = ((self._producer.pid,), (self._worker.pid,), self._server.pids + self._backend.pids)
         return [processor_seconds(*pids) for pids in groups]
 
     def _await_last_job(self) -> float:
@@ -171,7 +204,14 @@ def compare(recipes: dict[str, Recipe], options: argparse.Namespace, servers: Se
         for side in sides if number % 2 else reversed(sides):
             side.rounds.append(side.run(options.seconds))
             print(f"round {number + 1}, {side.name}: {side.rounds[-1].rate:,.0f} jobs/s", file=sys.stderr)
-    report(sides)
+    keeping = [side for side in sides if side.recipe.backend]
+    for side in keeping:
+        side.verify_results()
+    if plain := [side for side in sides if side not in keeping]:
+        report(plain)
+    if keeping:
+        print("\nWith stored results:\n")
+        report(keeping)
     for side in sides:
         side.stop()
 

@@ -20,7 +20,10 @@ PAYLOAD = "x" * 100
 PROGRESS = struct.Struct("qd")
 """The number of jobs done, and the time of the last one."""
 
+RESULTS_READ = 50
+
 URL = os.environ.get("BENCHMARK_URL", "")
+BACKEND_URL = os.environ.get("BENCHMARK_BACKEND_URL", "")
 
 
 class Counter:
@@ -41,6 +44,28 @@ class Counter:
     def read(self) -> int:
         """Returns the worker's count, also in another process."""
         return int(PROGRESS.unpack_from(self._shared)[0])
+
+
+class Results:
+    """Checks after the last round that a side has stored a result for each job, and reads some of them."""
+
+    def __init__(self, count: Callable[[], int], read: Callable[[str], object]) -> None:
+        self._count, self._read = count, read
+        self._ids: list[str] = []
+
+    def expect(self, job_id: str) -> None:
+        self._ids.append(job_id)
+
+    def verify(self) -> None:
+        deadline = time.monotonic() + STALL_SECONDS
+        while (stored := self._count()) != len(self._ids):
+            if time.monotonic() > deadline:
+                sys.exit(f"expected {len(self._ids)} results, but {stored} are stored")
+            time.sleep(0.1)
+        for job_id in self._ids[:: -max(stored // RESULTS_READ, 1)]:
+            if (result := self._read(job_id)) != PAYLOAD:
+                sys.exit(f"expected the payload as the result of {job_id}, but found {result!r}")
+        print(stored, flush=True)
 
 
 def produce_in_threads(add: Callable[[str], object]) -> None:
