@@ -7,7 +7,7 @@ import pytest
 import yaml
 from support import until
 
-from querator import GiveBack, NewItem, RetryLater, Worker
+from querator import Done, GiveBack, NewItem, RetryLater, Worker
 from querator._connection import Connection
 
 OPENAPI = Path(__file__).parents[3] / "client/src/main/resources/io/querator/client/openapi.yaml"
@@ -86,6 +86,12 @@ def test_the_fields_are_those_of_openapi(calls, client, queue):
     client.produce_all(queue, items, idempotency_key="k")
     with Worker(queue, handle, client=client):
         until(lambda: {"queue.complete", "queue.retry", "queue.release"} <= calls)
+
+
+def test_the_fields_of_a_refill_are_those_of_openapi(calls, client, queue):
+    client.produce_all(queue, [NewItem(1), NewItem(2)])
+    with Worker(queue, lambda _: Done(1), client=client, concurrency=1):
+        until(lambda: "queue.next" in calls)
 
 
 def test_a_wrong_field_is_noticed():

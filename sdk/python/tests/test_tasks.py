@@ -211,3 +211,20 @@ def test_wrong_programs_fail_mypy():
     ) as mypy:
         mypy.wait(600)
         output_of(mypy)
+
+
+def test_arguments_of_plain_types_are_named_ordered_and_checked():
+    @Tasks("plain").task
+    def label(text: str, copies: int = 1, *, bold: bool = False) -> None: ...
+
+    assert list(label.item("ü", bold=True, copies=2).payload.values()) == ["ü", 2, True]
+    for args, kwargs, error in [
+        (("a", 1, True), {}, "too many positional"),
+        (("a",), {"text": "b"}, "multiple values"),
+        (("a",), {"italic": True}, "unexpected keyword"),
+        ((), {"copies": 1}, "missing a required"),
+        (("a", True), {}, "must be int"),
+        (("\ud800",), {}, "surrogates"),
+    ]:
+        with pytest.raises(TypeError, match=error):
+            label.item(*args, **kwargs)

@@ -2,12 +2,12 @@
 
 import functools
 import inspect
-from collections.abc import Awaitable, Callable, Coroutine, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
+from contextlib import AbstractContextManager, ExitStack, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from types import SimpleNamespace
-from typing import Any, get_args, get_origin, get_type_hints
+from typing import Any, TypeVar, get_args, get_origin, get_type_hints
 
 from ._attempt import Attempt, Wait, shielded
 from ._items import Item
@@ -17,9 +17,10 @@ from ._outputs import Done, Split
 from ._payload_types import require_decodable
 from ._payloads import decode
 from ._retries import Retries
-from ._telemetry import Carrier, Telemetry
+from ._telemetry import OFF, Carrier, Telemetry
 from ._verdicts import GiveBack, Reject, Verdict, verdict_of
 
+T = TypeVar("T")
 Handler = Callable[[Item[Any]], object]
 Middleware = Callable[[Item[Any]], AbstractContextManager[object]]
 
@@ -36,18 +37,17 @@ def current_item() -> Item[Any]:
     raise LookupError("no job is running here; enqueue the task, or test it with run_item or a Simulation")
 
 
-@contextmanager
-def decoding() -> Iterator[None]:
-    """Rejects an item whose payload does not fit its type."""
+def decoded(read: Callable[..., T], *arguments: object) -> T:
+    """Returns `read(*arguments)`, and rejects an item whose payload does not fit its type."""
     try:
-        yield
+        return read(*arguments)
     except (ValueError, TypeError, ArithmeticError, RecursionError) as error:
         if type(error).__name__ == "PydanticUserError":  # The model is wrong, not the item.
             raise
         raise Reject(f"cannot decode the payload: {error}") from error
 
 
-@dataclass
+@dataclass(slots=True)
 class Result:
     verdict: Verdict = field(default=Verdict("complete"))
     trace: Carrier = field(default_factory=dict)
@@ -67,7 +67,7 @@ class Result:
         if isinstance(returned, Wait):
             self.output = returned.fields(attempt.clock())
             self.verdict = Verdict("split", output=Split(()))
-        elif isinstance(returned, Done | Split):
+        elif isinstance(returned, (Done, Split)):
             self.output = write_output(returned, self.trace)
             self.verdict = Verdict("complete" if isinstance(returned, Done) else "split", output=returned)
 
@@ -166,7 +166,7 @@ class Handlers:
 
     def run(self, item: Item[Any], wait: Callable[[Coroutine[Any, Any, None]], object]) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
-        result = Result()
+        result, token = Result(), _current.set(item)
         try:
             with ExitStack() as stack:
                 returned, raised = None, None
@@ -181,10 +181,11 @@ class Handlers:
                 result.accept(returned, raised, item._attempt)
         except BaseException as error:  # Even sys.exit() in a handler only fails its item.
             result.verdict = verdict_of(error)
+        _current.reset(token)
         return result
 
     async def run_async(self, item: Item[Any]) -> Result:
-        result = Result()
+        result, token = Result(), _current.set(item)
         try:
             with ExitStack() as stack:
                 returned, raised = None, None
@@ -198,6 +199,8 @@ class Handlers:
                 result.accept(returned, raised, item._attempt)
         except BaseException as error:
             result.verdict = verdict_of(error)
+        with suppress(ValueError):  # The garbage collector closes an abandoned handler in another context.
+            _current.reset(token)
         return result
 
     def _route(self, item: Item[Any]) -> _Route | None:
@@ -211,7 +214,8 @@ class Handlers:
 
     def _call(self, item: Item[Any], stack: ExitStack, result: Result) -> object:
         item.raise_if_cancelled()
-        result.trace = stack.enter_context(self._telemetry[item.queue].process(item))
+        if (operation := self._telemetry[item.queue].process(item)) is not OFF:
+            result.trace = stack.enter_context(operation)
         route = self._route(item)
         if route is None:
             if (delay := self._unknown_kind_delay) is not None:
@@ -219,9 +223,7 @@ class Handlers:
                 raise GiveBack(delay)
             kinds = [kind for queue, kind in self._routes if queue in (None, item.queue)]
             raise LookupError(f"no handler for the kind {item.kind!r}; this worker has {kinds}")
-        with decoding():
-            item.payload = decode(item.data, item.encoding, route.payload_type)
-        stack.callback(_current.reset, _current.set(item))
+        item.payload = decoded(decode, item.data, item.encoding, route.payload_type)
         for middleware in self._middleware:
             stack.enter_context(middleware(item))
         return route.handler(item)

@@ -1,6 +1,7 @@
 """Items as producers and handlers see them."""
 
 import base64
+import binascii
 import functools
 import threading
 from collections.abc import Callable, Mapping, Sequence
@@ -15,12 +16,25 @@ from ._log import warn
 from ._parts import Parts, read_value
 from ._payloads import to_json
 from ._step_methods import StepMethods
+from ._threads import Latch
 
 T = TypeVar("T")
 
 CancelReason = Literal["lease-lost", "stopping", "max-runtime"]
 
 _PROGRESS_BYTES_MAX = 256
+_OPTIONAL_FIELDS = (
+    "priority",
+    "tenant",
+    "group",
+    "message_id",
+    "step",
+    "parent_queue",
+    "parent",
+    "part",
+    "alias",
+)
+_BINARY = (bytes, bytearray, memoryview)
 
 
 @dataclass(frozen=True)
@@ -160,7 +174,7 @@ class Item(StepMethods, Generic[T]):
     """The reason, possibly empty, once somebody has cancelled the job. `cancelled` is then `lease-lost`."""
     alias: str = field(default="", kw_only=True)
     _attempt: Attempt = field(default_factory=Attempt, kw_only=True, repr=False)
-    _wake: threading.Event = field(default_factory=threading.Event, repr=False)
+    _wake: threading.Event | Latch = field(default_factory=threading.Event, repr=False)
 
     _progress: str = field(default="", repr=False)
     _on_progress: Callable[[], object] | None = field(default=None, repr=False)
@@ -194,7 +208,7 @@ def write_item(item: NewItem, queue: str = "") -> dict[str, Any]:
     if isinstance(item.payload, NewItem):
         raise TypeError("the payload is a NewItem; pass a list of NewItems to produce_all instead")
     fields: dict[str, Any]
-    if isinstance(item.payload, bytes | bytearray | memoryview):
+    if isinstance(item.payload, _BINARY):
         fields = {"encoding": "bytes", "bytes": base64.b64encode(item.payload).decode()}
     else:
         fields = {"encoding": "json", "utf8": to_json(item.payload)}
@@ -238,12 +252,8 @@ def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
         fields["group"] = item.group
     if item.unique_key != "":
         fields["unique_key"] = item.unique_key
-    if item.unique in ("waiting", "done"):
-        fields["unique"] = item.unique
-    elif isinstance(item.unique, str | bool):
-        raise ValueError(f"unique must be 'waiting', 'done', seconds or a timedelta, not {item.unique!r}")
-    elif item.unique is not None:
-        fields["unique"] = as_text("unique", item.unique)
+    if item.unique is not None:
+        fields["unique"] = _write_unique(item.unique)
     if item.replace:
         fields["replace"] = True
         if item.group and not item.unique_key:
@@ -252,38 +262,46 @@ def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
         fields["max_delay"] = as_text("max_delay", item.max_delay)
 
 
+def _write_unique(unique: str | Duration) -> str:
+    if isinstance(unique, str) and unique in ("waiting", "done"):
+        return unique
+    if isinstance(unique, str | bool):
+        raise ValueError(f"unique must be 'waiting', 'done', seconds or a timedelta, not {unique!r}")
+    return as_text("unique", unique)
+
+
 def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any]:
     """Reads a QueueLeaseItem. The payload is decoded later, where the handler runs."""
-    counts = fields.get("parts") or {}
-    return Item(
-        payload=None,
-        data=base64.b64decode(fields.get("bytes", "")),
-        queue=queue,
-        partition=partition,
-        id=fields["id"],
-        origin=fields.get("origin", fields["id"]),
-        kind=fields.get("kind", ""),
-        reference=fields.get("reference", ""),
-        encoding=fields.get("encoding", ""),
-        headers=fields.get("headers", {}),
-        attempts=fields.get("attempts", 1),
-        releases=fields.get("releases", 0),
-        error=fields.get("error", ""),
-        priority=fields.get("priority", 3),
-        tenant=fields.get("tenant", ""),
-        group=fields.get("group", ""),
-        attributes=read_attributes(fields["attributes"]) if "attributes" in fields else {},
-        message_id=fields.get("message_id", ""),
-        step=fields.get("step", 0),
-        memo=read_value(fields.get("memo", "")),
-        parts=Parts(*(counts.get(name, 0) for name in ("total", "completed", "failed"))),
-        parent_queue=fields.get("parent_queue", ""),
-        parent=fields.get("parent", ""),
-        part=fields.get("part"),
-        alias=fields.get("alias", ""),
+    # Python matches keyword arguments one by one, which is slow for so many fields.
+    item: Item[Any] = Item(
+        None,
+        binascii.a2b_base64(fields.get("bytes", "")),
+        queue,
+        partition,
+        fields["id"],
+        fields.get("origin", fields["id"]),
+        fields.get("kind", ""),
+        fields.get("reference", ""),
+        fields.get("encoding", ""),
+        fields.get("headers", {}),
+        fields.get("attempts", 1),
+        fields.get("releases", 0),
+        fields.get("error", ""),
+        failures=list(map(_read_failure, fields["failures"])) if "failures" in fields else [],
         _attempt=Attempt(fields.get("has_checkpoints", True), fields.get("gather", "")),
-        failures=[
-            Failure(each.get("attempt", 0), parse_time(each["at"]), each.get("error", ""))
-            for each in fields.get("failures", ())
-        ],
+        _wake=Latch(),
     )
+    for name in _OPTIONAL_FIELDS:
+        if name in fields:
+            setattr(item, name, fields[name])
+    if "attributes" in fields:
+        item.attributes = read_attributes(fields["attributes"])
+    if "memo" in fields:
+        item.memo = read_value(fields["memo"])
+    if counts := fields.get("parts"):
+        item.parts = Parts(counts.get("total", 0), counts.get("completed", 0), counts.get("failed", 0))
+    return item
+
+
+def _read_failure(fields: Mapping[str, Any]) -> Failure:
+    return Failure(fields.get("attempt", 0), parse_time(fields["at"]), fields.get("error", ""))

@@ -7,7 +7,6 @@ import time
 from collections import deque
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
-from contextlib import suppress
 from typing import Any
 
 from ._connection import ATTEMPT_SECONDS, Call, Connection, Json
@@ -16,6 +15,7 @@ from ._errors import QueratorError, ends_worker
 from ._gathering import ITEMS_MAX
 from ._items import Cancelled, CancelReason, Item
 from ._log import warn
+from ._threads import post
 
 _INTERVAL_SECONDS_MIN = 0.05
 _PROGRESS_SECONDS = 1.0
@@ -25,15 +25,18 @@ _STEP_CALL_SECONDS = 60
 class Lease:
     """An item in a worker's hands. Times are monotonic, so a wrong clock does no harm."""
 
-    def __init__(self, item: Item[Any], left: float, isolated: bool, cancellable: bool) -> None:
+    def __init__(
+        self, loop: asyncio.AbstractEventLoop, item: Item[Any], left: float, isolated: bool, cancellable: bool
+    ) -> None:
+        self.loop = loop
+        """The worker's loop. Before Python 3.12, looking it up takes a system call."""
         self.item = item
         self.isolated = isolated
         """An earlier lease ran out, so the item may crash its worker. It must run without other items."""
         self.cancellable = cancellable
         """The nodes support cancelling, so the worker can ask them about it."""
         self.deadline = time.monotonic() + left
-        self.patience = min(max(left / 4, 0.5), ATTEMPT_SECONDS)
-        """How long to wait for one node, so that there is time to ask another."""
+        self._duration = left
         self.interrupted: CancelReason | None = None
         self.on_interrupt: Callable[[], object] | None = None
         self.lost = False
@@ -47,6 +50,11 @@ class Lease:
         self.reported_at = -math.inf
         self.asked_at = -math.inf
         """When the worker last asked whether the job is cancelled."""
+
+    @property
+    def patience(self) -> float:
+        """How long to wait for one node, so that there is time to ask another."""
+        return min(max(self._duration / 4, 0.5), ATTEMPT_SECONDS)
 
     @property
     def cancelled(self) -> bool:
@@ -83,10 +91,12 @@ class LeaseKeeper:
         self._timer: asyncio.TimerHandle | None = None
         self._timer_at = math.inf
 
-    def take(self, lease: Lease) -> None:
-        """Holds a new lease, and lets the item's steps make calls from any thread."""
-        lease.item._attempt.send = functools.partial(self._send_step, asyncio.get_running_loop(), lease)
-        self.hold(lease)
+    def take(self, leases: list[Lease]) -> None:
+        """Holds new leases, and lets the steps of their items make calls from any thread."""
+        send_step = self._send_step
+        for lease in leases:
+            lease.item._attempt.send = functools.partial(send_step, lease)
+            self.hold(lease)
 
     def hold(self, lease: Lease) -> None:
         now = time.monotonic()
@@ -122,10 +132,8 @@ class LeaseKeeper:
         elif state.get("lost"):
             self._lose(lease)
 
-    def _send_step(
-        self, loop: asyncio.AbstractEventLoop, lease: Lease, name: str, fields: Json
-    ) -> "Future[Json]":
-        return asyncio.run_coroutine_threadsafe(self._step_call(lease, name, fields), loop)
+    def _send_step(self, lease: Lease, name: str, fields: Json) -> "Future[Json]":
+        return asyncio.run_coroutine_threadsafe(self._step_call(lease, name, fields), lease.loop)
 
     async def _step_call(self, lease: Lease, name: str, fields: Json) -> Json:
         """Repeats the call only while the lease is held, because the next worker can get the same id."""
@@ -152,18 +160,17 @@ class LeaseKeeper:
         """Brings the next extension forward if there is new progress, and else waits for some."""
         if lease.extending or lease not in self._leases:
             return
-        loop, item = asyncio.get_running_loop(), lease.item
-
-        def notify() -> None:  # It runs in the handler's thread.
-            item._on_progress = None
-            with suppress(RuntimeError):  # The worker has stopped.
-                loop.call_soon_threadsafe(self._follow_progress, lease)
-
-        item._on_progress = notify
+        item = lease.item
+        item._on_progress = functools.partial(self._notice_progress, lease)
         if item._progress != lease.reported:
             item._on_progress = None
             lease.check_at = min(lease.check_at, lease.reported_at + _PROGRESS_SECONDS)
             self._check_by(max(lease.check_at, 0))
+
+    def _notice_progress(self, lease: Lease) -> None:
+        """Runs in the handler's thread."""
+        lease.item._on_progress = None
+        post(lease.loop, self._follow_progress, lease)
 
     def interrupt_all(self) -> None:
         for lease in self._leases:

@@ -16,16 +16,22 @@ _ITEMS_MAX = 10_000
 
 def write_output(output: Done | Split, trace: Carrier) -> Json:
     """Returns the request fields."""
-    fields: Json
-    if isinstance(output, Done):
-        fields = {"result": write_value("result", output.result), "then": _write_items(output.then, trace)}
-    else:
-        fields = {"memo": write_value("memo", output.memo), "parts": _write_items(output.parts, trace)}
-        fields["require_success"] = bool(output.require_success)
-        if isinstance(output, Gather):
-            fields["gather"] = output.name
-        if output.timeout is not None:
-            fields["timeout"] = as_text("timeout", output.timeout)
+    if isinstance(output, Split):
+        return _write_split(output, trace)
+    result = output._encoded or write_value("result", output.result)
+    fields: Json = {"result": result} if result else {}
+    if output.then and (then := _write_items(output.then, trace)):
+        fields["then"] = then
+    return fields
+
+
+def _write_split(split: Split, trace: Carrier) -> Json:
+    fields = {"memo": write_value("memo", split.memo), "parts": _write_items(split.parts, trace)}
+    fields["require_success"] = bool(split.require_success)
+    if isinstance(split, Gather):
+        fields["gather"] = split.name
+    if split.timeout is not None:
+        fields["timeout"] = as_text("timeout", split.timeout)
     return {name: each for name, each in fields.items() if each}
 
 

@@ -21,6 +21,7 @@ class Done:
     _: KW_ONLY
     then: Iterable[NewItem] = ()
     """Up to 10,000 items, which are added exactly once if this worker completes the item."""
+    _encoded = ""  # A task has already encoded its result in order to check it.
 
     def __post_init__(self) -> None:
         self.then = list(self.then)

@@ -30,7 +30,7 @@ class Route(NamedTuple):
 
 def partition_of(name: str, fields: Mapping[str, Any]) -> Partition | None:
     """Returns the partition whose owner executes a call, or None if any node can execute it."""
-    if name in _OWNER_CALLS or (name == "queue.next" and (fields.get("ids") or fields.get("failed"))):
+    if name in _OWNER_CALLS or (name == "queue.next" and any(map(fields.get, ("ids", "done", "failed")))):
         return _named_in(fields)
     return None
 

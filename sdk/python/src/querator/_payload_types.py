@@ -29,7 +29,7 @@ _PLAIN = (str, int, float, bool, NoneType)
 
 def is_record(wanted: Any) -> bool:
     """Whether it is a dataclass or a `TypedDict`."""
-    return dataclasses.is_dataclass(wanted) or is_typeddict(wanted)
+    return is_typeddict(wanted) or dataclasses.is_dataclass(wanted)
 
 
 @functools.lru_cache(maxsize=1024)
@@ -39,6 +39,14 @@ def field_types(record: type) -> dict[str, Any]:
         for name, hint in get_type_hints(record).items()
         if hint is not dataclasses.KW_ONLY and get_origin(hint) is not ClassVar
     }
+
+
+@functools.lru_cache(maxsize=1024)
+def layout(record: Any) -> tuple[dict[str, Any], frozenset[str], list[str]]:
+    """The types of the fields, the required keys of a `TypedDict`, and the fields with `init=False`."""
+    if is_typeddict(record):
+        return field_types(record), record.__required_keys__, []
+    return field_types(record), frozenset(), [f.name for f in dataclasses.fields(record) if not f.init]
 
 
 def _resolved(hint: Any, module: str) -> Any:

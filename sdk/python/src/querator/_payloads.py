@@ -6,14 +6,16 @@ import json
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
-from typing import Any, Literal, get_args, get_origin, is_typeddict
+from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
 from . import _pydantic
-from ._payload_types import FROM_TEXT, LISTS, MAPS, UNIONS, field_types, has_decimal, has_fields, is_record
+from ._payload_types import FROM_TEXT, LISTS, MAPS, UNIONS, has_decimal, has_fields, is_record, layout
 
 PAYLOAD_RULE = "a payload is bytes, JSON, a dataclass or a pydantic model; "
 _DROPPED_FIELD_COST = 1000
+_ANY_OBJECT = (dict, dict[str, Any])
+_raw_decode = json.JSONDecoder().raw_decode
 
 
 class AmbiguousPayloadError(LookupError):
@@ -55,15 +57,15 @@ to_json = json.JSONEncoder(
 def decode(data: bytes, encoding: str, wanted: Any) -> Any:
     if wanted is bytes:
         return data
-    is_json = encoding.partition(";")[0].strip().lower().endswith("json")
+    is_json = encoding == "json" or encoding.partition(";")[0].strip().lower().endswith("json")
     if not is_json and wanted in (Any, object):
         return data if encoding == "bytes" else data.decode() if encoding == "text" else _guess(data)
     if not is_json and wanted is str:
         return data.decode()
+    if wanted is Any:
+        return _parse(data)
     if _pydantic.is_model(wanted):
         return _pydantic.load(wanted, data)
-    if wanted is Any:
-        return json.loads(data) if data else None
     try:
         return _from_json(data, wanted)
     except ValueError:
@@ -73,10 +75,21 @@ def decode(data: bytes, encoding: str, wanted: Any) -> Any:
         raise
 
 
+def _parse(data: bytes) -> Any:
+    """Compact UTF-8, which all SDKs write, needs neither a guess of its encoding nor a search for spaces."""
+    try:
+        value, end = _raw_decode(text := data.decode())
+        if end == len(text):
+            return value
+    except ValueError:
+        pass
+    return json.loads(data) if data else None
+
+
 def _from_json(data: bytes, wanted: Any) -> Any:
     # A float would round the digits of a Decimal.
-    value = json.loads(data, parse_float=Decimal if has_decimal(wanted) else None) if data else None
-    if isinstance(value, dict) and wanted in (dict, dict[str, Any]):
+    value = json.loads(data, parse_float=Decimal) if data and has_decimal(wanted) else _parse(data)
+    if isinstance(value, dict) and wanted in _ANY_OBJECT:
         return value
     return _convert(value, wanted, "payload")
 
@@ -96,9 +109,11 @@ def _guess(data: bytes) -> Any:
 
 
 def _convert(value: Any, wanted: Any, path: str) -> Any:
-    base, arguments = get_origin(wanted) or wanted, get_args(wanted)
     if wanted is type(value) and wanted not in (list, dict):
         return value
+    if isinstance(value, dict) and isinstance(wanted, type) and is_record(wanted):
+        return _record(value, wanted, path)
+    base, arguments = get_origin(wanted) or wanted, get_args(wanted)
     if base in UNIONS:
         return _best_fitting(value, arguments, path)
     if base is Decimal and type(value) is int:
@@ -194,17 +209,18 @@ def _distance(value: Any, converted: Any) -> int:
 
 def _record(value: dict[str, Any], wanted: Any, path: str) -> Any:
     """Ignores unknown fields, so that producers can be newer than workers."""
-    types = field_types(wanted)
-    if is_typeddict(wanted) and (missing := sorted(wanted.__required_keys__ - value.keys())):
+    types, required, later = layout(wanted)
+    if required and (missing := sorted(required - value.keys())):
         raise ValueError(f"{path} lacks {', '.join(missing)}")
-    later = [] if is_typeddict(wanted) else [f.name for f in dataclasses.fields(wanted) if not f.init]
     given = {
         name: _convert(value[name], each, f"{path}.{name}")
         for name, each in types.items()
         if name in value and name not in later
     }
     record = wanted(**given)
-    if not hasattr(wanted, "__post_init__"):  # Otherwise the class computes its `init=False` fields.
+    if later and not hasattr(
+        wanted, "__post_init__"
+    ):  # Otherwise the class computes its `init=False` fields.
         for name in value.keys() & later:
             # Such a field often holds a placeholder of another type, such as None. It keeps its default.
             with contextlib.suppress(ValueError, TypeError, ArithmeticError, AmbiguousPayloadError):

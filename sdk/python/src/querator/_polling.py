@@ -6,7 +6,7 @@ import secrets
 import socket
 import time
 
-from ._connection import ATTEMPT_SECONDS, Call, Connection, backoff
+from ._connection import ATTEMPT_SECONDS, Call, Connection, Json, backoff
 from ._durations import as_text, parse
 from ._errors import QueratorError, ends_worker
 from ._items import read_item
@@ -16,6 +16,8 @@ from ._parts import FetchPage, Page
 from ._telemetry import Telemetry
 
 WAIT_SECONDS = 30.0
+_NEXT_TIMEOUT = "11ms"
+"""The shortest that a node accepts. Without one, a worker would stay with its partition until it is empty."""
 _CUT_SECONDS_MIN = 0.5
 _SHORT_POLLS = 100
 _PARTS_SECONDS = 60
@@ -54,10 +56,26 @@ class Poller:
                 await self._recover(error, min(time.monotonic() - began, wait_max))
                 return []
             answer = {}
+        return self._read(answer, began)
+
+    async def next(self, complete: Call, slots: int, patience: float) -> tuple[Json, list[Lease]]:
+        """Sends a complete once, as a `queue.next` that also leases. Returns the response and its leases."""
+        began = time.monotonic()
+        fields = {name: each for name, each in complete.fields.items() if name != "partial"}
+        fields |= {"client_id": self._client_id, "batch_size": slots, "request_timeout": _NEXT_TIMEOUT}
+        try:
+            answer = await self._connection.send(Call("queue.next", fields, complete.traceparent), patience)
+        except QueratorError:
+            self._client_id = _new_client_id()
+            raise
+        return answer, self._read(answer, began)
+
+    def _read(self, answer: Json, began: float) -> list[Lease]:
         self._failures = 0
-        partition = answer.get("partition", 0)
+        loop, partition = asyncio.get_running_loop(), answer.get("partition", 0)
         leases = [
             Lease(
+                loop,
                 read_item(self._queue, partition, each),
                 parse(each["lease_left"]),
                 each.get("isolated", False),

@@ -6,6 +6,7 @@ import os
 import sys
 import time
 from collections.abc import Callable, Coroutine
+from functools import partial
 from typing import Any
 
 from ._handlers import Handlers, Result
@@ -51,23 +52,10 @@ class Runner:
 
     def start(self, item: Item[Any]) -> Run:
         run = Run()
-
-        def wait(work: Coroutine[Any, Any, None]) -> None:
-            asyncio.run_coroutine_threadsafe(self._cancellable(item, work), self._loop).result()
-
-        def run_plain() -> None:
-            run.began = time.monotonic()
-            # A new context keeps one item's context variables from the next item on this thread.
-            self._report(run, contextvars.Context().run(self.handlers.run, item, wait))
-
-        async def run_async() -> None:
-            run.began = time.monotonic()
-            self._report(run, await self.handlers.run_async(item))
-
         if self.handlers.is_async(item):
-            self._starts.post(lambda: self._loop.create_task(self._cancellable(item, run_async())))
+            self._starts.post(partial(self._start_task, item, run))
         else:
-            self._pool.submit(run_plain)
+            self._pool.submit(partial(self._run_plain, item, run))
         return run
 
     def cancel(self, item: Item[Any], reason: CancelReason) -> None:
@@ -77,13 +65,28 @@ class Runner:
     def stop(self) -> None:
         self._pool.stop()
 
+    def _run_plain(self, item: Item[Any], run: Run) -> None:
+        run.began = time.monotonic()
+        # A new context keeps one item's context variables from the next item on this thread.
+        self._report(run, contextvars.Context().run(self.handlers.run, item, partial(self._wait, item)))
+
+    def _wait(self, item: Item[Any], work: Coroutine[Any, Any, None]) -> None:
+        asyncio.run_coroutine_threadsafe(self._cancellable(item, work), self._loop).result()
+
+    def _start_task(self, item: Item[Any], run: Run) -> None:
+        self._loop.create_task(self._cancellable(item, self._run_async(item, run)))
+
+    async def _run_async(self, item: Item[Any], run: Run) -> None:
+        run.began = time.monotonic()
+        self._report(run, await self.handlers.run_async(item))
+
     def _report(self, run: Run, result: Result) -> None:
         if os.getpid() != self._process:
             _exit_child(result.verdict.cause)
-        self._ends.post(lambda: run.end(result))
+        self._ends.post(partial(run.end, result))
 
     async def _cancellable(self, item: Item[Any], work: Coroutine[Any, Any, None]) -> None:
-        self._tasks[item] = asyncio.current_task()
+        self._tasks[item] = asyncio.current_task(self._loop)
         try:
             await work
         finally:

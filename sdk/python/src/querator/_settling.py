@@ -3,6 +3,8 @@
 import asyncio
 import json
 import time
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from ._connection import Call, Connection, Json
@@ -16,6 +18,10 @@ from ._verdicts import Verdict, error_text
 
 _CALL_BYTES_MAX = 200_000
 _TRY_SECONDS_MIN = 60
+_NO_TARGETS: frozenset[str] = frozenset()
+
+Refill = Callable[[Call, list[Lease]], Awaitable[Json | None]]
+"""May send a complete as `queue.next`. Returns the response, or nothing if the complete is still due."""
 
 
 class _Lane(NamedTuple):
@@ -28,7 +34,8 @@ class _Lane(NamedTuple):
     """The queues that get follow-ups or parts. A quota or permission there must not affect other items."""
 
 
-class _Settlement(NamedTuple):
+@dataclass(slots=True)
+class _Settlement:
     lease: Lease
     written: Json | str
     traceparent: str
@@ -37,7 +44,8 @@ class _Settlement(NamedTuple):
 class Settler:
     """Owned by the worker's loop."""
 
-    def __init__(self, connection: Connection, queue: str, telemetry: Telemetry) -> None:
+    def __init__(self, connection: Connection, queue: str, telemetry: Telemetry, refill: Refill) -> None:
+        self._refill = refill
         self._connection = connection
         self._queue = queue
         self._telemetry = telemetry
@@ -53,12 +61,12 @@ class Settler:
         elif verb == "split" or (verb == "complete" and result.output):
             written = {"id": item.id, **result.output}
         added = result.output.get("then") or result.output.get("parts", ())
-        targets = frozenset(str(each.get("queue_name", "")) for each in added)
+        targets = frozenset(str(each.get("queue_name", "")) for each in added) if added else _NO_TARGETS
         lane = _Lane(verb, item.partition, verdict.delay if verb == "release" else None, targets)
         with self._telemetry.settle(verb, item, result.trace) as trace:
-            answer: asyncio.Future[bool] = asyncio.Future()
+            answer: asyncio.Future[bool] = lease.loop.create_future()
             settlement = _Settlement(lease, written, trace.get("traceparent", ""))
-            size = len(written if isinstance(written, str) else json.dumps(written)) + 3
+            size = 0 if verb == "split" else _size(written)
             self._gatherer.add(lane, Entry(settlement, answer, size, 1 + len(added), alone=verb == "split"))
             return await answer
 
@@ -68,23 +76,38 @@ class Settler:
         call = Call(
             f"queue.{lane.verb}", fields, first_sampled(each.traceparent for each in batch), persistent=True
         )
-        deadline = max(time.monotonic() + _TRY_SECONDS_MIN, *(each.lease.deadline for each in batch))
-        try:
-            answer = await self._connection.repeat(call, deadline, batch[0].lease.patience)
-            details = answer.get("details", {})
-        except QueratorError as error:
-            is_lost = "ids" in error.details or str(error).startswith("item(s) cannot be split")
-            if lane.verb != "split" or not is_lost:
-                raise
-            details = {**error.details, "ids": batch[0].lease.item.id}
-        gone, cancelled = (set(details.get(name, "").split(",")) for name in ("ids", "cancelled"))
-        for each in batch:
-            each.lease.confirmed = each.lease.item.id not in gone
-            if each.lease.item.id in cancelled and not each.lease.cancelled:
-                each.lease.item.cancel_message = ""
+        leases = [each.lease for each in batch]
+        gone, cancelled = await self._deliver(call, leases)
+        for lease in leases:
+            lease.confirmed = lease.item.id not in gone
+            if lease.item.id in cancelled and not lease.cancelled:
+                lease.item.cancel_message = ""
         # If an item is gone while its lease lasts, the attempt whose answer was lost has settled it.
         now = time.monotonic()
-        return [each.lease.confirmed or (call.uncertain and now < each.lease.deadline) for each in batch]
+        return [lease.confirmed or (call.uncertain and now < lease.deadline) for lease in leases]
+
+    async def _deliver(self, call: Call, leases: list[Lease]) -> tuple[set[str], set[str]]:
+        """Returns the ids that were no longer leased, and those of cancelled jobs."""
+        if call.name == "queue.complete" and (answer := await self._refill(call, leases)) is not None:
+            return set(answer.get("lost", ())), set(answer.get("cancelled", ()))
+        deadline = max(time.monotonic() + _TRY_SECONDS_MIN, *[lease.deadline for lease in leases])
+        try:
+            details = (await self._connection.repeat(call, deadline, leases[0].patience)).get("details", {})
+        except QueratorError as error:
+            is_lost = "ids" in error.details or str(error).startswith("item(s) cannot be split")
+            if call.name != "queue.split" or not is_lost:
+                raise
+            details = {**error.details, "ids": leases[0].item.id}
+        return set(details.get("ids", "").split(",")), set(details.get("cancelled", "").split(","))
+
+
+def _size(written: Json | str) -> int:
+    """An upper bound for the bytes in a request. A text is much cheaper to encode than an object."""
+    if isinstance(written, str):
+        return len(written) + 3
+    if len(written) == 2 and "result" in written:
+        return len('{"id":"","result":},') + len(written["id"]) + len(json.dumps(written["result"]))
+    return len(json.dumps(written)) + 3
 
 
 def _fields(lane: _Lane, written: list[Json | str]) -> Json:

@@ -1,17 +1,20 @@
 """Decides which of a worker's queues to ask for items, and for how many."""
 
 import math
+import time
 from collections import deque
 from collections.abc import Callable, Coroutine
 from typing import Any, NamedTuple
 
-from ._connection import Connection
+from ._connection import Call, Connection, Json
+from ._errors import QueratorError
 from ._leases import Lease, LeaseKeeper
 from ._polling import WAIT_SECONDS, Poller
-from ._settling import Settler
+from ._settling import Refill, Settler
 from ._telemetry import Telemetry
 
-_POLLERS = 2
+_ASKS_MAX = 2
+_REFILL_PAUSE_SECONDS = 10
 _BUSY_WAIT_SECONDS = 0.1
 
 
@@ -19,7 +22,6 @@ class Ask(NamedTuple):
     """A lease call to make."""
 
     source: "Source"
-    poller: Poller
     items: int
     reserved: int
     """The slots that no other call may use meanwhile."""
@@ -34,34 +36,71 @@ class Source:
         connection: Connection,
         telemetry: Telemetry,
         spawn: Callable[[Coroutine[Any, Any, None]], object],
+        refill: Refill,
     ) -> None:
         self.keeper = LeaseKeeper(connection, telemetry.queue, spawn)
-        self.settler = Settler(connection, telemetry.queue, telemetry)
+        self.settler = Settler(connection, telemetry.queue, telemetry, refill)
         self.busy = False
         """The last call returned items."""
         self._came_full = False
-        self._pollers = [Poller(connection, telemetry.queue, telemetry) for _ in range(_POLLERS)]
+        self._connection = connection
+        self._telemetry = telemetry
+        self._idle: list[Poller] = []
+        self._asks = 0
+        self._refill_after = 0.0
 
     @property
     def is_asking(self) -> bool:
-        return len(self._pollers) < _POLLERS
+        return self._asks > 0
 
     @property
     def may_ask(self) -> bool:
         """A second call overlaps the first only while the queue has a backlog."""
-        return not self.is_asking or (self._came_full and bool(self._pollers))
+        return self._asks < (_ASKS_MAX if self._came_full else 1)
+
+    @property
+    def may_refill(self) -> bool:
+        """Without a backlog, `queue.next` would only delay the confirmation of the completed items."""
+        return self._came_full and time.monotonic() >= self._refill_after
 
     def ask(self, items: int, reserved: int, wait: float) -> Ask:
-        return Ask(self, self._pollers.pop(), items, reserved, wait)
+        self._asks += 1
+        return Ask(self, items, reserved, wait)
 
     async def lease(self, ask: Ask) -> list[Lease]:
+        poller = self._poller()
         try:
-            leases = await ask.poller.poll(ask.items, ask.wait)
+            return self._keep(await poller.poll(ask.items, ask.wait), ask.items)
         finally:
-            self._pollers.append(ask.poller)
-        for lease in leases:
-            self.keeper.take(lease)
-        self.busy, self._came_full = bool(leases), len(leases) == ask.items
+            self._asks -= 1
+            self._idle.append(poller)
+
+    async def refill(self, complete: Call, ended: list[Lease]) -> tuple[Json | None, list[Lease]]:
+        """Completes items, and leases as many new ones in the same commit.
+
+        After a failure it returns no response. The caller then sends the plain complete, which can be
+        repeated without leasing items twice, and which reports any lasting error.
+        """
+        poller = self._poller()
+        try:
+            answer, leases = await poller.next(complete, len(ended), ended[0].patience)
+        except QueratorError as error:
+            complete.uncertain = error.outcome == "unknown"
+            self._refill_after = time.monotonic() + _REFILL_PAUSE_SECONDS
+            return None, []
+        finally:
+            self._idle.append(poller)
+        return answer, self._keep(leases, len(ended))
+
+    def _poller(self) -> Poller:
+        """Each call in flight needs its own client id."""
+        if self._idle:
+            return self._idle.pop()
+        return Poller(self._connection, self._telemetry.queue, self._telemetry)
+
+    def _keep(self, leases: list[Lease], asked: int) -> list[Lease]:
+        self.keeper.take(leases)
+        self.busy, self._came_full = bool(leases), len(leases) == asked
         return leases
 
 

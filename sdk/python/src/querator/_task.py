@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, ParamSpec, TypeVar, ove
 from ._attributes import Attributes
 from ._connection import Json
 from ._durations import Duration
-from ._handlers import decoding
+from ._handlers import decoded
 from ._items import Item, NewItem
 from ._job import Job
 from ._jobs import job_fields
@@ -160,7 +160,8 @@ class Task(Generic[P, R_co]):
         return self._item(args, kwargs)
 
     def _item(self, args: Sequence[object], kwargs: Json) -> TaskItem[Any]:
-        options = {name: each for name, each in self._options.items() if name != "idempotency_key"}
+        options = self._options.copy()
+        options.pop("idempotency_key", None)
         if (key := options.get("unique_key", "")) != "":
             options["unique_key"] = f"{self.name}:{key}"
         elif "unique" in options or options.get("replace"):
@@ -174,15 +175,14 @@ class Task(Generic[P, R_co]):
         if (limit := self._retries.max_attempts) and item.attempts > limit:
             # The worker of the last attempt crashed, so it could not reject the job.
             raise Reject(f"the task has used its {limit} attempts: {item.error or 'the lease ran out'}")
-        with decoding():
-            item.payload = self._types.read(item.data)
+        item.payload = decoded(self._types.read, item.data)
         function: Callable[..., object] = self._function
         returned = function(**item.payload)
         return _awaited_output(returned) if inspect.isawaitable(returned) else _output(returned)
 
     async def _handle_async(self, item: Item[Any]) -> Done | Split:
         output = self._handle(item)
-        return output if isinstance(output, Done | Split) else await output
+        return output if isinstance(output, (Done, Split)) else await output
 
 
 async def _awaited_output(returned: Awaitable[object]) -> Done | Split:
@@ -190,10 +190,11 @@ async def _awaited_output(returned: Awaitable[object]) -> Done | Split:
 
 
 def _output(returned: object) -> Done | Split:
-    if isinstance(returned, Done | Split):
+    if isinstance(returned, (Done, Split)):
         return returned
+    done = Done(returned)
     try:
-        write_value("result", returned)
+        done._encoded = write_value("result", returned)
     except (TypeError, ValueError) as error:  # A retry would repeat the task's effects, and fail again.
         raise Reject(f"the task has run, but its result cannot be stored: {error}") from error
-    return Done(returned)
+    return done

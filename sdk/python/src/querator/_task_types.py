@@ -27,6 +27,10 @@ class TaskTypes:
                 raise TypeError(
                     f"the task {name!r} gets its arguments by name, so it cannot have *args, **kwargs or /"
                 )
+        parameters = self._signature.parameters.values()
+        self._names = {each.name for each in parameters}
+        self._positional = [each.name for each in parameters if each.kind == each.POSITIONAL_OR_KEYWORD]
+        self._required = {each.name for each in parameters if each.default is each.empty}
         with suppress(NameError):  # An annotation may name a class that the module defines further down.
             self.resolve()
 
@@ -41,8 +45,9 @@ class TaskTypes:
     def write(self, args: Sequence[object], kwargs: Mapping[str, object]) -> Json:
         """Returns the payload. It raises `TypeError` for arguments that a worker would reject."""
         try:
-            payload = dict(self._signature.bind(*args, **kwargs).arguments)
-            self.read(to_json(payload).encode())
+            payload = self._bind(args, kwargs)
+            if not self._is_plain(payload):
+                self.read(to_json(payload).encode())
         except (TypeError, ValueError, ArithmeticError) as error:
             raise TypeError(f"wrong arguments for the task {self._name!r}: {error}") from None
         return payload
@@ -50,8 +55,28 @@ class TaskTypes:
     def read(self, data: bytes) -> Json:
         """Returns the arguments. Unknown ones are ignored, so that producers can be newer than workers."""
         arguments: Json = decode(data or b"{}", "json", self._payload)
-        self._signature.bind(**arguments)
+        if not arguments.keys() >= self._required:
+            self._signature.bind(**arguments)  # Raises an error that names the missing argument.
         return arguments
+
+    def _bind(self, args: Sequence[object], kwargs: Mapping[str, object]) -> Json:
+        """Names the arguments, in the order of the parameters. Only errors need the slow `Signature.bind`."""
+        given = dict(zip(self._positional, args, strict=False), **kwargs)
+        if len(given) < len(args) + len(kwargs) or not self._required <= set(given) <= self._names:
+            self._signature.bind(*args, **kwargs)
+        return (
+            {name: given[name] for name in self._signature.parameters if name in given} if kwargs else given
+        )
+
+    def _is_plain(self, payload: Json) -> bool:
+        """Whether each argument has exactly its declared type, and is certain to survive JSON."""
+        for name, value in payload.items():
+            kind = type(value)
+            if kind is not self._hints.get(name) or not (
+                value.isascii() if kind is str else kind in (int, bool)
+            ):
+                return False
+        return True
 
     @cached_property
     def _payload(self) -> Any:

@@ -23,7 +23,7 @@ Carrier = Mapping[str, str]
 """The context of a span as headers."""
 Operation = AbstractContextManager[Carrier]
 
-_OFF: Operation = nullcontext({})
+OFF: Operation = nullcontext({})
 
 
 def _is_on() -> bool:
@@ -62,7 +62,7 @@ class Telemetry:
         self._mode = mode
 
     def send(self, count: int) -> Operation:
-        return self._operation("send", "send", count=count) if _is_on() else _OFF
+        return self._operation("send", "send", count=count) if _is_on() else OFF
 
     def received(self, items: list[Item[Any]], seconds: float) -> None:
         if _is_on():
@@ -73,12 +73,12 @@ class Telemetry:
 
     def process(self, item: Item[Any]) -> Operation:
         if not _is_on():
-            return _OFF
+            return OFF
         parent = item.headers if self._mode == "parent" else {}
         return self._operation("process", "process", parent=parent, linked=[item], item=item)
 
     def settle(self, name: str, item: Item[Any], process: Carrier) -> Operation:
-        return self._operation(name, "settle", parent=process, item=item) if _is_on() else _OFF
+        return self._operation(name, "settle", parent=process, item=item) if _is_on() else OFF
 
     @contextmanager
     def _operation(

@@ -43,6 +43,24 @@ async def in_thread(function: Callable[[], T]) -> T:
     return await asyncio.wrap_future(result)
 
 
+class Latch:
+    """A `threading.Event` that cannot be cleared, and that is much cheaper to create."""
+
+    __slots__ = ("_closed",)
+
+    def __init__(self) -> None:
+        self._closed = threading.Lock()
+        self._closed.acquire()
+
+    def set(self) -> None:
+        with contextlib.suppress(RuntimeError):  # It is already set.
+            self._closed.release()
+
+    def wait(self, seconds: float) -> None:
+        if self._closed.acquire(timeout=seconds):
+            self.set()
+
+
 class Inbox:
     """Like `post`, but wakes the loop once for all calls that wait. Waking it takes a system call."""
 

@@ -11,11 +11,15 @@ from ._payloads import PAYLOAD_RULE, decode, to_json
 
 HALF_A_CHARACTER = "half of a surrogate pair, as in a text that was cut inside an emoji"
 _KIB_MAX = {"result": 64, "memo": 4, "checkpoint": 64, "signal": 64}
+_RULES = {
+    name: f"a {name} is up to {size} KiB of JSON, such as text, a dict or a dataclass"
+    for name, size in _KIB_MAX.items()
+}
 
 
 def write_value(name: str, value: object) -> str:
     """Encodes a `result`, `memo`, `checkpoint` or `signal`. `None` becomes an empty text."""
-    rule = f"a {name} is up to {_KIB_MAX[name]} KiB of JSON, such as text, a dict or a dataclass"
+    rule = _RULES[name]
     try:
         text = "" if value is None else to_json(value)
         size = len(text.encode())

@@ -45,7 +45,9 @@ class WorkLoop:
         self._runner = runner
         self._counts = counts
         self._connection = AsyncConnection(plan.settings)
-        self._sources = {each.queue: Source(self._connection, each, self._spawn) for each in plan.queues}
+        self._sources = {
+            each.queue: Source(self._connection, each, self._spawn, self._refill) for each in plan.queues
+        }
         self._rotation = deque(self._sources.values())
         self._names = ", ".join(self._sources)
         self._tasks: set[asyncio.Task[None]] = set()
@@ -55,7 +57,7 @@ class WorkLoop:
         self._runs: dict[Lease, Run] = {}
         self._free = plan.concurrency
         self._waiting: deque[deque[Lease]] = deque()
-        """Items that arrived while no slot was free: at most one for each queue."""
+        """Items without a slot: at most one for each queue, or those that replace just completed items."""
         self._changed = asyncio.Event()
         self._isolating = False
         """An item runs alone, or waits to. Meanwhile no other item is leased or started."""
@@ -140,7 +142,9 @@ class WorkLoop:
         await self._end_polls()
         while self._items and not self._grace_over:
             await self._change()
-        await _wait(self._items, _LAST_CALLS_SECONDS)
+        deadline = time.monotonic() + _LAST_CALLS_SECONDS
+        while self._items and (left := deadline - time.monotonic()) > 0:
+            await _wait(self._items, left)  # A refill in flight can bring more items to give back.
         if self._items:
             self._counts["lost"] += len(self._items)
             warn("no node confirmed the last results", queue=self._names, items=len(self._items))
@@ -191,18 +195,33 @@ class WorkLoop:
             self._items.add(self._spawn(self._give_back(self._waiting.popleft())))
         while self._waiting and self._free > 0:
             self._free -= 1
-            self._items.add(self._spawn(self._work(self._waiting.popleft())))
+            self._items.add(self._spawn(self._use_slot(self._waiting.popleft())))
 
     async def _poll(self, ask: Ask) -> None:
         try:
-            for group in by_group(await ask.source.lease(ask)):
-                if group[0].isolated and not (self._isolating or self._stopping):
-                    self._isolating = True
-                    self._items.add(self._spawn(self._work_alone(group)))
-                else:
-                    self._waiting.append(group)
+            self._receive(await ask.source.lease(ask))
         finally:
             self._free_slots(ask.reserved)
+
+    async def _refill(self, complete: Call, ended: list[Lease]) -> Json | None:
+        """Leases items for the slots of completed ones, unless a queue or a group is in line for them."""
+        source = self._rotation[0]
+        if not source.may_refill or self._stopping or self._isolating:
+            return None
+        if len(self._rotation) > 1 or any(lease.item.group for lease in ended):
+            return None
+        answer, leases = await source.refill(complete, ended)
+        self._receive(leases)
+        self._start_waiting()
+        return answer
+
+    def _receive(self, leases: list[Lease]) -> None:
+        for group in by_group(leases):
+            if group[0].isolated and not (self._isolating or self._stopping):
+                self._isolating = True
+                self._items.add(self._spawn(self._work_alone(group)))
+            else:
+                self._waiting.append(group)
 
     async def _give_back(self, group: deque[Lease]) -> None:
         await asyncio.gather(*(self._settle(lease, Result(Verdict("release"))) for lease in group))
@@ -214,20 +233,30 @@ class WorkLoop:
             while not self._stopping and (others := {*self._items, *self._polls} - {asyncio.current_task()}):
                 await asyncio.wait(others, return_when=asyncio.FIRST_COMPLETED)
             self._free -= 1
-            await self._work(group)
+            await self._use_slot(group)
         finally:
             self._isolating = False
 
-    async def _work(self, group: deque[Lease]) -> None:
-        """Works on the items of a group in one slot. Each begins when the node has removed the one before."""
+    async def _use_slot(self, group: deque[Lease]) -> None:
+        """Continues with waiting items, which is cheaper than a new task for each."""
+        while await self._work(group):
+            if not self._waiting:
+                self._free_slots()
+                return
+            group = self._waiting.popleft()
+
+    async def _work(self, group: deque[Lease]) -> bool:
+        """Works on the items of a group, and returns whether their slot is free again.
+
+        Each item begins when the node has removed the one before.
+        """
         if self._stopping:
             await self._give_back(group)
-            return
+            return False
         if group[0].lost:
             await self._settle(group.popleft(), None)
             await asyncio.gather(*map(self._drop, group))
-            self._free_slots()
-            return
+            return True
         while True:
             lease = group.popleft()
             if lease.cancelled:
@@ -239,10 +268,9 @@ class WorkLoop:
                 break
         if group:
             await asyncio.gather(*map(self._drop, group))
-        if run.result:
-            self._free_slots()
-        else:  # A handler that ignores its cancellation keeps its slot.
+        if not run.result:  # A handler that ignores its cancellation keeps its slot.
             run.on_end = self._free_slots
+        return run.result is not None
 
     async def _drop(self, lease: Lease) -> None:
         """Releases an unworked item. If the node has taken it back already, it has a new id and stays."""
@@ -332,15 +360,14 @@ async def _report(source: Source, handlers: Handlers, lease: Lease, result: Resu
 
 async def _change_of(lease: Lease, run: Run, seconds: float | None) -> None:
     """Waits until the handler ends or the lease is interrupted. It is much cheaper than `asyncio.wait`."""
-    loop = asyncio.get_running_loop()
-    changed = loop.create_future()
+    changed = lease.loop.create_future()
 
     def wake() -> None:
         if not changed.done():
             changed.set_result(None)
 
     lease.on_interrupt = run.on_end = wake
-    timer = None if seconds is None else loop.call_later(seconds, wake)
+    timer = None if seconds is None else lease.loop.call_later(seconds, wake)
     try:
         await changed
     finally:

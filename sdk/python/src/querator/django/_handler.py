@@ -14,7 +14,7 @@ from django.tasks.backends.base import BaseTaskBackend
 from django.tasks.signals import task_finished, task_started
 from django.utils.json import normalize_json
 
-from .._handlers import decoding
+from .._handlers import decoded
 from .._items import Item
 from .._log import warn_of
 from .._outputs import Done
@@ -42,8 +42,7 @@ class TaskHandler:
             message = "no Django task has this name; the job is given back; is its module missing in IMPORTS?"
             warn_of(item, message, kind=item.kind)
             raise GiveBack(_UNKNOWN_TASK_DELAY_SECONDS)
-        with decoding():
-            call = read_call(item.data)
+        call = decoded(read_call, item.data)
         task = as_enqueued(task, self._alias, item.queue, call)
         result_id = id_of(item.queue, item.origin, item.alias)
         history = item.saved(HISTORY_NAME, History(), returns=History)
