@@ -18,6 +18,7 @@ from ._durations import as_text, parse
 from ._errors import Outcome, QueratorError
 from ._httpx import AsyncHttpxTransport
 from ._log import warn
+from ._next_keys import NextKeys
 from ._owners import Owners, Partition, Route, partition_of
 from ._settings import Settings
 from ._transport import Transport
@@ -90,6 +91,8 @@ class Call:
     """The partition whose owner executes the call, if the fields do not name it."""
     is_wanted: Callable[[], bool] | None = None
     """The call is no longer sent once this returns false."""
+    takes_offer: bool = False
+    """The SDK chose the idempotency key. With a caller's key, a gateway may replay one offer to many."""
 
     @property
     def repeatable(self) -> bool:
@@ -132,6 +135,7 @@ class Connection(ABC):
         self._urls = settings.urls
         self._node = random.randrange(len(self._urls))
         self._owners = Owners(self._urls)
+        self.next_keys = NextKeys(self._owners)
         self._fails_fast = settings.fails_fast
         self._outage = _Outage()
         self._headers = {
@@ -212,6 +216,8 @@ class Connection(ABC):
                     self._node = (node + 1) % len(self._urls)
             raise
         self._owners.answered(call.name, partition, route, response, answer)
+        if call.takes_offer:
+            self.next_keys.offered(call.fields["queue_name"], response.next_key)
         for warning in answer.get("warnings", ()):
             warn("the node warns", call=call.name, warning=warning)
         return answer

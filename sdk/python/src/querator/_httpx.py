@@ -33,7 +33,7 @@ def _converted(request: Request) -> httpx.Request:
 
 def _received(response: httpx.Response, body: bytes) -> Response:
     node, owner = response.headers.get("querator-node", ""), response.headers.get("querator-owner", "")
-    return Response(response.status_code, body, node, owner)
+    return Response(response.status_code, body, node, owner, response.headers.get("querator-next-key", ""))
 
 
 def _claim(transport: httpx.BaseTransport | httpx.AsyncBaseTransport) -> None:

@@ -68,9 +68,13 @@ class Owners:
         self._avoided_until[route.url] = 0.0
         if route.key and _is_id(response.node) and self._routes.get(response.node) != route:
             self._forget(route)
-            _put(self._routes, response.node, route, NODES_MAX)
-        if _is_id(response.owner) and (placed := _named_in(answer) if name in _LEASE_CALLS else partition):
-            _put(self._owners, placed, response.owner, PARTITIONS_MAX)
+            put_bounded(self._routes, response.node, route, NODES_MAX)
+        if response.owner and (placed := _named_in(answer) if name in _LEASE_CALLS else partition):
+            self.learn(placed, response.owner)
+
+    def learn(self, partition: Partition, owner: str) -> None:
+        if _is_id(owner):
+            put_bounded(self._owners, partition, owner, PARTITIONS_MAX)
 
     def failed(self, partition: Partition | None, route: Route, silent: bool) -> None:
         """Also forgets the owner, so that the next attempt goes to the default URL."""
@@ -96,7 +100,7 @@ def _is_id(text: str) -> bool:
     return 0 < len(text) <= _ID_CHARS_MAX
 
 
-def _put(entries: dict[K, V], key: K, value: V, size_max: int) -> None:
+def put_bounded(entries: dict[K, V], key: K, value: V, size_max: int) -> None:
     """Starts over when full, because later responses bring back the entries that are still in use."""
     if len(entries) >= size_max and key not in entries:
         entries.clear()

@@ -3,7 +3,6 @@
 import itertools
 import json
 import time
-import uuid
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -62,15 +61,16 @@ def entry_of(share: Share, answer: A) -> Entry[Share, list[Produced], A]:
     return Entry(share, answer, share.size, len(share.items), share.key is not None)
 
 
-def produce_call(shares: list[Share]) -> Call:
+def produce_call(connection: Connection, shares: list[Share]) -> Call:
     items = [item for share in shares for item in share.items]
-    key = shares[0].key or uuid.uuid4().hex
+    given = shares[0].key
+    key, partition = (given, None) if given else connection.next_keys.take(shares[0].queue)
     # The node would put the call's trace on items that have none.
     traces = [share.traceparent for share in shares]
     safe = len(shares) == 1 or all("traceparent" in item.get("headers", ()) for item in items)
     traceparent = (first_sampled(traces) or traces[0]) if safe else ""
     fields = {"queue_name": shares[0].queue, "items": items, "idempotency_key": key}
-    return Call("queue.produce", fields, traceparent)
+    return Call("queue.produce", fields, traceparent, partition=partition, takes_offer=not given)
 
 
 async def send_produce(connection: Connection, call: Call, shares: list[Share]) -> list[list[Produced]]:
@@ -102,4 +102,4 @@ class Producer:
         await self.connection.close()
 
     async def _send(self, _: str, shares: list[Share]) -> list[list[Produced]]:
-        return await send_produce(self.connection, produce_call(shares), shares)
+        return await send_produce(self.connection, produce_call(self.connection, shares), shares)

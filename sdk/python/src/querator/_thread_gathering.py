@@ -97,7 +97,7 @@ class ThreadProducer:
 
     def produce_alone(self, share: Share) -> list[Produced]:
         """Takes no lock and waits for no other caller."""
-        return finish(send_produce(self._connection, produce_call([share]), [share]))[0]
+        return finish(send_produce(self._connection, produce_call(self._connection, [share]), [share]))[0]
 
     def _join(self, share: Share, caller: _Caller) -> _Line:
         entry = entry_of(share, caller)
@@ -131,7 +131,7 @@ class ThreadProducer:
         entries, shares = batch.entries, [entry.value for entry in batch.entries]
         if batch.call:
             batch.call.uncertain = True  # Its first sender was interrupted.
-        batch.call = batch.call or produce_call(shares)
+        batch.call = batch.call or produce_call(self._connection, shares)
         results: Sequence[list[Produced] | QueratorError]
         try:
             results = finish(send_produce(self._connection, batch.call, shares))

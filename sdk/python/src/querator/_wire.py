@@ -18,7 +18,7 @@ _Parsing = Generator[None, None, T]
 _HEAD_BYTES_MAX = 65536
 _STATUS_LINE = re.compile(rb"http/1\.([01]) (\d{3})\b")
 _HEADER = re.compile(
-    rb"\r\n(content-length|transfer-encoding|connection|querator-node|querator-owner):[ \t]*([^\r]*)"
+    rb"\r\n(content-length|transfer-encoding|connection|querator-(?:node|owner|next-key)):[ \t]*([^\r]*)"
 )
 _CHUNK_SIZE = re.compile(rb"([0-9a-fA-F]{1,8})[ \t]*(;.*)?")
 
@@ -68,6 +68,8 @@ class Response(NamedTuple):
     """The id of the node that answered."""
     owner: str = ""
     """The id of the node that owns the call's partition."""
+    next_key: str = ""
+    """An idempotency key that the node offers for the next produce, with its partition and owner."""
 
 
 class ResponseReader:
@@ -107,7 +109,8 @@ class ResponseReader:
         keep_alive = is_current and b"close" not in headers.get(b"connection", b"")
         self.reusable = keep_alive and not self._closed and not self._buffer
         node, owner = headers.get(b"querator-node", b""), headers.get(b"querator-owner", b"")
-        return Response(status, body, node.decode("latin-1"), owner.decode("latin-1"))
+        next_key = headers.get(b"querator-next-key", b"").decode("latin-1")
+        return Response(status, body, node.decode("latin-1"), owner.decode("latin-1"), next_key)
 
     def _body(self, headers: dict[bytes, bytes]) -> _Parsing[bytes]:
         encoding, length = headers.get(b"transfer-encoding"), headers.get(b"content-length")
