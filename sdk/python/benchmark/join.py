@@ -19,15 +19,12 @@ import load
 from compare import CELERY, HERE, spread
 from servers import Servers
 
-SIDES = {
-    "Python SDK join": ("querator_join", "querator_join"),
-    "Celery chord": ("celery_chord", CELERY.replace("with_celery", "celery_chord")),
-}
+SIDES = {"querator_join": "querator_join", "celery_chord": CELERY.replace("with_celery", "celery_chord")}
 """The module of each side, and the arguments of `python -m` that start its worker."""
 
 
-def start(servers: Servers, module: str, worker: str) -> Callable[[int], int]:
-    """Starts a side's worker, and returns its function that runs one join."""
+def start(servers: Servers, module: str, worker: str) -> dict[str, Callable[[int], int]]:
+    """Starts a side's worker, and returns its functions that run one join, by their titles."""
     environment = {
         "BENCHMARK_URL": servers.redis.url,
         "QUERATOR_URL": os.environ["QUERATOR_URL"],
@@ -35,7 +32,7 @@ def start(servers: Servers, module: str, worker: str) -> Callable[[int], int]:
     }
     servers.start(module, sys.executable, "-m", *worker.split(), env=environment)
     load.URL = servers.redis.url
-    return importlib.import_module(f"sides.{module}").join
+    return importlib.import_module(f"sides.{module}").VARIANTS
 
 
 def seconds(join: Callable[[int], int], parts: int) -> float:
@@ -52,7 +49,7 @@ def main() -> None:
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # Stops the servers.
     with tempfile.TemporaryDirectory(prefix="querator-python-") as folder, Servers(Path(folder)) as servers:
-        joins = {name: start(servers, *side) for name, side in SIDES.items()}
+        joins = {name: join for side in SIDES.items() for name, join in start(servers, *side).items()}
         for join in joins.values():
             seconds(join, math.ceil(options.parts / 10))  # Without a JIT compiler, a short warm-up is enough.
         rounds = [[seconds(join, options.parts) for join in joins.values()] for _ in range(options.rounds)]

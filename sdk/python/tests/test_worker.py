@@ -121,7 +121,8 @@ def test_a_worker_that_was_stopped_takes_nothing():
 
 
 @pytest.mark.parametrize(
-    ("name", "value"), [("concurrency", 0), ("grace", -1), ("max_runtime", 0), ("trace", "on")]
+    ("name", "value"),
+    [("concurrency", 0), ("prefetch", -1), ("grace", -1), ("max_runtime", 0), ("trace", "on")],
 )
 def test_refuses_bad_settings(name, value):
     with pytest.raises(ValueError, match=f"{name} must"):

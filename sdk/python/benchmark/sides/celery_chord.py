@@ -27,3 +27,6 @@ def join(parts: int) -> int:
     result = chord(part.s(PAYLOAD) for _ in range(parts))(add.s())
     # By default, `get` asks Redis for every unfinished part each time that one part ends.
     return int(result.get(timeout=600, follow_parents=False))
+
+
+VARIANTS = {"Celery chord": join}

@@ -24,6 +24,7 @@ def main() -> None:
         help="one or more Tasks such as shop:tasks, a Worker, or a function that returns either",
     )
     parser.add_argument("--concurrency", type=int, help="how many tasks run at a time (default: 10)")
+    parser.add_argument("--prefetch", type=int, help="how many jobs to lease in advance (default: 0)")
     parser.add_argument("--grace", type=float, help="seconds that tasks get after a stop (default: 25)")
     parser.add_argument("--max-runtime", type=float, help="seconds until a task is cancelled and retried")
     options = {name: each for name, each in vars(parser.parse_args()).items() if each is not None}

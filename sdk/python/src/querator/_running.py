@@ -11,6 +11,7 @@ from typing import Any
 
 from ._handlers import Handlers, Result
 from ._items import CancelReason, Item
+from ._leases import Lease
 from ._threads import Inbox, ThreadPool, post
 
 
@@ -30,6 +31,24 @@ class Run:
 
     def seconds(self) -> float:
         return 0 if self.began is None else time.monotonic() - self.began
+
+
+async def change_of(lease: Lease, run: Run, seconds: float | None) -> None:
+    """Waits until the handler ends or the lease is interrupted. It is much cheaper than `asyncio.wait`."""
+    changed = lease.loop.create_future()
+
+    def wake() -> None:
+        if not changed.done():
+            changed.set_result(None)
+
+    lease.on_interrupt = run.on_end = wake
+    timer = None if seconds is None else lease.loop.call_later(seconds, wake)
+    try:
+        await changed
+    finally:
+        lease.on_interrupt = run.on_end = None
+        if timer:
+            timer.cancel()
 
 
 class Runner:

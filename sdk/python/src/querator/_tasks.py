@@ -190,6 +190,7 @@ class Tasks:
         trace: TraceMode = "parent",
         stack_traces: bool = True,
         unknown_kind_delay: Duration = 10,
+        prefetch: int = 0,
     ) -> Worker:
         """Returns a `Worker` for the tasks that are defined so far, and for those of `others`.
 
@@ -206,6 +207,7 @@ class Tasks:
             trace=trace,
             stack_traces=stack_traces,
             unknown_kind_delay=unknown_kind_delay,
+            prefetch=prefetch,
         )
         for each in (self, *others):
             each._add_to(worker)

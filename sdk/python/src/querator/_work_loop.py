@@ -10,10 +10,12 @@ from typing import Any
 from ._connection import ATTEMPT_SECONDS, AsyncConnection, Call, Json, backoff
 from ._declaring import Declaration
 from ._errors import QueratorError, ends_worker
+from ._gathering import ITEMS_MAX
 from ._handlers import Handlers, Result
 from ._leases import Lease, by_group
 from ._log import warn, warn_of
-from ._running import Run, Runner
+from ._prefetch import PERIOD_SECONDS, Prefetch
+from ._running import Run, Runner, change_of
 from ._settings import Settings
 from ._sources import Ask, Source, next_asks
 from ._telemetry import Telemetry
@@ -34,6 +36,7 @@ class Plan:
     grace: float
     max_runtime: float | None
     stack_traces: bool
+    prefetch: int
     declarations: list[Declaration] = field(default_factory=list)
 
 
@@ -56,6 +59,7 @@ class WorkLoop:
         self._items: set[asyncio.Task[None]] = set()
         self._runs: dict[Lease, Run] = {}
         self._free = plan.concurrency
+        self._prefetch = Prefetch(plan.concurrency, plan.prefetch)
         self._waiting: deque[deque[Lease]] = deque()
         """Items without a slot: at most one for each queue, or those that replace just completed items."""
         self._changed = asyncio.Event()
@@ -67,6 +71,7 @@ class WorkLoop:
 
     def stop(self, grace: float) -> None:
         self._stopping = True
+        self._prefetch.dismiss_all()
         self._changed.set()
         asyncio.get_running_loop().call_later(grace, self._end_grace)
 
@@ -74,15 +79,15 @@ class WorkLoop:
         if not self._plan.max_runtime:
             self._spawn(self._warn_of_long_runs())
         self._spawn(self._ask_for_cancels())
+        if self._plan.prefetch:
+            self._spawn(self._adapt_prefetch())
         try:
             if self._plan.declarations:
                 declaring = self._spawn(self._declare())
                 while declaring in self._tasks and not self._stopping:
                     await self._change()
             while not self._stopping:
-                for ask in next_asks(self._rotation, 0 if self._isolating else self._free):
-                    self._free -= ask.reserved
-                    self._polls[self._spawn(self._poll(ask))] = time.monotonic()
+                self._start_polls()
                 await self._change()
             await self._wind_down()
         finally:
@@ -93,6 +98,20 @@ class WorkLoop:
             await self._connection.close()
         if self._failure:
             raise self._failure
+
+    def _start_polls(self) -> None:
+        self._free += self._prefetch.lend(self._free)
+        for ask in next_asks(self._rotation, 0 if self._isolating else min(self._free, ITEMS_MAX)):
+            self._free -= ask.reserved
+            if self._prefetch.lent and ask.reserved:  # A long poll would keep the extra slots.
+                ask = ask._replace(wait=min(ask.wait, PERIOD_SECONDS))
+            self._polls[self._spawn(self._poll(ask))] = time.monotonic()
+
+    async def _adapt_prefetch(self) -> None:
+        while True:
+            await asyncio.sleep(PERIOD_SECONDS)
+            self._prefetch.end_period(self._counts["complete"])
+            self._changed.set()
 
     async def _declare(self) -> None:
         """Waits for nodes that are down, as the lease calls do."""
@@ -206,7 +225,7 @@ class WorkLoop:
     async def _refill(self, complete: Call, ended: list[Lease]) -> Json | None:
         """Leases items for the slots of completed ones, unless a queue or a group is in line for them."""
         source = self._rotation[0]
-        if not source.may_refill or self._stopping or self._isolating:
+        if not source.may_refill or self._stopping or self._isolating or self._prefetch.is_shrinking:
             return None
         if len(self._rotation) > 1 or any(lease.item.group for lease in ended):
             return None
@@ -216,15 +235,18 @@ class WorkLoop:
         return answer
 
     def _receive(self, leases: list[Lease]) -> None:
+        self._prefetch.inspect(leases)
         for group in by_group(leases):
             if group[0].isolated and not (self._isolating or self._stopping):
                 self._isolating = True
+                self._prefetch.dismiss_all()
                 self._items.add(self._spawn(self._work_alone(group)))
             else:
                 self._waiting.append(group)
 
     async def _give_back(self, group: deque[Lease]) -> None:
-        await asyncio.gather(*(self._settle(lease, Result(Verdict("release"))) for lease in group))
+        release = Result(Verdict("release"))
+        await asyncio.gather(*(self._settle(each, None if each.lost else release) for each in group))
 
     async def _work_alone(self, group: deque[Lease]) -> None:
         """Waits until the worker holds no other item, so that a crash uses up only this item's attempt."""
@@ -246,14 +268,16 @@ class WorkLoop:
             group = self._waiting.popleft()
 
     async def _work(self, group: deque[Lease]) -> bool:
-        """Works on the items of a group, and returns whether their slot is free again.
+        """Works on the items of a group, and returns whether the caller gets their slot back.
 
         Each item begins when the node has removed the one before.
         """
-        if self._stopping:
+        admitted = not self._stopping and await self._prefetch.take_handler(group[0])
+        if not admitted or self._stopping:
             await self._give_back(group)
-            return False
+            return True
         if group[0].lost:
+            self._prefetch.free_handler()
             await self._settle(group.popleft(), None)
             await asyncio.gather(*map(self._drop, group))
             return True
@@ -262,15 +286,26 @@ class WorkLoop:
             if lease.cancelled:
                 lease.item._cancel("lease-lost")  # The handler is then not called.
             run = self._runner.start(lease.item)
-            fate = await self._settle(lease, await self._watch(lease, run))
+            result = await self._watch(lease, run)
+            if run.result and not group:
+                self._prefetch.free_handler()
+                await self._settle(lease, result)
+                return True
+            fate = await self._settle(lease, result)
             removed = lease.confirmed and fate in ("complete", "reject")
             if not group or not removed or self._stopping or self._isolating or group[0].lost:
                 break
         if group:
             await asyncio.gather(*map(self._drop, group))
-        if not run.result:  # A handler that ignores its cancellation keeps its slot.
-            run.on_end = self._free_slots
-        return run.result is not None
+        if run.result:
+            self._end_run()
+        else:  # A handler that ignores its cancellation keeps its slot.
+            run.on_end = self._end_run
+        return False
+
+    def _end_run(self) -> None:
+        self._prefetch.free_handler()
+        self._free_slots()
 
     async def _drop(self, lease: Lease) -> None:
         """Releases an unworked item. If the node has taken it back already, it has a new id and stays."""
@@ -290,14 +325,14 @@ class WorkLoop:
             if limit and run.seconds() >= limit:
                 lease.interrupt("max-runtime")
             else:
-                await _change_of(lease, run, limit and limit - run.seconds())
+                await change_of(lease, run, limit and limit - run.seconds())
         del self._runs[lease]
         if lease.cancelled:
             return await self._stop_cancelled(lease, run)
         if run.result or not (reason := lease.interrupted):
             return run.result
         self._runner.cancel(item, reason)
-        await _change_of(lease, run, _CLEAN_UP_SECONDS)
+        await change_of(lease, run, _CLEAN_UP_SECONDS)
         if lease.lost:
             return None
         warn_of(item, "handler cancelled", reason=reason)
@@ -313,7 +348,7 @@ class WorkLoop:
         limit = self._plan.max_runtime
         self._runner.cancel(lease.item, "lease-lost")
         while not (run.result or lease.lost or self._grace_over or (limit and run.seconds() >= limit)):
-            await _change_of(lease, run, limit and limit - run.seconds())
+            await change_of(lease, run, limit and limit - run.seconds())
         return None if lease.lost else Result(Verdict("release"), run.result.trace if run.result else {})
 
     async def _settle(self, lease: Lease, result: Result | None) -> str:
@@ -356,24 +391,6 @@ async def _report(source: Source, handlers: Handlers, lease: Lease, result: Resu
         return await _report(
             source, handlers, lease, Result(Verdict("retry", error=str(error)), result.trace)
         )
-
-
-async def _change_of(lease: Lease, run: Run, seconds: float | None) -> None:
-    """Waits until the handler ends or the lease is interrupted. It is much cheaper than `asyncio.wait`."""
-    changed = lease.loop.create_future()
-
-    def wake() -> None:
-        if not changed.done():
-            changed.set_result(None)
-
-    lease.on_interrupt = run.on_end = wake
-    timer = None if seconds is None else lease.loop.call_later(seconds, wake)
-    try:
-        await changed
-    finally:
-        lease.on_interrupt = run.on_end = None
-        if timer:
-            timer.cancel()
 
 
 async def _wait(futures: Collection[asyncio.Future[Any]], seconds: float) -> None:

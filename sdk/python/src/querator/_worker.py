@@ -52,6 +52,7 @@ class Worker:
         trace: TraceMode = "parent",
         stack_traces: bool = True,
         unknown_kind_delay: Duration | None = None,
+        prefetch: int = 0,
     ) -> None:
         """Starts nothing yet.
 
@@ -70,17 +71,23 @@ class Worker:
         - `stack_traces`: false leaves the traceback out of the `error` of a failed item.
         - `unknown_kind_delay`: an item without a handler is given back with this delay instead of being
           retried. It uses no attempt, so it survives a rolling deploy.
+        - `prefetch`: how many items a busy worker may lease in advance, up to 1,000. In a crash, each loses
+          an attempt. Leave it at 0 for a queue with a rate or concurrency limit.
         """
         names = _queue_names(queue)
         if not isinstance(concurrency, int) or not 1 <= concurrency <= ITEMS_MAX:
             raise ValueError(f"concurrency must be from 1 to {ITEMS_MAX}, not {concurrency!r}")
+        if type(prefetch) is not int or not 0 <= prefetch <= ITEMS_MAX:
+            raise ValueError(f"prefetch must be from 0 to {ITEMS_MAX}, not {prefetch!r}")
         if trace not in ("parent", "link"):
             raise ValueError(f"trace must be 'parent' or 'link', not {trace!r}")
         settings = (client or Client())._settings
         settings.async_transport()
         limit = None if max_runtime is None else positive_seconds("max_runtime", max_runtime)
         queues = [Telemetry(settings.urls[0], name, trace) for name in names]
-        self._plan = Plan(settings, queues, concurrency, seconds("grace", grace), limit, stack_traces)
+        self._plan = Plan(
+            settings, queues, concurrency, seconds("grace", grace), limit, stack_traces, prefetch
+        )
         if unknown_kind_delay is not None:
             unknown_kind_delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
         self._handlers = Handlers(queues, middleware, unknown_kind_delay)

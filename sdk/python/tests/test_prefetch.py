@@ -1,0 +1,69 @@
+"""A worker with `prefetch` leases items in advance."""
+
+import asyncio
+import threading
+
+import pytest
+from support import until
+
+from querator import NewItem, Worker, _prefetch
+from querator._items import read_item
+from querator._leases import Lease
+from querator._prefetch import Prefetch
+
+
+@pytest.fixture
+def busy(monkeypatch):
+    """Each period counts as busy, and no item is overdue, however slow the machine is."""
+    end_period = Prefetch.end_period
+    monkeypatch.setattr(Prefetch, "end_period", lambda self, _: end_period(self, self._completed + 100))
+    monkeypatch.setattr(_prefetch, "_WAIT_SECONDS_MAX", 3600)
+
+
+def test_the_extra_slots_follow_the_rate_and_only_free_ones_are_taken_back():
+    prefetch, changes = Prefetch(10, 100), []
+    for completed, free in [(19, 0), (49, 0), (999, 0), (999, 70), (999, 70)]:
+        prefetch.end_period(completed)
+        changes.append(prefetch.lend(free))
+    assert changes == [0, 30, 70, -70, -30]
+
+
+def test_runs_no_more_handlers_than_its_concurrency(client, queue, busy):
+    async def handle(item):
+        started.append(item.payload)
+        await asyncio.to_thread(proceed.wait, 60)
+        running.append(len(started) - len(running))
+
+    client.produce_all(queue, map(NewItem, range(30)))
+    started, running, proceed = [], [], threading.Event()
+    with Worker(queue, handle, client=client, concurrency=2, prefetch=5) as worker:
+        until(lambda: client.queue_stats(queue).leased == 7 and len(started) == 2)
+        proceed.set()
+        until(lambda: worker.counts.completed == 30)
+    assert (sorted(started), max(running)) == (list(range(30)), 2)
+
+
+@pytest.mark.parametrize("cause", ["stop", "overdue"])
+def test_releases_the_items_that_wait(client, queue, busy, monkeypatch, cause):
+    def handle(item):
+        started.append(item)
+        item.sleep(600)
+
+    client.produce_all(queue, map(NewItem, range(4)))
+    started = []
+    with Worker(queue, handle, client=client, concurrency=1, prefetch=3, grace=0) as worker:
+        until(lambda: started and client.queue_stats(queue).leased == 4)
+        if cause == "stop":
+            worker.stop(grace=600)
+        else:
+            monkeypatch.setattr(_prefetch, "_WAIT_SECONDS_MAX", 0)
+        until(lambda: worker.counts.released >= 3)
+    assert len(started) == 1
+
+
+@pytest.mark.parametrize("name", ["tenant", "group"])
+def test_an_item_with_a_tenant_or_group_suspends_it(name):
+    prefetch = Prefetch(10, 100)
+    prefetch.inspect([Lease(None, read_item("q", 0, {"id": "a", name: "x"}), 60, False, False)])
+    prefetch.end_period(999)
+    assert prefetch.lend(0) == 0
