@@ -47,7 +47,7 @@ final class Owners {
       return new Partition(complete.getQueueName(), complete.getPartition());
     }
     if (request instanceof QueueNextRequest next
-        && next.getIdsCount() + next.getFailedCount() > 0) {
+        && next.getIdsCount() + next.getDoneCount() + next.getFailedCount() > 0) {
       return new Partition(next.getQueueName(), next.getPartition());
     }
     if (request instanceof QueueRetryRequest retry) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.client.Owners.Partition;
 import io.querator.client.Owners.Route;
 import io.querator.client.message.QueueCompleteRequest;
+import io.querator.client.message.QueueDone;
 import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
@@ -37,6 +38,7 @@ class OwnersTest {
                 QueueExtendRequest.newBuilder().setQueueName("q").setPartition(2).build(),
                 QueueReleaseRequest.newBuilder().setQueueName("q").setPartition(2).build(),
                 next.toBuilder().addIds("id").build(),
+                next.toBuilder().addDone(QueueDone.getDefaultInstance()).build(),
                 next.toBuilder().addFailed(QueueRetryItem.getDefaultInstance()).build()))
         .allSatisfy(request -> assertThat(Owners.partitionOf(request)).isEqualTo(PARTITION));
     assertThat(Owners.partitionOf(next)).isNull();
