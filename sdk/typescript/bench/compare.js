@@ -72,9 +72,13 @@ async function warmUpSide(side, earlier) {
   const onNode = earlier.filter(({ system }) => system === "querator");
   if (side.system === "querator" && onNode.length === 0) {
     side.curve = [];
-    for (let from = 0; from < warmUp; from += WARM_UP_STEP_SECONDS) {
-      const to = Math.min(from + WARM_UP_STEP_SECONDS, warmUp);
-      side.curve.push({ from, to, ...(await measure(side, to - from)) });
+    // A step lasts until the worker has caught up, which can take longer than adding its jobs.
+    const began = performance.now();
+    const elapsed = () => Math.round((performance.now() - began) / 1000);
+    for (let left = warmUp; left > 0; left -= WARM_UP_STEP_SECONDS) {
+      const from = elapsed();
+      const result = await measure(side, Math.min(left, WARM_UP_STEP_SECONDS));
+      side.curve.push({ from, to: elapsed(), ...result });
     }
   } else {
     const runsOtherCode = side.system === "querator" && !onNode.some(({ keeps }) => keeps === side.keeps);

@@ -3,6 +3,7 @@ package io.querator.benchmarks.steady;
 import io.querator.benchmarks.harness.Report;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
@@ -16,7 +17,7 @@ record Interval(int second, boolean snapshot, Reading before, Reading after) {
       SteadyLoad.Sample load,
       Duration nodeCpu,
       Duration databaseCpu,
-      long kept,
+      Optional<Integer> kept,
       TableTotals tables) {}
 
   private record Column(String title, Function<Interval, String> value) {}
@@ -35,7 +36,7 @@ record Interval(int second, boolean snapshot, Reading before, Reading after) {
           new Column("Lookup p99", one -> millis(one.after.load.lookups(), 99)),
           new Column("Node µs", one -> one.microsPerItem(Reading::nodeCpu)),
           new Column("Database µs", one -> one.microsPerItem(Reading::databaseCpu)),
-          new Column("Kept rows", one -> whole(one.after.kept)),
+          new Column("Kept rows", one -> one.after.kept.map(Interval::whole).orElse(NONE)),
           new Column("Dead rows", one -> whole(one.after.tables.deadRows())),
           new Column("Total MB", one -> whole(one.after.tables.bytes() / 1e6)),
           new Column("Index MB", one -> whole(one.after.tables.indexBytes() / 1e6)),

@@ -15,6 +15,7 @@ import io.querator.client.message.QueueRetryRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -122,8 +123,14 @@ final class SteadyLoad implements AutoCloseable {
         now, done, due - done, completions.getIntervalHistogram(), lookups.getIntervalHistogram());
   }
 
-  long kept() {
-    return calls.stats(QUEUE).getKept();
+  /// Returns the number of kept rows, or nothing if the call fails.
+  Optional<Integer> kept() {
+    try {
+      return Optional.of(calls.stats(QUEUE).getKept());
+    } catch (RuntimeException e) {
+      countFailure(e);
+      return Optional.empty();
+    }
   }
 
   long failures() {
@@ -235,9 +242,13 @@ final class SteadyLoad implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      if (!threads.isShutdown() && failures.incrementAndGet() <= FAILURES_SHOWN) {
-        progress.accept("a call failed: " + e.getMessage());
-      }
+      countFailure(e);
+    }
+  }
+
+  private void countFailure(RuntimeException failure) {
+    if (!threads.isShutdown() && failures.incrementAndGet() <= FAILURES_SHOWN) {
+      progress.accept("a call failed: " + failure.getMessage());
     }
   }
 
