@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { LONG_POLL_MS } from "../dist/loop/polling.js";
 import { Prefetch } from "../dist/loop/prefetch.js";
+import { parseDuration } from "../dist/time.js";
 import { nodeTest, tapped, until } from "./support.js";
 
 /** Stops the clock of this thread, so that a worker counts as fast on any machine. */
@@ -48,6 +50,17 @@ nodeTest("prefetching keeps the concurrency and the size limit of calls", async 
   seen.sort((a, b) => a - b);
   assert.deepEqual([seen, mostRunning], [numbers, 10]);
   assert.ok(!tap.calls.some((call) => call.batch_size > 1000));
+});
+
+nodeTest("a long poll asks for no more items than the concurrency", async ({ client, queue, start, t }) => {
+  await client.produceAll(queue, Array(60).fill({ payload: 1 }));
+  stopClock(t);
+  const tap = tapped();
+  const worker = start(() => {}, { client: tap.client, concurrency: 5, prefetch: 100 });
+  await until(() => worker.counts.completed === 60);
+
+  const longPolls = tap.calls.filter((call) => parseDuration(call.request_timeout ?? "") === LONG_POLL_MS);
+  assert.equal(Math.max(...longPolls.map((call) => call.batch_size)), 5);
 });
 
 for (const [when, cause] of Object.entries({

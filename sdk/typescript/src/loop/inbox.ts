@@ -41,11 +41,11 @@ export class Inbox {
   #sweep(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    // Keys ascend, so results are reported in the order in which their items were delivered.
     const keys = this.#expected.filter((each) => each !== undefined).map(({ key }) => key);
     // This check comes first. If all handlers have started by now, the next line sees every flag that will be set.
     if (keys.some((key) => !this.slots.hasFlag(key, STARTED))) this.#sweepSoon();
     const completed = keys.filter((key) => this.slots.hasFlag(key, COMPLETED));
+    // Keys ascend, so results are reported in the order in which their items were delivered.
     for (const key of completed.sort((a, b) => a - b)) this.#resolve(key, this.slots.result(key));
   }
 }

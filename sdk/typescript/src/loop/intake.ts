@@ -77,7 +77,8 @@ export class Intake {
     if (wanted <= 0 || this.lingering) return;
     if (this.#sources.length > 1) return this.#fillFromSeveral(wanted);
     const source = this.#sources[0]!;
-    if (mayCall(source)) this.#start(source, wanted, LONG_POLL_MS);
+    // A long poll would still lease items in advance long after the worker has become idle.
+    if (mayCall(source)) this.#start(source, wanted, this.#prefetches ? SHORT_POLL_MS : LONG_POLL_MS);
   }
 
   /**
@@ -112,7 +113,11 @@ export class Intake {
     this.#hangUp = newHangUp();
   }
 
-  /** How many items one call may ask for if so many slots are free. */
+  get #prefetches(): boolean {
+    return this.prefetch.withheld < this.plan.prefetch;
+  }
+
+  /** How many items one call may ask for, given the number of free slots. */
   #wanted(free: number): number {
     return Math.min(free - this.prefetch.withheld, ITEMS_MAX);
   }
@@ -177,8 +182,7 @@ export class Intake {
 
   async #linger(callMs: number): Promise<void> {
     // A worker that prefetches has room for all items that arrive during the longest pause.
-    const prefetches = this.prefetch.withheld < this.plan.prefetch;
-    await sleep(prefetches ? LINGER_MS_MAX : Math.min(LINGER_FACTOR * callMs, LINGER_MS_MAX));
+    await sleep(this.#prefetches ? LINGER_MS_MAX : Math.min(LINGER_FACTOR * callMs, LINGER_MS_MAX));
     this.lingering = undefined;
     this.listener.changed();
   }
