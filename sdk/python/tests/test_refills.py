@@ -58,6 +58,24 @@ def test_repeats_only_the_complete_if_the_response_is_lost(url, client, queue):
     assert (worker.counts.lost, stored(client, queue)) == (0, [])
 
 
+@pytest.mark.parametrize("failure", ["refused", "response lost"])
+def test_adds_each_follow_up_once_if_the_call_fails(url, client, queue, failure):
+    class Refusing(Proxy):
+        async def handle_async_request(self, request):
+            if request.url.path.endswith("next"):
+                return httpx.Response(403, text="<html>")
+            return await super().handle_async_request(request)
+
+    def handle(item):
+        return Done(then=[NewItem(item.payload, delay=3600)])
+
+    client.produce_all(queue, map(NewItem, range(3)))
+    proxy = Refusing() if failure == "refused" else Proxy(lambda _: httpx.Response(504, text="<html>"))
+    with Worker(queue, handle, client=Client(url, transport=proxy), concurrency=3) as worker:
+        until(lambda: worker.counts.completed == 3 and client.queue_stats(queue).scheduled >= 3)
+    assert client.queue_stats(queue).scheduled == 3
+
+
 def test_learns_of_lost_leases_and_cancelled_jobs(client, queue):
     def handle(item):
         if item.payload == "lost":

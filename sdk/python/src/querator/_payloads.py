@@ -218,9 +218,8 @@ def _record(value: dict[str, Any], wanted: Any, path: str) -> Any:
         if name in value and name not in later
     }
     record = wanted(**given)
-    if later and not hasattr(
-        wanted, "__post_init__"
-    ):  # Otherwise the class computes its `init=False` fields.
+    # A class with `__post_init__` computes its own `init=False` fields.
+    if later and not hasattr(wanted, "__post_init__"):
         for name in value.keys() & later:
             # Such a field often holds a placeholder of another type, such as None. It keeps its default.
             with contextlib.suppress(ValueError, TypeError, ArithmeticError, AmbiguousPayloadError):

@@ -47,7 +47,7 @@ class Prefetch:
             self.dismiss_all()  # Newer items must not overtake the overdue one.
 
     def inspect(self, leases: list[Lease]) -> None:
-        """An idle item would use up its tenant's share and limits, and block its group."""
+        """Suspends prefetching if a waiting item would use up its tenant's limits or block its group."""
         if self._slots_max and any(each.item.tenant or each.item.group for each in leases):
             self._wanted, self._suspended_until = 0, time.monotonic() + _SUSPENSION_SECONDS
 
