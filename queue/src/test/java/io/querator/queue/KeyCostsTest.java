@@ -14,6 +14,7 @@ import io.querator.storage.Batch;
 import io.querator.storage.Faults.CommitFault;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.StorageException;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.state.AffinityPinRecord;
 import io.querator.storage.state.KeyEntry;
@@ -42,6 +43,7 @@ final class KeyCostsTest {
   private final LoopHarness loop = queue.loop;
   private final List<String> reads = new ArrayList<>();
   private final List<KeyEntry> written = new ArrayList<>();
+  private boolean pagesTimeOut;
 
   @BeforeEach
   void recordTheStore() {
@@ -80,6 +82,28 @@ final class KeyCostsTest {
     reads.clear();
     request("new");
     assertThat(reads).isEmpty();
+  }
+
+  @Test
+  void ignoresTheExpiredKeysOfThePreviousOwner() {
+    IntStream.range(0, 3 * PAGE_KEYS).forEach(i -> request("key" + i));
+    loop.clock.advance(ofMinutes(16));
+    loop.restart();
+    buildFilters("second");
+
+    assertThat(request("new")).isEqualTo(Produced.ADDED);
+    assertThat(reads).isEmpty();
+  }
+
+  @Test
+  void looksEachKeyUpIfReadingTheStoredKeysTimesOut() {
+    request("key");
+    loop.restart();
+    pagesTimeOut = true;
+    buildFilters("second");
+    loop.advance(ofMinutes(15));
+
+    assertThat(request("key")).isEqualTo(Produced.REPEATED);
   }
 
   @Test
@@ -226,6 +250,9 @@ final class KeyCostsTest {
             PartitionStore.class.getClassLoader(),
             new Class<?>[] {PartitionStore.class},
             (_, method, arguments) -> {
+              if (pagesTimeOut && method.getName().equals("keysAfter")) {
+                throw new StorageException.Unavailable("the statement timed out", null);
+              }
               switch (method.getName()) {
                 case "commit" ->
                     ((List<?>) arguments[0])

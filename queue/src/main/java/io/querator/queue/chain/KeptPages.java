@@ -62,7 +62,7 @@ final class KeptPages {
     return rows;
   }
 
-  /// Returns the `extra` of a row of the last page. That of a small row is decoded only once.
+  /// Returns the `extra` of a row of the last page. A small row is decoded only once.
   ItemExtra extra(StoredItem row) {
     return row.heldBytes() > SHARED_EXTRA_BYTES
         ? row.extra()

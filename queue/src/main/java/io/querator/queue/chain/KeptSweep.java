@@ -19,7 +19,7 @@ final class KeptSweep {
 
   private static final long PAUSE_MICROS_MIN = 20_000;
 
-  /// A busy queue pauses only until about so many rows are due, because requests wait for each
+  /// A busy queue pauses only until about this many rows are due, because requests wait for each
   /// step.
   private static final int STEP_ROWS = 500;
 

@@ -66,7 +66,8 @@ final class Subscriptions {
     private boolean ended;
     private long retryAt = Long.MIN_VALUE;
 
-    /// Like `pending`, for the page before the last. A new owner assumes that there is one.
+    /// The position of the last copy of the previous page, or 0 once that copy is delivered. It is
+    /// not stored, so a new owner waits for `pending` instead.
     private long earlierPending;
 
     private Cursor(SubscriptionCursor stored) {

@@ -23,7 +23,7 @@ public final class PartitionMaintenance {
 
   private static final long PRUNE_MICROS = 60_000_000;
 
-  /// A partition without keys deletes its superseded low-water marks after it has written so many.
+  /// A partition without keys deletes its superseded low-water marks after writing this many.
   private static final int PRUNE_MARKS = 100;
 
   private final PartitionStore store;

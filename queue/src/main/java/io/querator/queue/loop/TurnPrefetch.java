@@ -29,7 +29,7 @@ import java.util.Set;
 ///
 /// @param hasAskedKeys whether any command refers to a key
 /// @param keys the keys that were found in the store
-/// @param identities those of the unique items, which were computed to find their keys
+/// @param identities the identity of each unique item, which was computed to find its keys
 /// @param heads the rows that were found, by position
 public record TurnPrefetch(
     boolean hasAskedKeys,

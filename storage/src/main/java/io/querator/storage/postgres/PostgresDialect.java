@@ -79,7 +79,8 @@ final class PostgresDialect implements SqlDialect {
             (SELECT position FROM %1$s WHERE position >= %2$d ORDER BY position LIMIT 1) IS NULL
             AND (SELECT position FROM %1$s WHERE due_at IS NOT NULL ORDER BY due_at, position LIMIT 1) IS NULL
             """;
-    // A partition with kept items has records among its leases, so its expired rows are not read.
+    // The lease table is checked first. A partition with kept items always has a row there, so the
+    // query ends before it would step over the deleted items.
     return ("NOT EXISTS (SELECT FROM %3$s WHERE partition = %4$d) AND " + rows)
         .formatted(items(key), from.ready(), tables.lease(), key.bits());
   }

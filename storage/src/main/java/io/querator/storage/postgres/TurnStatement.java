@@ -18,8 +18,8 @@ import java.util.Collections;
 /// - every CTE that changes data depends on `f` and returns rows, so it does nothing once fenced;
 /// - CTEs run in no particular order and do not see each other's changes, so a move is a delete
 ///   that feeds an insert;
-/// - existing rows are selected only with `= ANY (array)`, see [#keyEndsInAny], which remains an
-///   index scan at any table size;
+/// - existing rows are selected only with `= ANY (array)`, see [#keyEndsInAny], or by their `ctid`.
+///   Neither scans the table, whatever its size;
 /// - nothing is inserted with `ON CONFLICT`, which would read every old version of a state record.
 ///
 /// `f` also finds no row on a server other than the one that raised the epoch. The statement checks

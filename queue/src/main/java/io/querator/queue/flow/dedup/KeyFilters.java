@@ -4,6 +4,7 @@ import io.querator.queue.loop.TurnPrefetch;
 import io.querator.queue.memory.CacheShare;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.StorageException;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.KeyKind;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Shows which idempotency keys, unique keys and pins are certainly not stored, so that a turn
 /// needs no query for a new key. Owned by the partition loop, and lost with its memory.
@@ -33,6 +36,8 @@ public final class KeyFilters {
   private static final List<KeyKind> SCANNED =
       List.of(KeyKind.UNIQUE_KEY, KeyKind.UNIQUE_GROUP, KeyKind.AFFINITY_PIN);
 
+  private static final Logger log = LoggerFactory.getLogger(KeyFilters.class);
+
   private final CacheShare share;
   private final long clockOffset;
   private final TreeMap<Integer, BloomFilter> byPeriod = new TreeMap<>();
@@ -50,9 +55,19 @@ public final class KeyFilters {
   /// Must be called before a turn that looks keys up. Blocks once, to read one page of keys.
   public void beginLookup(PartitionStore store, PartitionMemory memory, long now) {
     if (!loaded && ++lookups >= LOAD_AT_LOOKUP) {
-      int max = Math.min(memory.limits.refillItems(), PartitionStore.KEYS_MAX);
-      List<KeyEntry> page = store.keysAfter(memory.opened(), null, max);
-      load(page, page.size() < max, memory.keyMinute(now));
+      loaded = true;
+      int minute = memory.keyMinute(now);
+      try {
+        load(store, memory, minute);
+      } catch (StorageException.Unavailable e) {
+        // A long transaction can leave so many deleted keys that the read always times out. If it
+        // failed the turn, the partition would reload and fail in the same way again.
+        log.atWarn()
+            .addKeyValue("partition", memory.key())
+            .setCause(e)
+            .log("cannot read the stored keys; each key is looked up instead");
+        ofMinute(minute).discard();
+      }
     }
   }
 
@@ -72,9 +87,13 @@ public final class KeyFilters {
     }
   }
 
-  private void load(List<KeyEntry> page, boolean hasAllKeys, int minute) {
-    loaded = true;
-    if (hasAllKeys) {
+  /// Adds the first page of the keys that have not expired.
+  private void load(PartitionStore store, PartitionMemory memory, int minute) {
+    KeyHash lowest = new KeyHash(0, 0);
+    KeyEntry start = new KeyEntry(lowest, minute - TurnPrefetch.KEY_MINUTES, lowest, 0, 0);
+    int max = Math.min(memory.limits.refillItems(), PartitionStore.KEYS_MAX);
+    List<KeyEntry> page = store.keysAfter(memory.opened(), start, max);
+    if (page.size() < max) {
       SCANNED.forEach(kind -> complete.putIfAbsent(kind, new BloomFilter(share)));
     } else if (page.getLast().minute() != KeyEntry.KEPT) {
       // Reading millions of idempotency keys would delay the turns after a failover. Instead, all
