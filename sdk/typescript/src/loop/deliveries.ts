@@ -69,6 +69,11 @@ export class Deliveries {
     this.#keeper.hold(lease);
   }
 
+  /** Resolves when the handlers of all delivered items have started. */
+  started(): Promise<void> {
+    return this.#inbox.started();
+  }
+
   /** Cancels all handlers. Their items are released. */
   interruptAll(): void {
     this.#keeper.interruptAll();

@@ -1,3 +1,4 @@
+import { deferred, type Deferred } from "../time.js";
 import type { Result } from "./protocol.js";
 import { COMPLETED, STARTED, type Slots } from "./slots.js";
 
@@ -13,6 +14,7 @@ const SWEEP_MS = 2;
 export class Inbox {
   readonly #expected: ({ key: number; resolve: (result: Result) => void } | undefined)[] = [];
   #timer?: NodeJS.Timeout;
+  #started?: Deferred<void>;
 
   constructor(private readonly slots: Slots) {}
 
@@ -21,6 +23,11 @@ export class Inbox {
     this.slots.clear(key);
     this.#sweepSoon();
     return new Promise((resolve) => (this.#expected[this.slots.indexOf(key)] = { key, resolve }));
+  }
+
+  /** Resolves when the handlers of all expected items have started. */
+  async started(): Promise<void> {
+    if (this.#timer) await (this.#started ??= deferred()).promise;
   }
 
   receive(key: number, result: Result): void {
@@ -44,6 +51,7 @@ export class Inbox {
     const keys = this.#expected.filter((each) => each !== undefined).map(({ key }) => key);
     // This check comes first. If all handlers have started by now, the next line sees every flag that will be set.
     if (keys.some((key) => !this.slots.hasFlag(key, STARTED))) this.#sweepSoon();
+    else this.#started = void this.#started?.resolve();
     const completed = keys.filter((key) => this.slots.hasFlag(key, COMPLETED));
     // Keys ascend, so results are reported in the order in which their items were delivered.
     for (const key of completed.sort((a, b) => a - b)) this.#resolve(key, this.slots.result(key));

@@ -30,6 +30,8 @@ interface Source {
 export interface IntakeListener {
   /** Gets each answer that has items. The slots that its call had reserved are free again by then. */
   received(queue: string, answer: QueueLeaseResponse, waitedMs: number): void;
+  /** Resolves when the handlers of the items that have a slot have started. */
+  started(): Promise<void>;
   /** It may be possible to make another call now. */
   changed(): void;
   failed(error: unknown): void;
@@ -45,6 +47,7 @@ export interface IntakeListener {
  *
  * A call and its commit cost much more than an item. So if a worker's only queue is busy, the call that completes items
  * also leases the next ones. If that queue has no backlog, the worker lingers before the call, so that it carries more.
+ * With a backlog, it lingers only until the new handlers have started, so that the results of quick ones share one call.
  */
 export class Intake {
   /** Slots that have no item and are not reserved by a call. */
@@ -175,14 +178,19 @@ export class Intake {
     source.cameFull = items.length === count;
     source.busy = items.length > 1 && !items.some((item) => item.group);
     const waitedMs = performance.now() - began;
-    const keepsUp = source.busy && !source.cameFull && waitedMs < SHORT_POLL_MS;
-    if (keepsUp && this.#sources.length === 1) this.lingering ??= this.#linger(waitedMs);
     if (items.length > 0) this.listener.received(source.queue, answer, waitedMs);
+    if (!source.busy || waitedMs >= SHORT_POLL_MS || this.#sources.length > 1) return;
+    this.lingering ??= this.#linger(waitedMs, source.cameFull);
   }
 
-  async #linger(callMs: number): Promise<void> {
-    // A worker that prefetches has room for all items that arrive during the longest pause.
-    await sleep(this.#prefetches ? LINGER_MS_MAX : Math.min(LINGER_FACTOR * callMs, LINGER_MS_MAX));
+  async #linger(callMs: number, hasBacklog: boolean): Promise<void> {
+    if (hasBacklog) {
+      await atMost(Math.min(callMs, LINGER_MS_MAX), this.listener.started());
+      await nextTurn(); // By then, their results have been collected.
+    } else {
+      // A worker that prefetches has room for all items that arrive during the longest pause.
+      await sleep(this.#prefetches ? LINGER_MS_MAX : Math.min(LINGER_FACTOR * callMs, LINGER_MS_MAX));
+    }
     this.lingering = undefined;
     this.listener.changed();
   }

@@ -53,6 +53,7 @@ export class WorkLoop {
     this.#prefetch = new Prefetch(plan);
     this.#intake = new Intake(plan, connection, this.#prefetch, {
       received: (queue, answer, waitedMs) => this.#accept(queue, answer, waitedMs),
+      started: () => this.#deliveries.started(),
       changed: () => this.#changed(),
       failed: (error) => this.#fail(error),
       warn: (message, values) => report({ type: "warn", message, values }),
