@@ -64,7 +64,12 @@ final class Departure {
 
   /// Returns the item's first id.
   String origin(PartitionKey partition) {
-    return extra().origin().isEmpty() ? ItemId.of(partition, head).toString() : extra().origin();
+    if (!extra().origin().isEmpty()) {
+      return extra().origin();
+    }
+    // A move has already formatted the id of the row that it starts from.
+    ItemExtra noted = move != null && move.from() == head.position() ? move.noted() : null;
+    return noted == null ? ItemId.of(partition, head).toString() : noted.origin();
   }
 
   /// Whether the job ends here and leaves no kept row.

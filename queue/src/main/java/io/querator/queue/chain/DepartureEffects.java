@@ -201,7 +201,9 @@ final class DepartureEffects {
       return;
     }
     if (ChainRows.isKept(move.dueAt())) {
-      amend(move, keptAt(origin), chain.with(ending));
+      long dueAt =
+          extra.origin().isEmpty() ? ChainRows.kept(departure.head.position()) : keptAt(origin);
+      amend(move, dueAt, chain.with(ending));
       kept(move.to(), origin, chain);
       return;
     }

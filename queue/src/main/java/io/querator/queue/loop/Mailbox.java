@@ -70,14 +70,13 @@ public final class Mailbox {
   public boolean offer(Submission<?> submission, boolean gathers) {
     lock.lock();
     try {
-      Command<?> command = submission.command;
       boolean full =
-          waitingItems + command.items() > limits.mailboxItems()
+          waitingItems + submission.items > limits.mailboxItems()
               || waitingBytes + submission.bytes > limits.mailboxSize().bytes();
       if (full && !commands.isEmpty()) {
         return false;
       }
-      waitingItems += command.items();
+      waitingItems += submission.items;
       waitingBytes += submission.bytes;
       urgent |= !gathers;
       if (gathers && commands.isEmpty()) {
@@ -103,7 +102,7 @@ public final class Mailbox {
     lock.lock();
     try {
       if (commands.remove(submission)) {
-        waitingItems -= submission.command.items();
+        waitingItems -= submission.items;
         waitingBytes -= submission.bytes;
       }
       return true;
@@ -199,13 +198,13 @@ public final class Mailbox {
       long bytes = 0;
       while (!commands.isEmpty()) {
         Submission<?> next = commands.peekFirst();
-        items += next.command.items();
+        items += next.items;
         bytes += next.bytes;
         boolean fits = items <= limits.turnItems() && bytes <= limits.turnSize().bytes();
         if (!fits && !taken.isEmpty()) {
           break;
         }
-        waitingItems -= next.command.items();
+        waitingItems -= next.items;
         waitingBytes -= next.bytes;
         taken.add(commands.removeFirst());
       }

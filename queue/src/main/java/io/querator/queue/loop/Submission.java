@@ -15,6 +15,9 @@ public final class Submission<R> {
   public final Command<R> command;
   public final long deadline;
 
+  /// See [Command#items].
+  final int items;
+
   /// See [Command#bytes].
   public final long bytes;
 
@@ -41,6 +44,7 @@ public final class Submission<R> {
   public Submission(Command<R> command, long deadline) {
     this.command = command;
     this.deadline = deadline;
+    items = command.items();
     bytes = command.bytes();
   }
 
