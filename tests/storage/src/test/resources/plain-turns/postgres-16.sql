@@ -4,17 +4,18 @@ WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epo
 
 WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? AND concat(extract(epoch FROM pg_postmaster_start_time()), '/', tableoid) = ? FOR SHARE), d AS (DELETE FROM querator.q_aaaaaaaaaaaah USING f WHERE position = ANY (?) RETURNING 1) SELECT (SELECT count(*) FROM f), 0 + (SELECT count(*) FROM d)
 
-WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? AND concat(extract(epoch FROM pg_postmaster_start_time()), '/', tableoid) = ? FOR SHARE), m AS (DELETE FROM querator.q_aaaaaaaaaaaah q USING f WHERE position = ANY (?) RETURNING q.*), r AS (INSERT INTO querator.q_aaaaaaaaaaaah (position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference, encoding, payload, extra) SELECT t.position, t.placed_at, m.created_at, coalesce(t.expire_at, m.expire_at), t.due_at, t.attempts,
+WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? AND concat(extract(epoch FROM pg_postmaster_start_time()), '/', tableoid) = ? FOR SHARE), o AS (DELETE FROM querator.q_aaaaaaaaaaaah USING f WHERE position = ANY (?) RETURNING 1), r AS (INSERT INTO querator.q_aaaaaaaaaaaah (position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference, encoding, payload, extra) SELECT t.position, t.placed_at, m.created_at, coalesce(t.expire_at, m.expire_at), t.due_at, t.attempts,
   m.max_attempts, coalesce(t.source_id, m.source_id), m.kind, m.reference, m.encoding, m.payload,
   CASE WHEN t.noted IS NULL OR m.extra IS NULL THEN coalesce(t.noted, m.extra) ELSE (
     SELECT convert_to((j.noted || j.stored || (j.noted - '{origin,first_leased_at_micros,produced_at_micros}'::text[])
-      || CASE t.releases WHEN 0 THEN '{}' ELSE jsonb_build_object('releases',
+      || CASE WHEN t.releases IS NULL THEN '{}' ELSE jsonb_build_object('releases',
         t.releases + coalesce((j.stored ->> 'releases')::integer, 0)) END)::text, 'UTF8')
     FROM (SELECT convert_from(t.noted, 'UTF8')::jsonb, convert_from(m.extra, 'UTF8')::jsonb OFFSET 0)
       AS j (noted, stored)) END
-FROM m FULL JOIN (SELECT unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?))
+FROM (SELECT * FROM querator.q_aaaaaaaaaaaah WHERE position = ANY (?) AND EXISTS (SELECT FROM f)) m
+FULL JOIN (SELECT unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?))
   AS t (source, position, placed_at, due_at, attempts, source_id, expire_at, noted, releases)
-  ON t.source = m.position WHERE coalesce(t.source = m.position, false) RETURNING 1), e AS (DELETE FROM querator.lease USING f WHERE ctid = ANY (ARRAY(SELECT (SELECT ctid FROM querator.lease WHERE partition = ? AND id = u.last) FROM unnest(?) AS u (last))) RETURNING 1) SELECT (SELECT count(*) FROM f), 0 + (SELECT count(*) FROM m)
+  ON t.source = m.position WHERE coalesce(t.source = m.position, false)), e AS (DELETE FROM querator.lease USING f WHERE ctid = ANY (ARRAY(SELECT (SELECT ctid FROM querator.lease WHERE partition = ? AND id = u.last) FROM unnest(?) AS u (last))) RETURNING 1) SELECT (SELECT count(*) FROM f), 0 + (SELECT count(*) FROM o)
 
 WITH f AS MATERIALIZED (SELECT 1 FROM querator.fence WHERE partition = ? AND epoch = ? AND incarnation = ? AND concat(extract(epoch FROM pg_postmaster_start_time()), '/', tableoid) = ? FOR SHARE), i AS (INSERT INTO querator.q_aaaaaaaaaaaah (position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference, encoding, payload, extra) SELECT unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?), unnest(?) FROM f RETURNING 1), k AS (INSERT INTO querator.key (partition, minute, hash, request, first, count) SELECT ?, unnest(?), unnest(?), unnest(?), unnest(?), unnest(?) FROM f RETURNING 1), g AS (DELETE FROM querator.key USING f WHERE ctid = ANY (ARRAY(SELECT (SELECT ctid FROM querator.key WHERE partition = ? AND minute = ? AND hash = u.last) FROM unnest(?) AS u (last))) RETURNING 1), w AS (INSERT INTO querator.low_water (partition, ready, not_ready) SELECT ?, unnest(?), unnest(?) FROM f RETURNING 1) SELECT (SELECT count(*) FROM f), 0
 

@@ -40,13 +40,16 @@ final class ArrayParameter extends PGobject implements PGBinaryObject {
   private static final int EMPTY_BYTES = 12;
   private static final int NULL = -1;
 
+  private final Element element;
   private final int size;
+  private int nulls;
   private byte[] bytes;
   private ByteBuffer buffer;
 
   /// @param size how many elements are going to be added
   ArrayParameter(Element element, int size) {
     setType(element.arrayType);
+    this.element = element;
     this.size = size;
     this.bytes = new byte[HEADER_BYTES + size * (element.expectedBytes + 4)];
     this.buffer = ByteBuffer.wrap(bytes);
@@ -107,6 +110,7 @@ final class ArrayParameter extends PGobject implements PGBinaryObject {
   }
 
   ArrayParameter addNull() {
+    nulls++;
     buffer.putInt(4, 1);
     room(0).putInt(NULL);
     return this;
@@ -114,6 +118,12 @@ final class ArrayParameter extends PGobject implements PGBinaryObject {
 
   ArrayParameter addNullable(byte @Nullable [] value) {
     return value == null ? addNull() : add(value);
+  }
+
+  /// Returns an empty array if all elements are null. In a select list, `unnest` pads the shorter
+  /// arrays with nulls, which costs less than reading them.
+  ArrayParameter emptyIfAllNull() {
+    return nulls == size ? new ArrayParameter(element, 0) : this;
   }
 
   private ByteBuffer room(int valueBytes) {

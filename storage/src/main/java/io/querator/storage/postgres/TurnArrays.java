@@ -84,14 +84,18 @@ final class TurnArrays {
       }
       if (move.noted() == null) {
         noted.addNull();
-        releases.add(0);
       } else {
         noted.add(move.noted().addTo(null));
+      }
+      if (move.noted() == null || move.noted().releases() == 0) {
+        releases.addNull();
+      } else {
         releases.add(move.noted().releases());
       }
     }
-    parameters.add(from).add(from).add(to).add(placedAt).add(dueAt).add(attempts).add(sourceId);
-    parameters.add(expireAt).add(noted).add(releases);
+    parameters.add(from).add(from).add(from).add(to).add(placedAt).add(dueAt).add(attempts);
+    parameters.add(sourceId.emptyIfAllNull()).add(expireAt.emptyIfAllNull());
+    parameters.add(noted).add(releases.emptyIfAllNull());
   }
 
   private static void addDue(ArrayParameter array, long dueAt) {

@@ -15,9 +15,9 @@ import java.util.Collections;
 ///
 /// The CTE `f` locks the fence row. A takeover waits for a running turn, and a turn that waited for
 /// a takeover finds no row, because a locking read sees the newest version. The rules are:
-/// - every CTE that changes data depends on `f` and returns rows, so it does nothing once fenced;
-/// - CTEs run in no particular order and do not see each other's changes, so a move is a delete
-///   that feeds an insert;
+/// - every CTE that changes data depends on `f`, so it does nothing once fenced;
+/// - CTEs run in no particular order and do not see each other's changes, so the insert of a move
+///   still sees the row that the move deletes;
 /// - existing rows are selected only with `= ANY (array)`, see [#keyEndsInAny], or by their `ctid`.
 ///   Neither scans the table, whatever its size;
 /// - nothing is inserted with `ON CONFLICT`, which would read every old version of a state record.
@@ -59,13 +59,14 @@ final class TurnStatement {
         m.max_attempts, coalesce(t.source_id, m.source_id), m.kind, m.reference, m.encoding, m.payload,
         CASE WHEN t.noted IS NULL OR m.extra IS NULL THEN coalesce(t.noted, m.extra) ELSE (
           SELECT convert_to((j.noted || j.stored || (j.noted - '{%s}'::text[])
-            || CASE t.releases WHEN 0 THEN '{}' ELSE jsonb_build_object('releases',
+            || CASE WHEN t.releases IS NULL THEN '{}' ELSE jsonb_build_object('releases',
               t.releases + coalesce((j.stored ->> 'releases')::integer, 0)) END)::text, 'UTF8')
           FROM (SELECT convert_from(t.noted, 'UTF8')::jsonb, convert_from(m.extra, 'UTF8')::jsonb OFFSET 0)
             AS j (noted, stored)) END
-      FROM m FULL JOIN (SELECT %s)
+      FROM (SELECT * FROM %%s WHERE position = ANY (?) AND EXISTS (SELECT FROM f)) m
+      FULL JOIN (SELECT %s)
         AS t (source, position, placed_at, due_at, attempts, source_id, expire_at, noted, releases)
-        ON t.source = m.position WHERE coalesce(t.source = m.position, false) RETURNING 1)\
+        ON t.source = m.position WHERE coalesce(t.source = m.position, false))\
       """
           .formatted(String.join(",", ItemExtra.SET_ONCE), columns(9));
 
@@ -165,7 +166,7 @@ final class TurnStatement {
     }
     sql.append(" SELECT (SELECT count(*) FROM f), 0");
     appendCount(sql, Part.REMOVED, "d");
-    appendCount(sql, Part.MOVES, "m");
+    appendCount(sql, Part.MOVES, "o");
     return sql.toString();
   }
 
@@ -185,14 +186,14 @@ final class TurnStatement {
   }
 
   private static void appendMoves(StringBuilder sql, String items) {
-    sql.append(", m AS (DELETE FROM ")
+    sql.append(", o AS (DELETE FROM ")
         .append(items)
-        .append(" q USING f WHERE position = ANY (?) RETURNING q.*)")
+        .append(" USING f WHERE position = ANY (?) RETURNING 1)")
         .append(", r AS (INSERT INTO ")
         .append(items)
         .append(" (")
         .append(COLUMNS)
-        .append(MOVED_ROWS);
+        .append(MOVED_ROWS.formatted(items));
   }
 
   private void appendLeases(StringBuilder sql) {
