@@ -269,14 +269,7 @@ public final class ChainTurn {
   }
 
   private void writeDepartures() {
-    List<Long> unread =
-        departures.entrySet().stream()
-            .filter(one -> one.getValue().extra == null)
-            .map(Map.Entry::getKey)
-            .toList();
-    reserveExtras(departures.values().stream().map(one -> one.head));
-    extras(unread)
-        .forEach((position, extra) -> requireNonNull(departures.get(position)).extra = extra);
+    readExtras();
     if (memory.checkpoints.isInUse()) {
       noteCheckpoints();
     }
@@ -297,6 +290,24 @@ public final class ChainTurn {
     departures.clear();
     joins().write(moves.changes);
     chains.writeSummary(moves.changes);
+  }
+
+  private void readExtras() {
+    List<Long> unread = new ArrayList<>();
+    List<ItemHead> withExtra = new ArrayList<>();
+    departures.forEach((position, one) -> {
+      if (one.extra == null) {
+        unread.add(position);
+      }
+      if (!ItemExtra.NONE.equals(one.extra)) {
+        withExtra.add(one.head);
+      }
+    });
+    if (!withExtra.isEmpty()) {
+      reserveExtras(withExtra.stream());
+      extras(unread)
+          .forEach((position, extra) -> requireNonNull(departures.get(position)).extra = extra);
+    }
   }
 
   /// Finds out which of the jobs that end have checkpoints.

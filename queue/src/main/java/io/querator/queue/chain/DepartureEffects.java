@@ -57,6 +57,9 @@ final class DepartureEffects {
 
   /// Blocks if an item with a join has ended, or an item was dead-lettered.
   void write(Collection<Departure> departures) {
+    if (departures.isEmpty()) {
+      return;
+    }
     joins.prefetch(
         departures.stream()
             .filter(Departure::leavesJoin)

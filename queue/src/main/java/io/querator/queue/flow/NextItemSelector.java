@@ -84,7 +84,9 @@ public final class NextItemSelector {
     } else {
       PriorityBacklog backlog = memory.backlogs.of(head.subqueue());
       backlog.take(item);
-      flow.reindex(backlog);
+      if (backlog.window.isEmpty()) {
+        flow.reindex(backlog);
+      }
     }
   }
 

@@ -42,6 +42,9 @@ public final class Timeouts {
 
   /// Returns the positions of the rows that [#run] may wake, in ascending order.
   long[] waking() {
+    if (refused.isEmpty() && memory.delayed.firstDue() > moves.now) {
+      return new long[0];
+    }
     return Stream.concat(refused.stream(), due().stream())
         .mapToLong(ItemHead::position)
         .sorted()
