@@ -1,6 +1,5 @@
 package io.querator.queue.loop;
 
-import io.querator.queue.Command;
 import io.querator.queue.PartitionLimits;
 import io.querator.storage.alarm.Alarm;
 import io.querator.storage.alarm.Alarms;
