@@ -144,7 +144,7 @@ public interface PartitionStore extends AutoCloseable {
   /// database that keeps deleted rows for old snapshots must not read beyond `last`, because it may
   /// have to step over millions of them to fill the page.
   default List<KeyEntry> keysBetween(Opened partition, KeyHash after, KeyHash last, int max) {
-    return keysAfter(partition, new KeyEntry(after, KeyEntry.KEPT, after, 0, 0), max).stream()
+    return keysAfter(partition, KeyEntry.place(KeyEntry.KEPT, after), max).stream()
         .takeWhile(key -> key.hash().compareTo(last) <= 0)
         .toList();
   }

@@ -116,8 +116,11 @@ public record Placements(NodeService service) {
   }
 
   private String owner(List<Member> members, PartitionSlot slot) {
-    NodeId owner = slot.isServedHere() ? service.member().node() : slot.owner();
-    return owner == null ? "" : id(members, owner);
+    List<NodeId> owners =
+        slot.isServedHere()
+            ? List.of(service.member().node())
+            : service.router().ownersOf(List.of(slot));
+    return owners.isEmpty() ? "" : id(members, owners.getFirst());
   }
 
   /// Returns an empty string if `node` is not a member.

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// The inbox of a partition loop. It holds commands, bounded by item count and size, and the
 /// results of background tasks, of which there is at most one per kind of task.
 ///
-/// Most commands trigger a turn at once. A command that [Command#gathers] waits up to 50 ms, so
-/// that it can share a commit with others.
+/// Most commands trigger a turn at once. A command that [io.querator.queue.Command#gathers] waits
+/// up to 50 ms, so that it can share a commit with others.
 ///
 /// Any thread may add to the mailbox, and only the loop takes from it. The lock is never held
 /// during I/O.

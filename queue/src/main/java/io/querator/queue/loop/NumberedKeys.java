@@ -7,7 +7,7 @@ import io.querator.storage.state.KeyKind;
 import java.util.List;
 
 /// The keys of one kind that a sweep deletes in order. Each has a positive number as its
-/// [KeyHash#low]. Owned by the partition loop.
+/// [io.querator.storage.state.KeyHash#low]. Owned by the partition loop.
 ///
 /// A read starts at the lowest key that may still exist. From the start of the kind, it would step
 /// over every deleted key that the database keeps for a long transaction.

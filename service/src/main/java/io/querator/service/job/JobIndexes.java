@@ -44,7 +44,7 @@ record JobIndexes(PartitionStore store, Opened opened) {
     int size = Math.min(KEYS_MAX, ROWS_PER_JOB * starts.size());
     KeyEntry after = starts.isEmpty() ? null : starts.firstKey();
     while (after != null) {
-      KeyHash end = new KeyHash(starts.lastKey().hash().high(), -1);
+      KeyHash end = starts.lastKey().hash().lastWithSameHigh();
       List<KeyEntry> page = store.keysBetween(opened, after.hash(), end, size);
       int before = positions.size();
       page.stream()

@@ -74,7 +74,7 @@ final class JobSearch {
   /// Returns the newest job that has `alias`. The record of a cleared job can still exist.
   Optional<Job> byAlias(String alias) {
     KeyHash after = AliasRecord.start(alias).hash();
-    KeyHash last = new KeyHash(after.high(), -1);
+    KeyHash last = after.lastWithSameHigh();
     for (int size = ALIASES_MIN; ; size = Math.min(PAGE_MAX, 4 * size)) {
       List<KeyEntry> page = rows.store.keysBetween(rows.opened, after, last, size);
       Optional<Job> newest =

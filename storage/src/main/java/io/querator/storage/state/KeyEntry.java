@@ -23,6 +23,16 @@ public record KeyEntry(KeyHash hash, int minute, KeyHash request, long first, in
     requireNonNull(request, "request");
   }
 
+  /// Returns the place in the [#ORDER] after which the keys of `minute` begin.
+  public static KeyEntry startOf(int minute) {
+    return place(minute, new KeyHash(0, 0));
+  }
+
+  /// Returns an entry that only marks a place in the [#ORDER].
+  public static KeyEntry place(int minute, KeyHash hash) {
+    return new KeyEntry(hash, minute, hash, 0, 0);
+  }
+
   /// The same values under another hash.
   public KeyEntry withHash(KeyHash other) {
     return new KeyEntry(other, minute, request, first, count);

@@ -42,6 +42,11 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     return ByteBuffer.allocate(16).putLong(high).putLong(low).array();
   }
 
+  /// Returns the last hash that has the same [#high] half.
+  public KeyHash lastWithSameHigh() {
+    return new KeyHash(high, -1);
+  }
+
   public static MessageDigest sha256() {
     try {
       return (MessageDigest) EMPTY_SHA_256.clone();

@@ -89,8 +89,7 @@ public final class KeyFilters {
 
   /// Adds the first page of the keys that have not expired.
   private void load(PartitionStore store, PartitionMemory memory, int minute) {
-    KeyHash lowest = new KeyHash(0, 0);
-    KeyEntry start = new KeyEntry(lowest, minute - TurnPrefetch.KEY_MINUTES, lowest, 0, 0);
+    KeyEntry start = KeyEntry.startOf(minute - TurnPrefetch.KEY_MINUTES);
     int max = Math.min(memory.limits.refillItems(), PartitionStore.KEYS_MAX);
     List<KeyEntry> page = store.keysAfter(memory.opened(), start, max);
     if (page.size() < max) {
