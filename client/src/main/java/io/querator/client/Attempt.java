@@ -15,8 +15,8 @@ sealed interface Attempt<A> {
       requireNonNull(nextKey, "nextKey");
     }
 
-    Success(A answer) {
-      this(answer, Placement.UNKNOWN, "");
+    public Success(A answer, Placement placement) {
+      this(answer, placement, "");
     }
   }
 

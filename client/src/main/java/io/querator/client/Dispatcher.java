@@ -101,7 +101,7 @@ final class Dispatcher implements AutoCloseable {
       return transport.send(route, call, request, timeout);
     }
     try {
-      return new Success<>(local.call(call, request, timeout));
+      return new Success<>(local.call(call, request, timeout), Placement.UNKNOWN);
     } catch (LocalCalls.RefusedException e) {
       return HttpTransport.refused(e.reply().getCode(), e.reply());
     }

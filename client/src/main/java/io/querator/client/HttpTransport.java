@@ -126,7 +126,8 @@ final class HttpTransport {
         false,
         response ->
             response.status() == 200 || response.status() == 503
-                ? new Success<>(new String(response.body(), StandardCharsets.UTF_8))
+                ? new Success<>(
+                    new String(response.body(), StandardCharsets.UTF_8), Placement.UNKNOWN)
                 : foreign(uri, response));
   }
 
