@@ -361,8 +361,8 @@ final class PostgresQueries implements PartitionQueries {
     String sql =
         """
         WITH k AS (DELETE FROM %1$s WHERE partition = ? AND minute < ? RETURNING 1),
-          w AS (DELETE FROM %2$s WHERE partition = ? AND ctid <> (
-            SELECT w.ctid FROM %2$s w WHERE w.partition = ?
+          w AS (DELETE FROM %2$s WHERE partition = ? AND (ready, not_ready, ctid) < (
+            SELECT w.ready, w.not_ready, w.ctid FROM %2$s w WHERE w.partition = ?
             ORDER BY w.partition DESC, w.ready DESC, w.not_ready DESC LIMIT 1) RETURNING 1)
         SELECT (SELECT count(*) FROM k) + (SELECT count(*) FROM w)
         """
