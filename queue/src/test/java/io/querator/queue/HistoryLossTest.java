@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.queue.Command.Complete;
 import io.querator.queue.Command.Retry;
 import io.querator.queue.Command.RetryItem;
+import io.querator.storage.BatchBuilder;
 import io.querator.storage.Faults.CommitFault;
+import io.querator.storage.TurnToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,6 +122,46 @@ class HistoryLossTest {
     partition.loop.tidyUp();
 
     assertThat(partition.lossesReported).isEqualTo(1);
+  }
+
+  @Test
+  void reportsNothingWhenANewOwnerChangesRowsDuringTheReload() {
+    partition.produce("a");
+    failCommit();
+    partition.duringRead =
+        () -> {
+          partition.duringRead = () -> {};
+          completeFirstAsNewOwner();
+        };
+
+    partition.advance(Duration.ofSeconds(1));
+
+    assertThat(partition.lossesReported).isZero();
+    assertThat(partition.loop.isClosed()).isTrue();
+  }
+
+  @Test
+  void reportsNothingWhenANewOwnerChangesRowsBeforeTheyAreCounted() {
+    partition.produce("a", "b", "c", "d", "e", "f");
+    failCommit();
+    partition.clock.advance(Duration.ofSeconds(1));
+    partition.loop.step();
+
+    completeFirstAsNewOwner();
+    partition.settle();
+
+    assertThat(partition.lossesReported).isZero();
+    assertThat(partition.loop.isClosed()).isTrue();
+  }
+
+  private void failCommit() {
+    partition.nextCommit = CommitFault.UNAVAILABLE_LOST;
+    partition.produce("unanswered");
+  }
+
+  private void completeFirstAsNewOwner() {
+    long first = partition.storedRows().getFirst().position();
+    partition.write(opened -> new BatchBuilder(opened, new TurnToken(0)).removed(first).build());
   }
 
   private List<String> drain() {

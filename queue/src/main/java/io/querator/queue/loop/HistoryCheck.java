@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// After each turn the check keeps a small fingerprint of what is stored. After a commit with an
 /// unknown outcome there are two possible fingerprints. When the partition is reopened and its
-/// memory matches no fingerprint, commits were lost.
+/// memory matches no fingerprint, either commits were lost, or a new owner has changed the rows
+/// while they were read. [LoopState#reopen] finds out which.
 ///
 /// For example, a partition has three items, and a standby that received only the first is
 /// promoted. The reloaded memory counts one item, and the row that was written last is missing.
@@ -29,7 +30,6 @@ final class HistoryCheck {
   private record Fingerprint(ItemCounts.@Nullable Tally counts, int leased, long newestRow) {}
 
   private final PartitionStore store;
-  private final Runnable lost;
 
   /// The states in which the storage may be. Empty if nothing is known.
   private List<Fingerprint> expected = List.of();
@@ -38,10 +38,16 @@ final class HistoryCheck {
   /// partition is counted in the background while it already serves.
   private List<Fingerprint> awaitingCounts = List.of();
 
-  /// @param lost is called once for each loss
-  HistoryCheck(PartitionStore store, Runnable lost) {
+  private @Nullable String difference;
+
+  HistoryCheck(PartitionStore store) {
     this.store = store;
-    this.lost = lost;
+  }
+
+  /// Describes how a reopened partition differed from its fingerprints, or returns null if it did
+  /// not. The description remains until [#restart].
+  @Nullable String difference() {
+    return difference;
   }
 
   /// Records a memory that was just loaded, without comparing it.
@@ -52,14 +58,15 @@ final class HistoryCheck {
 
   /// Compares the memory of a reopened partition with what it had before.
   ///
-  /// @param knownLoss whether the opening has already shown a loss
   /// @throws io.querator.storage.StorageException if the storage cannot be read
-  void reopened(PartitionMemory memory, boolean knownLoss) {
-    List<Fingerprint> matching = expected.stream().filter(one -> matches(one, memory)).toList();
-    boolean isLost = knownLoss || (matching.isEmpty() && !expected.isEmpty());
+  void reopened(PartitionMemory memory) {
+    List<Fingerprint> before = expected;
+    List<Fingerprint> matching = before.stream().filter(one -> matches(one, memory)).toList();
     loaded(memory);
-    if (isLost) {
-      lost.run();
+    if (matching.isEmpty() && !before.isEmpty()) {
+      difference =
+          "expected one of %s, but the newest row is missing or the %s leased items do not match"
+              .formatted(before, memory.leases.items());
     } else {
       awaitingCounts = matching;
       compareCounts(memory);
@@ -85,7 +92,13 @@ final class HistoryCheck {
     expected = both;
   }
 
-  /// Forgets everything, because memory cannot be trusted.
+  /// Starts again after a loss was reported, so that it is reported only once.
+  void restart() {
+    forget();
+    difference = null;
+  }
+
+  /// Forgets the fingerprints, because memory cannot be trusted.
   void forget() {
     expected = List.of();
     awaitingCounts = List.of();
@@ -120,7 +133,7 @@ final class HistoryCheck {
     if (found != null
         && awaitingCounts.stream()
             .noneMatch(one -> one.counts() == null || one.counts().equals(found))) {
-      lost.run();
+      difference = "expected one of %s, but counted %s".formatted(awaitingCounts, found);
     }
     awaitingCounts = List.of();
   }

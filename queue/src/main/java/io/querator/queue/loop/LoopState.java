@@ -45,10 +45,6 @@ final class LoopState {
   private final StatsPublisher publisher;
   private Status status = Status.OPENING;
   private long reopenAt;
-
-  /// Whether an opening has shown a loss that is not reported yet.
-  private boolean knownLoss;
-
   private long reopenDelay = REOPEN_MIN_MICROS;
 
   LoopState(
@@ -67,7 +63,7 @@ final class LoopState {
     this.maintenance = maintenance;
     this.publisher = publisher;
     this.context = context;
-    history = new HistoryCheck(store, this::reportLoss);
+    history = new HistoryCheck(store);
   }
 
   Status status() {
@@ -137,6 +133,9 @@ final class LoopState {
   }
 
   /// Raises the epoch, reads everything again, and reports commits that the database has lost.
+  ///
+  /// Reads are not fenced, so unexpected rows may also be the work of a new owner. They therefore
+  /// count as a loss only when a second reopening shows that the partition has no other owner.
   void reopen() {
     Opened before = current.opened();
     OpenResult result;
@@ -148,35 +147,62 @@ final class LoopState {
     }
     switch (result) {
       case Opened opened -> {
-        knownLoss |= isBelow(opened.lowWater(), before.lowWater()) || opened.historyLost();
-        if (load(() -> current.loadFromScratch(settings), this::compareHistory)) {
-          log.atInfo()
-              .addKeyValue("partition", key)
-              .addKeyValue("epoch", opened.epoch())
-              .log("partition serves again");
+        String evidence = evidenceOfLoss(before, opened);
+        if (evidence != null) {
+          reportLoss(evidence);
         }
+        loadReopened();
       }
       case OpenResult.Stale _ -> close(Reason.MOVED);
       case OpenResult.Missing _ -> {
         if (current.hasServerChanged()) {
-          reportLoss();
+          reportLoss("the partition does not exist");
         }
         close(Reason.DELETED);
       }
     }
   }
 
+  private void loadReopened() {
+    if (!load(() -> current.loadFromScratch(settings), history::reopened)) {
+      return;
+    }
+    if (suspectsLoss()) {
+      reopen(); // This happens only once, because a report restarts the check.
+    } else {
+      log.atInfo()
+          .addKeyValue("partition", key)
+          .addKeyValue("epoch", current.opened().epoch())
+          .log("partition serves again");
+    }
+  }
+
+  /// Whether the partition must [#reopen] to confirm that commits were lost.
+  boolean suspectsLoss() {
+    return history.difference() != null;
+  }
+
+  private @Nullable String evidenceOfLoss(Opened before, Opened after) {
+    if (after.historyLost()) {
+      return "commits of epoch %s are missing".formatted(before.epoch());
+    }
+    if (isBelow(after.lowWater(), before.lowWater())) {
+      return "expected %s, but found %s".formatted(before.lowWater(), after.lowWater());
+    }
+    return history.difference();
+  }
+
   private static boolean isBelow(LowWater mark, LowWater other) {
     return mark.ready() < other.ready() || mark.notReady() < other.notReady();
   }
 
-  private void compareHistory(PartitionMemory memory) {
-    history.reopened(memory, knownLoss);
-    knownLoss = false;
-  }
-
-  private void reportLoss() {
+  private void reportLoss(String evidence) {
+    log.atWarn()
+        .addKeyValue("partition", key)
+        .addKeyValue("evidence", evidence)
+        .log("the stored partition differs from what this node committed");
     context.observer().historyLost();
+    history.restart();
   }
 
   /// Marks the storage as unavailable. All commands are rejected until [#reopen()] succeeds.

@@ -273,7 +273,7 @@ public final class PartitionLoop {
     if (!state.isServing()) {
       return;
     }
-    if (current.needsNewEpoch()) {
+    if (current.needsNewEpoch() || state.suspectsLoss()) {
       state.reopen();
     } else {
       maintenance.begin(current.get(), state.settings, now());
