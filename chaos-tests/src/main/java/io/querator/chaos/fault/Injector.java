@@ -12,6 +12,7 @@ import io.querator.client.QueratorException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -32,6 +33,12 @@ public final class Injector {
   private static final int TINY_FILE_BYTES = 4_096;
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final int HOUR_MILLIS = 3_600_000;
+
+  /// How far ahead the clock of a starting node is. Such a node adds its error to the due times
+  /// that it stores, so the error must be shorter than the minute in which the queues have to run
+  /// empty. It is longer than any lease, and than the validity of a signature between nodes.
+  private static final int STARTS_AHEAD_MILLIS = 35_000;
+
   private static final Condition SLOW = new Condition.Slow(SLOW_MILLIS, SLOW_BYTES_PER_SECOND);
   private static final Condition LATE = new Condition.Slow(LATE_MILLIS, SLOW_BYTES_PER_SECOND);
 
@@ -44,6 +51,9 @@ public final class Injector {
 
   /// Nodes that something is done to, which are left alone by other faults.
   private final Set<String> busy = new HashSet<>();
+
+  /// The nodes that were started with a wrong clock.
+  private final Set<String> wrongClocks = new LinkedHashSet<>();
 
   private int added;
 
@@ -84,6 +94,7 @@ public final class Injector {
     while (!mends.isEmpty()) {
       mend(mends.remove());
     }
+    restartWrongClocks();
   }
 
   /// @return false if the run is to end, or the step is postponed beyond the end of the plan
@@ -473,20 +484,33 @@ public final class Injector {
 
   /// Every second time it also starts with the wrong clock, as a machine that has lost it.
   private void movedClock(Plan.Step step, String node) throws IOException, InterruptedException {
-    int millis = step.choice() % 2 == 0 ? HOUR_MILLIS : -HOUR_MILLIS;
     boolean starts =
         step.choice() / 2 % 2 == 0 && mends.stream().noneMatch(mend -> mend.kind.breaksShared());
+    int aheadMillis = starts ? STARTS_AHEAD_MILLIS : HOUR_MILLIS;
+    int millis = step.choice() % 2 == 0 ? aheadMillis : -HOUR_MILLIS;
     onNode(
         step,
         node,
         () -> {
           cluster.moveClock(node, millis);
           if (starts) {
+            wrongClocks.add(node);
             cluster.kill(node);
             cluster.start(node);
           }
         },
         () -> cluster.moveClock(node, 0));
+  }
+
+  /// A node reads the wall clock only when it starts, so only a restart corrects its time.
+  private void restartWrongClocks() throws IOException, InterruptedException {
+    for (String node : wrongClocks) {
+      progress.accept("restarting " + node + " with the correct time");
+      long since = clock.getAsLong();
+      cluster.kill(node);
+      cluster.start(node);
+      record(FaultKind.MOVE_CLOCK.text(), node, since, clock.getAsLong(), false);
+    }
   }
 
   /// What `ulimit -f` sets, of a process that runs.
