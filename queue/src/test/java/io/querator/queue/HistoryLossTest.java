@@ -154,6 +154,20 @@ class HistoryLossTest {
     assertThat(partition.loop.isClosed()).isTrue();
   }
 
+  @Test
+  void confirmsASuspectedLossBeforeThePartitionIsHandedOver() {
+    standby.hold();
+    partition.produce("lost");
+    standby.promote();
+    standby.failReopening(2);
+    partition.loop.step();
+    assertThat(partition.lossesReported).isZero();
+
+    partition.loop.tidyUp();
+
+    assertThat(partition.lossesReported).isEqualTo(1);
+  }
+
   private void failCommit() {
     partition.nextCommit = CommitFault.UNAVAILABLE_LOST;
     partition.produce("unanswered");

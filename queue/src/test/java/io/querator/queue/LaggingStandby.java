@@ -5,6 +5,7 @@ import io.querator.storage.CommitResult;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.StorageException;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -19,6 +20,7 @@ final class LaggingStandby {
   private boolean held;
   private boolean promoted;
   private String noticed = "";
+  private int reopeningsUntilFailure;
 
   LaggingStandby(LoopHarness partition) {
     standby = new MemoryPartitionStore(partition.clock);
@@ -39,6 +41,11 @@ final class LaggingStandby {
   /// As behind a pooler, where only the next batch finds out that the server has changed.
   void promoteUnnoticed() {
     promoted = true;
+  }
+
+  /// Makes one reopening fail. The next reopening has the number 1.
+  void failReopening(int number) {
+    reopeningsUntilFailure = number;
   }
 
   private PartitionStore around(PartitionStore primary) {
@@ -74,6 +81,9 @@ final class LaggingStandby {
   }
 
   private Opened reopen(Opened last) {
+    if (--reopeningsUntilFailure == 0) {
+      throw new StorageException.Unavailable("the standby does not respond", null);
+    }
     Opened again = (Opened) standby.reopen(last);
     return new Opened(
         again.key(),

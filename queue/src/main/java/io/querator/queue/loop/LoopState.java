@@ -221,6 +221,12 @@ final class LoopState {
 
   /// Closes the partition on this node. The commands in the mailbox fail with `reason`.
   void close(Reason reason) {
+    if (suspectsLoss() && status != Status.CLOSED) {
+      log.atWarn()
+          .addKeyValue("partition", key)
+          .addKeyValue("evidence", history.difference())
+          .log("partition had unexpected rows; a new owner changed them, or commits were lost");
+    }
     status = Status.CLOSED;
     current.discard();
     // Publish before emptying the mailbox, so that a caller that adds a command afterwards sees

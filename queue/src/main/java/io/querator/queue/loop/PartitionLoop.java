@@ -326,7 +326,7 @@ public final class PartitionLoop {
   /// Called before an orderly [#close], so that the next owner need not wait for those leases to
   /// expire.
   public void tidyUp() {
-    if (current.hasServerChanged() && !isClosed()) {
+    if ((current.hasServerChanged() || state.suspectsLoss()) && !isClosed()) {
       reloadFromNewServer(); // The next owner could not detect lost commits.
     }
     PartitionMemory memory = current.orNull();
