@@ -49,7 +49,7 @@ public enum FaultKind {
   REFUSE_DATABASE,
   /// A connection to the database is lost as soon as it answers: what was committed is not known.
   LOSE_COMMITS,
-  /// The wall clock of a node is ahead or behind.
+  /// The wall clock of a node is an hour ahead or behind.
   MOVE_CLOCK,
   /// A node cannot write any file that is longer than a few bytes.
   FILL_DISK,

@@ -33,12 +33,6 @@ public final class Injector {
   private static final int TINY_FILE_BYTES = 4_096;
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final int HOUR_MILLIS = 3_600_000;
-
-  /// How far ahead the clock of a starting node is. Such a node adds its error to the due times
-  /// that it stores, so the error must be shorter than the minute in which the queues have to run
-  /// empty. It is longer than any lease, and than the validity of a signature between nodes.
-  private static final int STARTS_AHEAD_MILLIS = 35_000;
-
   private static final Condition SLOW = new Condition.Slow(SLOW_MILLIS, SLOW_BYTES_PER_SECOND);
   private static final Condition LATE = new Condition.Slow(LATE_MILLIS, SLOW_BYTES_PER_SECOND);
 
@@ -52,8 +46,9 @@ public final class Injector {
   /// Nodes that something is done to, which are left alone by other faults.
   private final Set<String> busy = new HashSet<>();
 
-  /// The nodes that were started with a wrong clock.
-  private final Set<String> wrongClocks = new LinkedHashSet<>();
+  /// The nodes that were started with a clock that was behind, so that their retries do not come
+  /// due.
+  private final Set<String> startedBehind = new LinkedHashSet<>();
 
   private int added;
 
@@ -94,7 +89,7 @@ public final class Injector {
     while (!mends.isEmpty()) {
       mend(mends.remove());
     }
-    restartWrongClocks();
+    restartNodesBehind();
   }
 
   /// @return false if the run is to end, or the step is postponed beyond the end of the plan
@@ -484,17 +479,18 @@ public final class Injector {
 
   /// Every second time it also starts with the wrong clock, as a machine that has lost it.
   private void movedClock(Plan.Step step, String node) throws IOException, InterruptedException {
+    int millis = step.choice() % 2 == 0 ? HOUR_MILLIS : -HOUR_MILLIS;
     boolean starts =
         step.choice() / 2 % 2 == 0 && mends.stream().noneMatch(mend -> mend.kind.breaksShared());
-    int aheadMillis = starts ? STARTS_AHEAD_MILLIS : HOUR_MILLIS;
-    int millis = step.choice() % 2 == 0 ? aheadMillis : -HOUR_MILLIS;
     onNode(
         step,
         node,
         () -> {
           cluster.moveClock(node, millis);
           if (starts) {
-            wrongClocks.add(node);
+            if (millis < 0) {
+              startedBehind.add(node);
+            }
             cluster.kill(node);
             cluster.start(node);
           }
@@ -503,8 +499,8 @@ public final class Injector {
   }
 
   /// A node reads the wall clock only when it starts, so only a restart corrects its time.
-  private void restartWrongClocks() throws IOException, InterruptedException {
-    for (String node : wrongClocks) {
+  private void restartNodesBehind() throws IOException, InterruptedException {
+    for (String node : startedBehind) {
       progress.accept("restarting " + node + " with the correct time");
       long since = clock.getAsLong();
       cluster.kill(node);
