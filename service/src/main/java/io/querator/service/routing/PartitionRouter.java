@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -31,7 +32,8 @@ import java.util.function.Supplier;
 /// ```
 public final class PartitionRouter {
   private static final Duration MOVE_WAIT_MAX = Duration.ofSeconds(5);
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(5);
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(250);
 
   private final Peers peers;
   private final InstantSource clock;
@@ -119,17 +121,23 @@ public final class PartitionRouter {
 
   /// Repeats an attempt until its result is final, the deadline passes, or five seconds are over.
   ///
+  /// The pause between attempts grows. While an owner is down, hundreds of requests wait here, and
+  /// their connection attempts would otherwise take all of the node's processor time.
+  ///
   /// @param attempt is given the time at which the retries end
   /// @param shouldRetry whether a result is not final, for example because the partition has moved
   /// @return the result of the last attempt
   public <T> T retry(long deadline, LongFunction<T> attempt, Predicate<T> shouldRetry) {
     long until = moveDeadline(deadline);
+    long pauseMicros = Micros.of(FIRST_PAUSE);
     while (true) {
       T result = attempt.apply(until);
-      if (!shouldRetry.test(result) || Micros.of(clock.instant()) >= until) {
+      long leftMicros = shouldRetry.test(result) ? until - Micros.of(clock.instant()) : 0;
+      if (leftMicros <= 0) {
         return result;
       }
-      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(Math.min(pauseMicros, leftMicros)));
+      pauseMicros = Math.min(pauseMicros * 3 / 2, Micros.of(PAUSE_MAX));
     }
   }
 
