@@ -8,10 +8,12 @@ import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.Produce;
 import io.querator.queue.Command.Release;
 import io.querator.queue.Outcome.Done;
+import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Epoch;
 import io.querator.storage.item.Position;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -66,5 +68,47 @@ final class DeleteTest {
 
     assertThat(partition.call(new Delete(List.of(last)))).isEqualTo(new Done<>(true));
     assertThat(partition.loop.stats().scheduled()).isEqualTo(5);
+  }
+
+  @Test
+  void keepsARefillThatEndsBeforeTheDeletedItem() {
+    LoopHarness partition = deletingDuringRefill("p19");
+    AtomicInteger reads = new AtomicInteger();
+    partition.duringRead = reads::incrementAndGet;
+    Waiter worker = partition.wait("second", 3);
+
+    partition.loop.step();
+
+    assertThat(LoopHarness.items(worker))
+        .extracting(item -> LoopHarness.payload(item).strip())
+        .containsExactly("p4", "p5", "p6");
+    assertThat(reads).hasValue(0);
+  }
+
+  @Test
+  void doesNotLeaseAnItemThatWasDeletedAfterARefillHadReadIt() {
+    LoopHarness partition = deletingDuringRefill("p6");
+
+    assertThat(partition.lease(3))
+        .extracting(item -> LoopHarness.payload(item).strip())
+        .containsExactly("p4", "p5", "p7");
+  }
+
+  /// Deletes one of 20 items after a refill has read `p4` to `p6`, and before the loop gets them.
+  private static LoopHarness deletingDuringRefill(String payload) {
+    QueueSettings settings = new QueueSettings(LoopHarness.LEASE, Duration.ofHours(1), 0, "");
+    LoopHarness partition = new LoopHarness(settings, LoopHarness.small(4, 3), 1_000);
+    List<String> payloads = IntStream.range(0, 20).mapToObj(i -> "p" + i).toList();
+    // A window exceeds its limit of items while they are tiny.
+    partition.produce(
+        payloads.stream().map(name -> name + " ".repeat(5_000)).toArray(String[]::new));
+    partition.settle();
+    partition.wait("first", 4);
+    partition.loop.step();
+    ItemId id = ItemId.of(LoopHarness.KEY, partition.storedRows().get(payloads.indexOf(payload)));
+    partition.duringCommit = partition.background.removeFirst();
+    assertThat(partition.call(new Delete(List.of(id)))).isEqualTo(new Done<>(true));
+    partition.duringCommit = () -> {};
+    return partition;
   }
 }

@@ -102,13 +102,24 @@ final class BackgroundTasks {
     }
     boolean isUsable =
         !failed
-            && (work == Work.COUNT
-                || sent.message() instanceof LoopMessage.CancellationsSent
-                || sent.rangeGeneration() == memory.rangeGeneration());
+            && (sent.rangeGeneration() == memory.rangeGeneration()
+                || isStillValid(sent.message(), memory));
     if (!isUsable && work == Work.REFILL) {
       Arrays.stream(memory.backlogs.all()).forEach(PriorityBacklog::endRefill);
     }
     return isUsable;
+  }
+
+  /// Whether a result can be used although rows outside the cache have changed. An outdated read is
+  /// repeated at once, so steady deletes in a long backlog must not make every read outdated.
+  private static boolean isStillValid(LoopMessage message, PartitionMemory memory) {
+    return switch (message) {
+      case LoopMessage.Counted _, LoopMessage.CancellationsSent _, LoopMessage.LaneStep _ -> true;
+      case LoopMessage.Refilled refilled ->
+          !refilled.complete() && memory.isUntouchedUpTo(refilled.rows().getLast().position());
+      case LoopMessage.ExpiredFound found -> found.rows().isEmpty();
+      case LoopMessage.DueLoaded _, LoopMessage.GarbageFound _, LoopMessage.Failed _ -> false;
+    };
   }
 
   void scannedExpired(LoopMessage.ExpiredFound found, long now) {

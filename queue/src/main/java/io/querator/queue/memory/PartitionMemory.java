@@ -90,6 +90,9 @@ public final class PartitionMemory {
   /// earlier are then outdated.
   private long rangeGeneration;
 
+  /// No row with a lower [Position#number] has changed outside the cache since [#watchRows].
+  private long untouchedBelow;
+
   private @Nullable FlowControl flow;
   private Flow flowSettings = Flow.NONE;
   private PauseHistory pauses = PauseHistory.NONE;
@@ -225,6 +228,23 @@ public final class PartitionMemory {
 
   public void touchRange() {
     rangeGeneration++;
+    untouchedBelow = Long.MIN_VALUE;
+  }
+
+  /// Like [#touchRange], but a refill that ends before `position` stays valid.
+  public void touchRow(long position) {
+    rangeGeneration++;
+    untouchedBelow = Math.min(untouchedBelow, Position.number(position));
+  }
+
+  /// Must be called when a refill begins. Only one refill runs at a time.
+  void watchRows() {
+    untouchedBelow = Long.MAX_VALUE;
+  }
+
+  /// Whether the rows up to `position` are as they were when the last refill began.
+  public boolean isUntouchedUpTo(long position) {
+    return Position.number(position) < untouchedBelow;
   }
 
   // Flow control

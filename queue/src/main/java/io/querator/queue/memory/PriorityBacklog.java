@@ -281,6 +281,7 @@ public final class PriorityBacklog {
   /// appended meanwhile are set aside, and [#refill] adds them after the rows that were read.
   public PageLimit beginRefill() {
     refills++;
+    memory.watchRows();
     endRefill();
     sinceRefillComplete = true;
     refilling = reservePage();

@@ -178,7 +178,7 @@ public final class RemovalCommands {
     PriorityBacklog backlog = memory.backlogs.of(head.subqueue());
     StoredItem item = backlog.window.remove(head.position());
     if (item == null) {
-      memory.touchRange();
+      memory.touchRow(head.position());
     } else {
       backlog.released(item);
     }
