@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -146,15 +147,25 @@ public final class ProduceCalls {
     return deadline <= Micros.of(clock.instant());
   }
 
+  /// The key makes it safe to repeat an attempt whose outcome is unknown. A later attempt that is
+  /// not executed says nothing about that one, so the outcome of the request then stays unknown.
   private Placed<Produced> byIdempotencyKey(
       Produce command, RequestKey key, Forwarder forwarder, long deadline) {
-    // The key makes it safe to repeat a request whose outcome is unknown.
-    return router.retry(
-        deadline,
-        _ -> byIdempotencyKeyOnce(command, key, forwarder, deadline),
-        placed ->
-            PartitionRouter.isMoved(placed.outcome())
-                || placed.outcome() instanceof Outcome.Unknown<Produced>(var late) && !late);
+    AtomicBoolean uncertain = new AtomicBoolean();
+    Placed<Produced> last =
+        router.retry(
+            deadline,
+            _ -> byIdempotencyKeyOnce(command, key, forwarder, deadline),
+            placed -> {
+              if (placed.outcome() instanceof Outcome.Unknown<Produced>(var late)) {
+                uncertain.set(true);
+                return !late;
+              }
+              return PartitionRouter.isMoved(placed.outcome());
+            });
+    return uncertain.get() && last.outcome() instanceof NotExecuted<Produced>
+        ? new Placed<>(last.partition(), new Outcome.Unknown<>())
+        : last;
   }
 
   private Placed<Produced> byIdempotencyKeyOnce(
