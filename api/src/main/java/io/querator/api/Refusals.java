@@ -90,16 +90,14 @@ public final class Refusals {
     };
   }
 
-  /// Converts another node's error response back to the outcome that caused it.
-  ///
-  /// @throws ReplyException the same error, if it does not correspond to an outcome
+  /// Converts another node's error response back to the outcome that caused it. An error that has
+  /// no such outcome becomes [Outcome.Refused].
   public static <R> Outcome<R> outcome(ReplyException refusal) {
     RefusalCode why = refusal.why().orElse(null);
     if (refusal.code() != ReplyCode.RETRY_REQUEST || why == null) {
-      throw refusal;
+      return new Outcome.Refused<>(refusal.text());
     }
-    String outcome = refusal.details().getOrDefault(io.querator.client.Outcome.DETAIL, "");
-    if (outcome.equals(io.querator.client.Outcome.UNKNOWN.text())) {
+    if (refusal.mayHaveRun()) {
       return new Outcome.Unknown<>(why == RefusalCode.NOT_FINISHED);
     }
     return switch (why) {
@@ -107,7 +105,7 @@ public final class Refusals {
       case OVERLOADED -> new Outcome.NotExecuted<>(Reason.OVERLOADED);
       case NOT_FINISHED -> new Outcome.NotExecuted<>(Reason.TIMEOUT);
       case FAILING -> new Outcome.NotExecuted<>(Reason.FAILING);
-      default -> throw refusal;
+      default -> new Outcome.Refused<>(refusal.text());
     };
   }
 

@@ -57,6 +57,11 @@ public class ReplyException extends RuntimeException {
     return RefusalCode.of(details, text());
   }
 
+  /// Whether the error says that the request may have taken effect.
+  public boolean mayHaveRun() {
+    return Outcome.UNKNOWN.text().equals(details.get(Outcome.DETAIL));
+  }
+
   public ReplyCode code() {
     return code;
   }

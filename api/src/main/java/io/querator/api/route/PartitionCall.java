@@ -131,7 +131,10 @@ public final class PartitionCall<Q extends Message, A extends Message>
     List<ReplyException> refusals =
         results.stream().flatMap(result -> Stream.ofNullable(result.refusal())).toList();
     if (refusals.size() == results.size()) {
-      throw refusals.getFirst();
+      throw refusals.stream()
+          .filter(ReplyException::mayHaveRun)
+          .findFirst()
+          .orElse(refusals.getFirst());
     }
     if (!refusals.isEmpty()) {
       throw Refusals.storageAway(io.querator.client.Outcome.UNKNOWN);

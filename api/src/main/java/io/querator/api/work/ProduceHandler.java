@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Handles `queue.produce`.
@@ -97,18 +98,30 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
       QueueProduceRequest request,
       RequestContext context,
       Duration timeout) {
-    return queue.produce(
-        command,
-        (owner, slot) -> {
-          try {
-            return new Outcome.Done<>(
-                ProducedItems.of(
-                    partition.forward(owner, slot, request, context, timeout, trace(context))));
-          } catch (ReplyException e) {
-            return Refusals.outcome(e);
-          }
-        },
-        deadlines.of(context, timeout));
+    AtomicReference<@Nullable ReplyException> ownersRefusal = new AtomicReference<>();
+    Placed<Produced> placed =
+        queue.produce(
+            command,
+            (owner, slot) -> {
+              try {
+                return new Outcome.Done<>(
+                    ProducedItems.of(
+                        partition.forward(owner, slot, request, context, timeout, trace(context))));
+              } catch (ReplyException e) {
+                Outcome<Produced> outcome = Refusals.outcome(e);
+                if (outcome instanceof Outcome.Refused<Produced>) {
+                  ownersRefusal.set(e);
+                }
+                return outcome;
+              }
+            },
+            deadlines.of(context, timeout));
+    // The client gets the owner's own error, unless an earlier attempt may have added the items.
+    ReplyException refusal = ownersRefusal.get();
+    if (refusal != null && placed.outcome() instanceof Outcome.Refused<Produced>) {
+      throw refusal;
+    }
+    return placed;
   }
 
   private Produce command(ServedQueue queue, QueueProduceRequest request, RequestContext context) {

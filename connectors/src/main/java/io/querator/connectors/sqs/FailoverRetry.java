@@ -38,7 +38,7 @@ record FailoverRetry(LongSupplier clock, LongConsumer pause) {
         if (!NativeErrors.isTransient(e)) {
           throw e;
         }
-        uncertain = NativeErrors.mayHaveRun(e) ? e : uncertain;
+        uncertain = e.mayHaveRun() ? e : uncertain;
         long leftNanos = deadline - clock.getAsLong();
         if (leftNanos <= 0 || Thread.currentThread().isInterrupted()) {
           throw uncertain != null ? uncertain : e;

@@ -2,7 +2,6 @@ package io.querator.connectors.sqs;
 
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
-import io.querator.client.Outcome;
 import io.querator.client.RefusalCode;
 
 /// Translates the errors of native calls to those of SQS.
@@ -42,18 +41,13 @@ final class NativeErrors {
               : SqsError.INVALID_CLIENT_TOKEN_ID;
       case FORBIDDEN -> SqsError.ACCESS_DENIED;
       case RETRY_REQUEST ->
-          mayHaveRun(refusal) ? SqsError.INTERNAL_ERROR : SqsError.SERVICE_UNAVAILABLE;
+          refusal.mayHaveRun() ? SqsError.INTERNAL_ERROR : SqsError.SERVICE_UNAVAILABLE;
       default -> SqsError.INTERNAL_ERROR;
     };
   }
 
   static boolean is(ReplyException refusal, RefusalCode why) {
     return refusal.why().orElse(null) == why;
-  }
-
-  /// Whether the call may have taken effect despite the error.
-  static boolean mayHaveRun(ReplyException refusal) {
-    return Outcome.UNKNOWN.text().equals(refusal.details().get(Outcome.DETAIL));
   }
 
   /// Whether the error ends by itself when a failover is complete.

@@ -162,7 +162,7 @@ final class ReceiptActions {
       try {
         return operation.visibilitySeconds().isPresent() ? extend(ids) : complete(ids);
       } catch (ReplyException e) {
-        uncertain |= NativeErrors.mayHaveRun(e);
+        uncertain |= e.mayHaveRun();
         throw e;
       }
     }

@@ -3,20 +3,10 @@ package io.querator.node.api;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.Message;
-import io.querator.access.AccessData;
-import io.querator.api.AccessObserver;
 import io.querator.api.Api;
-import io.querator.api.CallFilter;
-import io.querator.api.CallObserver;
 import io.querator.api.Caller;
-import io.querator.api.FeatureGate;
 import io.querator.api.MovedException;
 import io.querator.api.RequestContext;
-import io.querator.api.Wiring;
-import io.querator.api.push.LocalPush;
-import io.querator.api.quota.Quotas;
-import io.querator.api.route.Forwarding;
 import io.querator.client.Call;
 import io.querator.client.message.QueueFailures;
 import io.querator.client.message.QueueFailuresRequest;
@@ -37,7 +27,6 @@ import io.querator.service.ownership.Membership;
 import io.querator.service.routing.Peers;
 import io.querator.service.stats.QueueStats;
 import io.querator.storage.Micros;
-import io.querator.storage.memory.MemoryAccessLog;
 import io.querator.storage.memory.MemoryCatalogue;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -47,7 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /// The summary of failures that `queue.explain` and `queues.overview` include, while a node of
@@ -96,35 +84,13 @@ class MixedClusterFailuresTest {
   }
 
   /// The gate is open, so that `queue.failures` can stand for the calls that include its summary.
-  private Api api(NodeService service) {
-    AccessData access = new AccessData(new MemoryAccessLog(), List::of, InstantSource.system());
-    Quotas quotas = new Quotas(access, service.queues(), service.clock(), Map::of);
-    return new Api(
-        Wiring.handlers(
-            service,
-            new OldOwner(),
-            access,
-            quotas,
-            List::of,
-            LocalPush.OFF,
-            List.of(),
-            CallFilter.NONE),
-        FeatureGate.OPEN,
-        new Api.Policy(() -> {}, 1, CallObserver.NONE, AccessObserver.NONE));
-  }
-
   /// An older node's 501 arrives as a move.
-  private final class OldOwner implements Forwarding {
-    @Override
-    public <A extends Message> A forward(NodeId node, Forward<A> forward) {
-      forwarded.incrementAndGet();
-      throw new MovedException(0);
-    }
-
-    @Override
-    public <E extends Message> void forwardList(
-        NodeId node, Forward<?> forward, E element, Consumer<E> elements) {
-      throw new UnsupportedOperationException();
-    }
+  private Api api(NodeService service) {
+    return FailingOwners.api(
+        service,
+        _ -> {
+          forwarded.incrementAndGet();
+          return new MovedException(0);
+        });
   }
 }

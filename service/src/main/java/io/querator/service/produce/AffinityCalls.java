@@ -135,7 +135,7 @@ public final class AffinityCalls {
     Placed<Produced> failure =
         deliver(delivery, withoutKey.getOrDefault(false, List.of()), () -> true, deadline);
     if (failure != null) {
-      return parts.isEmpty() ? failure : AffinityDelivery.inPart(failure);
+      return parts.isEmpty() ? failure : failure.uncertain();
     }
     parts.addAll(delivery.taken());
     return joined(command, parts);

@@ -117,15 +117,7 @@ final class AffinityDelivery<R> {
             },
             rest -> !rest.isEmpty() && again.getAsBoolean());
     Placed<R> failed = failure != null || left.isEmpty() ? failure : retriedFailure;
-    return failed != null && (uncertain || !taken.isEmpty()) ? inPart(failed) : failed;
-  }
-
-  /// Returns the outcome of a command of which one part has failed while another part may have
-  /// succeeded. Such an outcome is always unknown.
-  static <R> Placed<R> inPart(Placed<R> failed) {
-    return failed.outcome() instanceof Outcome.Unknown<R>
-        ? failed
-        : new Placed<>(failed.partition(), new Outcome.Unknown<>(false));
+    return failed != null && (uncertain || !taken.isEmpty()) ? failed.uncertain() : failed;
   }
 
   /// @return the indexes of the items to retry

@@ -147,8 +147,8 @@ public final class ProduceCalls {
     return deadline <= Micros.of(clock.instant());
   }
 
-  /// The key makes it safe to repeat an attempt whose outcome is unknown. A later attempt that is
-  /// not executed says nothing about that one, so the outcome of the request then stays unknown.
+  /// The key makes it safe to repeat an attempt whose outcome is unknown. That attempt may have
+  /// added the items, so the outcome of the request stays unknown unless a later attempt succeeds.
   private Placed<Produced> byIdempotencyKey(
       Produce command, RequestKey key, Forwarder forwarder, long deadline) {
     AtomicBoolean uncertain = new AtomicBoolean();
@@ -163,9 +163,7 @@ public final class ProduceCalls {
               }
               return PartitionRouter.isMoved(placed.outcome());
             });
-    return uncertain.get() && last.outcome() instanceof NotExecuted<Produced>
-        ? new Placed<>(last.partition(), new Outcome.Unknown<>())
-        : last;
+    return uncertain.get() && !(last.outcome() instanceof Done<Produced>) ? last.uncertain() : last;
   }
 
   private Placed<Produced> byIdempotencyKeyOnce(

@@ -23,4 +23,12 @@ public record Placed<R>(int partition, Outcome<R> outcome) {
           case Outcome.Done<R> _ -> throw new IllegalStateException("it has not failed");
         });
   }
+
+  /// Returns this failure as an unknown outcome, because another part or attempt of the same
+  /// command may have succeeded.
+  public Placed<R> uncertain() {
+    return outcome instanceof Outcome.Unknown<R>
+        ? this
+        : new Placed<>(partition, new Outcome.Unknown<>());
+  }
 }

@@ -23,7 +23,7 @@ class ProduceCallsTest {
   private static final Outcome<Produced> ADDED = new Done<>(Produced.ADDED);
 
   @Test
-  void staysUnknownIfOnlyTheLaterAttemptsAreRefused() {
+  void staysUnknownIfOnlyTheLaterAttemptsAreNotExecuted() {
     assertThat(outcomeAfter(List.of(UNKNOWN, MOVED, FAILING))).isEqualTo(UNKNOWN);
   }
 
@@ -33,7 +33,7 @@ class ProduceCallsTest {
   }
 
   @Test
-  void isNotExecutedIfAllAttemptsAreRefused() {
+  void isNotExecutedIfNoAttemptIsExecuted() {
     assertThat(outcomeAfter(List.of(MOVED, FAILING))).isEqualTo(FAILING);
   }
 
