@@ -69,7 +69,8 @@ class MillionWaitingIT {
     try (QueratorClient client = server.client()) {
       await()
           .atMost(CheckpointCalls.PATIENCE)
-          .until(() -> new ChainCalls(client).figures(queue).getScheduled() == jobs);
+          .until(
+              () -> new ChainCalls(client).figures(queue), counts -> counts.getScheduled() == jobs);
     }
     System.gc();
     long bytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
