@@ -252,6 +252,10 @@ public final class PartitionSlot {
   }
 
   public Health health() {
+    return health(state);
+  }
+
+  private static Health health(State state) {
     return switch (state) {
       case State.Elsewhere(_, var serving) -> serving ? Health.SERVING : Health.OPENING;
       case State.Opening _ -> Health.OPENING;
@@ -271,9 +275,14 @@ public final class PartitionSlot {
   }
 
   /// Returns the health to use when choosing among partitions. A partition that hangs counts as
-  /// opening, so that healthy partitions are preferred.
+  /// opening, so that healthy partitions are preferred. So does one that has just been taken over,
+  /// because calls must wait for its next owner instead of failing.
   public Health healthForChoice() {
-    Health health = health();
+    State now = state;
+    Health health = health(now);
+    if (now instanceof State.Open(var partition) && partition.stats().status() == Status.CLOSED) {
+      return Health.OPENING;
+    }
     return health == Health.SERVING && hangs() ? Health.OPENING : health;
   }
 

@@ -1,8 +1,11 @@
 package io.querator.service.routing;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.queue.Outcome.Reason;
+import io.querator.service.OpenPartition;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceSettings;
 import io.querator.service.Storage;
@@ -154,5 +157,20 @@ class PartitionSelectorTest {
         .containsExactly(7);
     assertThat(choice.forLease(slots)).isNotSameAs(slots.get(1));
     assertThat(choice.forLease(slots)).isSameAs(slots.get(1));
+  }
+
+  @Test
+  void choosesAPartitionThatWasJustTakenOverSoThatTheProduceIsRetried() {
+    ServedQueue queue = service.queue(1);
+    InstantSource clock = InstantSource.system();
+    PartitionSlot slot =
+        new PartitionSlot("q", queue.partitions().getFirst().record(), clock, () -> {});
+    OpenPartition.in(slot, queue.room(), clock);
+    requireNonNull(slot.partitionNow()).close(Reason.MOVED).join();
+    PartitionSelector selector = new PartitionSelector(() -> 0, new TenantSelector(() -> 0));
+
+    assertThat(selector.forProduce(List.of(slot), List.of())).isSameAs(slot);
+    assertThat(slot.produce(TestService.items(null, "a"), service.soon()))
+        .matches(PartitionRouter::isMoved);
   }
 }
