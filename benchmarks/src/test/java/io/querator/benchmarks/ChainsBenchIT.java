@@ -29,6 +29,7 @@ final class ChainsBenchIT extends BenchFixture {
         .containsPattern("heap after a restart with 20,000 kept items: [1-9]")
         .containsPattern("scheduled.list with 20,000 kept items: .* of scheduled.list with 1 kept")
         .containsPattern("keep and results with 20,000 kept items: [1-9].* of plain items")
+        .containsPattern("keep and results, 10 kB: [1-9].* of plain items of 10 kB")
         .containsPattern("two steps by then, batch 1: [1-9]")
         .containsPattern("a topic with three subscriptions: [1-9]")
         .containsPattern("complete to lease of the follow-up: .* of produce to lease")

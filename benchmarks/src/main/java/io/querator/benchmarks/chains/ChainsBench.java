@@ -39,6 +39,7 @@ public final class ChainsBench {
               sections.workflows();
               sections.comparePeers(jar.resolve("../../../sdk").normalize(), node.uri());
             }
+            case LARGE -> sections.large();
             case NESTED -> sections.nested();
           }
         }

@@ -27,7 +27,7 @@ public final class ChainsFlags {
       paramLabel = "SECTION",
       description =
           "run only one section: kept (many kept items), workflows (results, joins, follow-ups"
-              + " and topics) or nested (a join of many splits)")
+              + " and topics), large (results of items with 10 kB) or nested (a join of many splits)")
   private @Nullable String only;
 
   @Option(names = "--rounds", description = "rounds of each throughput test")
@@ -74,6 +74,7 @@ public final class ChainsFlags {
   enum Section {
     KEPT,
     WORKFLOWS,
+    LARGE,
     NESTED
   }
 
@@ -82,8 +83,9 @@ public final class ChainsFlags {
       case null -> EnumSet.allOf(Section.class);
       case "kept" -> Set.of(Section.KEPT);
       case "workflows" -> Set.of(Section.WORKFLOWS);
+      case "large" -> Set.of(Section.LARGE);
       case "nested" -> Set.of(Section.NESTED);
-      default -> throw new UsageException("--only must be kept, workflows or nested");
+      default -> throw new UsageException("--only must be kept, workflows, large or nested");
     };
   }
 }

@@ -28,6 +28,11 @@ record Sections(ChainsFlags flags, Calls calls, LiveHeap heap, Report report) {
   /// A round with batches of one has this many times fewer items.
   private static final int SINGLE_DIVISOR = 30;
 
+  /// A round with large items has this many times fewer items.
+  private static final int LARGE_DIVISOR = 10;
+
+  private static final int LARGE_BYTES = 10_000;
+  private static final String LONG_RESULT = "r".repeat(100);
   private static final int SCHEDULED_ITEMS = 2_000;
 
   /// Compares a queue that has many kept items with one that has few, and then lets them expire.
@@ -107,7 +112,7 @@ record Sections(ChainsFlags flags, Calls calls, LiveHeap heap, Report report) {
       rates(
           plain,
           new Series(
-              "keep and results of 100 bytes", load.keep("results", items, "r".repeat(100)), plain),
+              "keep and results of 100 bytes", load.keep("results", items, LONG_RESULT), plain),
           new Series(joinName(flags.parts), load.join(flags.parts), plain),
           steps,
           new Series("two steps by then", load.followUps(items / 2, BATCH), steps),
@@ -125,6 +130,20 @@ record Sections(ChainsFlags flags, Calls calls, LiveHeap heap, Report report) {
         lease,
         new Series("complete to lease of the follow-up", latencies::completeToFollowUp, lease),
         new Series("complete to response of queue.wait", latencies::completeToWait, lease));
+  }
+
+  /// Compares results with plain calls for large items, whose payloads dominate the cost.
+  void large() throws SQLException, InterruptedException {
+    try (Workers workers = new Workers(calls)) {
+      QueueProduceItem item = ITEM.toBuilder().setUtf8("x".repeat(LARGE_BYTES)).build();
+      Workloads load = new Workloads(calls, workers, item);
+      int items = flags.items / LARGE_DIVISOR;
+      calls.putQueue("results", "1h");
+      Series plain = new Series("plain items of 10 kB", load.plain(items), null);
+      rates(
+          plain,
+          new Series("keep and results, 10 kB", load.keep("results", items, LONG_RESULT), plain));
+    }
   }
 
   /// Each SDK's benchmark starts its own Redis, and compares the SDK with that language's library.

@@ -19,11 +19,17 @@ import java.util.function.Consumer;
 
 /// Creates the queues and the consumers of each throughput test. Each [Measurement] returns the
 /// items per second, from the first produce call until the last completion.
-record Workloads(Calls calls, Workers workers) {
+///
+/// @param item what the producers send
+record Workloads(Calls calls, Workers workers, QueueProduceItem item) {
   static final int BATCH = 100;
 
   private static final String JOINS = "joins";
   private static final String PARTS = "parts";
+
+  Workloads(Calls calls, Workers workers) {
+    this(calls, workers, ITEM);
+  }
 
   Measurement plain(int items) {
     sink("plain", BATCH);
@@ -102,7 +108,7 @@ record Workloads(Calls calls, Workers workers) {
     int requests = items / batch;
     return () -> {
       long start = System.nanoTime();
-      workers.produce(requests, () -> queues.forEach(queue -> calls.produce(queue, ITEM, batch)));
+      workers.produce(requests, () -> queues.forEach(queue -> calls.produce(queue, item, batch)));
       workers.await(requests * batch * leasesEach);
       return requests * batch * 1e9 / (System.nanoTime() - start);
     };
@@ -138,12 +144,12 @@ record Workloads(Calls calls, Workers workers) {
     };
   }
 
-  private void splitOrAdd(QueueLeaseItem item) {
-    if (item.getStep() > 0) {
-      calls.complete(JOINS, List.of(item), Calls.result(Long.toString(sumOfParts(item))));
+  private void splitOrAdd(QueueLeaseItem job) {
+    if (job.getStep() > 0) {
+      calls.complete(JOINS, List.of(job), Calls.result(Long.toString(sumOfParts(job))));
       return;
     }
-    String[] plan = item.getBytes().toStringUtf8().split(" ", 2);
+    String[] plan = job.getBytes().toStringUtf8().split(" ", 2);
     QueueProduceItem part =
         plan.length == 1
             ? ITEM.toBuilder().setQueueName(PARTS).build()
@@ -153,14 +159,14 @@ record Workloads(Calls calls, Workers workers) {
         .split(
             QueueSplitRequest.newBuilder()
                 .setQueueName(JOINS)
-                .setId(item.getId())
+                .setId(job.getId())
                 .addAllParts(Collections.nCopies(Integer.parseInt(plan[0]), part))
                 .build());
   }
 
-  private long sumOfParts(QueueLeaseItem item) {
+  private long sumOfParts(QueueLeaseItem job) {
     QueuePartsRequest.Builder request =
-        QueuePartsRequest.newBuilder().setQueueName(JOINS).setId(item.getId()).setLimit(1_000);
+        QueuePartsRequest.newBuilder().setQueueName(JOINS).setId(job.getId()).setLimit(1_000);
     long sum = 0;
     while (true) {
       List<QueuePart> page = calls.client().parts(request.build()).getItemsList();
