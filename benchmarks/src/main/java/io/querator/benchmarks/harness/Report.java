@@ -37,7 +37,10 @@ public final class Report {
   public void rates(int rounds, Series... all) throws SQLException, InterruptedException {
     progress("measuring throughput");
     Series.alternate(rounds, all);
-    Stream.of(all).forEach(series -> add(series.fact("%,.0f", "items/s")));
+    for (Series series : all) {
+      add(series.fact("%,.0f", "items/s"));
+      series.ratiosWithinRounds().ifPresent(this::add);
+    }
   }
 
   public void latencies(int samples, Series... all) throws SQLException, InterruptedException {

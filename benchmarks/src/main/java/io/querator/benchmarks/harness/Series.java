@@ -4,7 +4,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one measurement, and the series that they are compared with.
@@ -55,5 +57,18 @@ public final class Series {
     }
     double ratio = spread().median() / baseline.spread().median();
     return String.format(Locale.ROOT, "%s, %.2f of %s", fact, ratio, baseline.name);
+  }
+
+  /// Returns a line with the median and the range of the ratios within each round, if there is a
+  /// baseline. The series must have [alternated][#alternate] with it. A change in the machine's
+  /// speed between rounds affects these ratios less than the ratio of the medians.
+  Optional<String> ratiosWithinRounds() {
+    if (baseline == null) {
+      return Optional.empty();
+    }
+    List<Double> others = baseline.taken;
+    Spread ratios =
+        Spread.of(IntStream.range(0, taken.size()).mapToDouble(i -> taken.get(i) / others.get(i)));
+    return Optional.of("%s, ratio within a round: %s".formatted(name, ratios.text("%.2f")));
   }
 }

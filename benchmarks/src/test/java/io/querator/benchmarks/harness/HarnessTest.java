@@ -41,7 +41,7 @@ final class HarnessTest {
   }
 
   @Test
-  void alternatesTheSeriesAndComparesTheirMedians() throws Exception {
+  void alternatesTheSeriesAndComparesTheirMediansAndRounds() throws Exception {
     AtomicInteger calls = new AtomicInteger();
     Series odd = new Series("odd", calls::incrementAndGet, null);
     Report report = new Report(_ -> {});
@@ -49,6 +49,9 @@ final class HarnessTest {
     report.rates(4, odd, new Series("even", calls::incrementAndGet, odd));
 
     assertThat(report.facts())
-        .containsExactly("odd: 4 (1 to 7) items/s", "even: 5 (2 to 8) items/s, 1.25 of odd");
+        .containsExactly(
+            "odd: 4 (1 to 7) items/s",
+            "even: 5 (2 to 8) items/s, 1.25 of odd",
+            "even, ratio within a round: 1.27 (1.14 to 2.00)");
   }
 }
