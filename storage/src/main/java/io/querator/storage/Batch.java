@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param state changes to the `state` table. The first change in a database locks out nodes of
 ///   version 0.2.0 and older, so make none while such a node is in the cluster
 /// @param workBytes about how many bytes the database must move, or 0 if that is not known
+/// @param movedBytes the total size of the rows in `moves`, or 0 if that is not known
 public record Batch(
     OpenResult.Opened partition,
     TurnToken token,
@@ -42,7 +43,8 @@ public record Batch(
     List<KeyHash> removedKeys,
     @Nullable LowWater lowWater,
     StateChanges state,
-    long workBytes) {
+    long workBytes,
+    long movedBytes) {
   public Batch {
     requireNonNull(partition, "partition");
     requireNonNull(token, "token");
@@ -69,6 +71,7 @@ public record Batch(
         removedKeys,
         lowWater,
         state,
-        workBytes);
+        workBytes,
+        movedBytes);
   }
 }

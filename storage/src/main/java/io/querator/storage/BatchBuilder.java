@@ -19,6 +19,7 @@ public final class BatchBuilder {
   private final TurnToken token;
   private List<StoredItem> items = List.of();
   private List<Move> moves = List.of();
+  private long movedBytes;
   private long[] removed = {};
   private List<StoredLease> leases = List.of();
   private long[] endedLeases = {};
@@ -43,6 +44,11 @@ public final class BatchBuilder {
 
   public BatchBuilder moves(Move... made) {
     moves = List.of(made);
+    return this;
+  }
+
+  public BatchBuilder movedBytes(long bytes) {
+    movedBytes = bytes;
     return this;
   }
 
@@ -106,6 +112,7 @@ public final class BatchBuilder {
         removedKeys,
         lowWater,
         state,
-        items.stream().mapToLong(item -> item.head().sizeBytes()).sum());
+        items.stream().mapToLong(item -> item.head().sizeBytes()).sum(),
+        movedBytes);
   }
 }

@@ -27,7 +27,7 @@ public final class ChainsFlags {
       paramLabel = "SECTION",
       description =
           "run only one section: kept (many kept items), workflows (results, joins, follow-ups"
-              + " and topics), large (results of items with 10 kB) or nested (a join of many splits)")
+              + " and topics), large (results of 10 kB items) or nested (a join of many splits)")
   private @Nullable String only;
 
   @Option(names = "--rounds", description = "rounds of each throughput test")

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// updates both the [PartitionMemory] and the turn's [TurnChanges], which keeps them consistent.
 /// Owned by the partition loop; lives for one turn.
 ///
-/// Rows are never updated, so an item changes its state by moving to a new position, which also
+/// Rows never change in place, so an item changes its state by moving to a new position, which also
 /// gives it a new id. For example, a retry with a delay replaces the row with one that has a due
 /// time, and [#wake] later replaces that row with one at the tail of the queue.
 ///

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Collects the writes of a turn for one [Batch]. Changes that cancel each other out are dropped,
 /// so each row or key occurs at most once. Owned by the partition loop.
 public final class TurnChanges {
-  /// The database reads a row that moves, and writes it again.
+  /// The database may have to read the whole of a row that moves, and write it again.
   private static final int MOVE_FACTOR = 2;
 
   /// Deleting a row costs the database about this many times less than writing it.
@@ -386,6 +386,7 @@ public final class TurnChanges {
         List.copyOf(removedKeys),
         lowWater,
         state == null ? StateChanges.NONE : state.build(),
-        bytes);
+        bytes,
+        movedBytes);
   }
 }

@@ -52,6 +52,7 @@ enum CancelDefect {
         new StateChanges(
             batch.state().puts().stream().filter(put -> put.key().kind() != lost).toList(),
             batch.state().deletes()),
+        0,
         0);
   }
 

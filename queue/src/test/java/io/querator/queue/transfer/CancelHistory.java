@@ -345,6 +345,7 @@ final class CancelHistory {
                   List.of(),
                   null,
                   marks,
+                  0,
                   0)));
       partition.takeOver();
     }

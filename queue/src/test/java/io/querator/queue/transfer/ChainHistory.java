@@ -185,6 +185,7 @@ final class ChainHistory {
         new StateChanges(
             batch.state().puts().stream().filter(put -> put.key().kind() != lost).toList(),
             batch.state().deletes()),
+        0,
         0);
   }
 

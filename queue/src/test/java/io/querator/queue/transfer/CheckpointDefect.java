@@ -47,6 +47,7 @@ enum CheckpointDefect {
         batch.lowWater(),
         new StateChanges(
             batch.state().puts().stream().filter(this::stores).toList(), batch.state().deletes()),
+        0,
         0);
   }
 

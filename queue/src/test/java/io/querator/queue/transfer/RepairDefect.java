@@ -57,6 +57,7 @@ enum RepairDefect {
         this == RESULTS_LOST ? withKeptJoins(batch) : batch.removedKeys(),
         batch.lowWater(),
         batch.state(),
+        0,
         0);
   }
 

@@ -28,11 +28,11 @@ import java.util.random.RandomGenerator;
 /// copying: it calls [#approach] while the partition is served, and [#finish] after the loop has
 /// ended.
 ///
-/// Rows are added at the end and deleted, but never updated. A copy that reads in ascending order
-/// therefore finds every added row by itself. The loop reports deleted rows through [#listener],
-/// and the copy deletes those that it has already passed. The reported deletions are applied before
-/// each page is read. A row that was deleted earlier is not in the page, and a row that is deleted
-/// later is reported afterwards, so no deletion is missed.
+/// Rows are added at the end and deleted, but never changed in place. A copy that reads in
+/// ascending order therefore finds every added row by itself. The loop reports deleted rows through
+/// [#listener], and the copy deletes those that it has already passed. The reported deletions are
+/// applied before each page is read. A row that was deleted earlier is not in the page, and a row
+/// that is deleted later is reported afterwards, so no deletion is missed.
 ///
 /// Rows below the low-water mark count as deleted, and are not copied unless they are leased. In a
 /// partition that uses the job format they are copied too, because the checkpoints and the alias of

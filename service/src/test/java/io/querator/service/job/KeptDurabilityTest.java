@@ -156,6 +156,7 @@ class KeptDurabilityTest {
             List.of(),
             null,
             StateChanges.NONE,
+            0,
             0);
     assertThat(store.commit(List.of(batch)))
         .singleElement()

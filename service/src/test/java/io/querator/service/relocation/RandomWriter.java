@@ -135,6 +135,7 @@ final class RandomWriter {
             removedKeys,
             raised,
             state(),
+            0,
             0));
     items.forEach(item -> rows.add(item.position()));
     moves.forEach(move -> rows.add(move.to()));

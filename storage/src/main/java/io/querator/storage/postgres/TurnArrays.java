@@ -55,9 +55,9 @@ final class TurnArrays {
     parameters.add(encoding).add(payload).add(extra);
   }
 
+  /// Adds the new values of the rows. [MoveMethod] adds their old positions.
   static void addMoves(Parameters parameters, List<Move> moves) throws SQLException {
     int size = moves.size();
-    var from = new ArrayParameter(Element.INT8, size);
     var to = new ArrayParameter(Element.INT8, size);
     var placedAt = new ArrayParameter(Element.TIMESTAMPTZ, size);
     var dueAt = new ArrayParameter(Element.TIMESTAMPTZ, size);
@@ -67,7 +67,6 @@ final class TurnArrays {
     var noted = new ArrayParameter(Element.BYTEA, size);
     var releases = new ArrayParameter(Element.INT4, size);
     for (Move move : moves) {
-      from.add(move.from());
       to.add(move.to());
       placedAt.add(Times.binary(move.placedAt()));
       addDue(dueAt, move.dueAt());
@@ -93,7 +92,7 @@ final class TurnArrays {
         releases.add(move.noted().releases());
       }
     }
-    parameters.add(from).add(from).add(from).add(to).add(placedAt).add(dueAt).add(attempts);
+    parameters.add(to).add(placedAt).add(dueAt).add(attempts);
     parameters.add(sourceId.emptyIfAllNull()).add(expireAt.emptyIfAllNull());
     parameters.add(noted).add(releases.emptyIfAllNull());
   }

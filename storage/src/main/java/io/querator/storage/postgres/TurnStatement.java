@@ -1,7 +1,6 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.Batch;
-import io.querator.storage.item.ItemExtra;
 import io.querator.storage.sql.Fence;
 import io.querator.storage.sql.TurnWriter.Outcome;
 import io.querator.storage.state.KeyEntry;
@@ -18,14 +17,14 @@ import java.util.Collections;
 /// - every CTE that changes data depends on `f`, so it does nothing once fenced;
 /// - CTEs run in no particular order and do not see each other's changes, so the insert of a move
 ///   still sees the row that the move deletes;
-/// - existing rows are selected only with `= ANY (array)`, see [#keyEndsInAny], or by their `ctid`.
-///   Neither scans the table, whatever its size;
+/// - existing rows are selected only with `= ANY (array)`, see [#keyEndsInAny], by their `ctid`, or
+///   one at a time by their key. None of these scans the table, whatever its size;
 /// - nothing is inserted with `ON CONFLICT`, which would read every old version of a state record.
 ///
 /// `f` also finds no row on a server other than the one that raised the epoch. The statement checks
 /// this itself, because behind a pooler a connection can outlive a failover.
 ///
-/// Unneeded CTEs are omitted in groups, so a table has at most 192 distinct statements, and only a
+/// Unneeded CTEs are omitted in groups, so a table has at most 288 distinct statements, and only a
 /// few in practice.
 final class TurnStatement {
   /// The groups of CTEs that are included or omitted together.
@@ -39,7 +38,7 @@ final class TurnStatement {
     STATE
   }
 
-  private static final String COLUMNS =
+  static final String COLUMNS =
       "position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference,"
           + " encoding, payload, extra";
 
@@ -48,37 +47,17 @@ final class TurnStatement {
   private static final String KEY_ROWS = rows(5);
   private static final String LOW_WATER_ROWS = rows(2);
 
-  /// Merges `extra` as [ItemExtra#addTo] does. For a row without one, no JSON is parsed.
-  ///
-  /// A full join is never a nested loop. The planner would choose one for a table that was nearly
-  /// empty when it was analyzed, and the time would then grow with the square of the moves. The
-  /// `coalesce` keeps the planner from reducing the join to an inner join.
-  private static final String MOVED_ROWS =
-      """
-      ) SELECT t.position, t.placed_at, m.created_at, coalesce(t.expire_at, m.expire_at), t.due_at, t.attempts,
-        m.max_attempts, coalesce(t.source_id, m.source_id), m.kind, m.reference, m.encoding, m.payload,
-        CASE WHEN t.noted IS NULL OR m.extra IS NULL THEN coalesce(t.noted, m.extra) ELSE (
-          SELECT convert_to((j.noted || j.stored || (j.noted - '{%s}'::text[])
-            || CASE WHEN t.releases IS NULL THEN '{}' ELSE jsonb_build_object('releases',
-              t.releases + coalesce((j.stored ->> 'releases')::integer, 0)) END)::text, 'UTF8')
-          FROM (SELECT convert_from(t.noted, 'UTF8')::jsonb, convert_from(m.extra, 'UTF8')::jsonb OFFSET 0)
-            AS j (noted, stored)) END
-      FROM (SELECT * FROM %%s WHERE position = ANY (?) AND EXISTS (SELECT FROM f)) m
-      FULL JOIN (SELECT %s)
-        AS t (source, position, placed_at, due_at, attempts, source_id, expire_at, noted, releases)
-        ON t.source = m.position WHERE coalesce(t.source = m.position, false))\
-      """
-          .formatted(String.join(",", ItemExtra.SET_ONCE), columns(9));
-
   private final Tables tables;
   private final int version;
   private final Batch batch;
+  private final MoveMethod moveMethod;
 
   /// @param version the server's major version
-  TurnStatement(Tables tables, int version, Batch batch) {
+  TurnStatement(Tables tables, int version, Batch batch, MoveMethod moveMethod) {
     this.tables = tables;
     this.version = version;
     this.batch = batch;
+    this.moveMethod = moveMethod;
   }
 
   /// Returns the end of an insert that takes one array per column. In the select list, `unnest`
@@ -87,7 +66,7 @@ final class TurnStatement {
     return columns(columns) + " FROM f RETURNING 1)";
   }
 
-  private static String columns(int count) {
+  static String columns(int count) {
     return String.join(", ", Collections.nCopies(count, "unnest(?)"));
   }
 
@@ -146,7 +125,7 @@ final class TurnStatement {
           .append(" USING f WHERE position = ANY (?) RETURNING 1)");
     }
     if (has(Part.MOVES)) {
-      appendMoves(sql, items);
+      sql.append(", ").append(moveMethod.sql(items));
     }
     if (has(Part.LEASES)) {
       appendLeases(sql);
@@ -183,17 +162,6 @@ final class TurnStatement {
         .append(COLUMNS)
         .append(") SELECT ")
         .append(ITEM_ROWS);
-  }
-
-  private static void appendMoves(StringBuilder sql, String items) {
-    sql.append(", o AS (DELETE FROM ")
-        .append(items)
-        .append(" USING f WHERE position = ANY (?) RETURNING 1)")
-        .append(", r AS (INSERT INTO ")
-        .append(items)
-        .append(" (")
-        .append(COLUMNS)
-        .append(MOVED_ROWS.formatted(items));
   }
 
   private void appendLeases(StringBuilder sql) {
@@ -259,7 +227,7 @@ final class TurnStatement {
       parameters.add(ArrayParameter.int8(batch.removed()));
     }
     if (has(Part.MOVES)) {
-      TurnArrays.addMoves(parameters, batch.moves());
+      moveMethod.bind(parameters, batch.moves());
     }
     if (has(Part.LEASES)) {
       TurnArrays.addLeases(parameters, partition, batch.leases());

@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a commit writes.
 abstract class TurnsContract extends ContractPart {
@@ -317,6 +319,44 @@ abstract class TurnsContract extends ContractPart {
     assertThat(heads).hasSize(5_000);
     assertThat(heads.getFirst().attempts()).isEqualTo(4_999);
     assertThat(heads.getLast().attempts()).isZero();
+  }
+
+  /// A store may move large rows in another way than small ones.
+  @ParameterizedTest
+  @ValueSource(ints = {10, 5_000})
+  void givesEachMovedRowItsNewValuesAndKeepsTheOthers(int payloadBytes) {
+    Seeds.run(
+        3,
+        seed -> {
+          Opened opened = opened();
+          RandomMoves sample = new RandomMoves(opened, seed, 200, payloadBytes);
+          committed(batch(opened).items(sample.before));
+
+          CommitResult result =
+              commit(
+                  batch(opened)
+                      .moves(sample.moves.toArray(Move[]::new))
+                      .movedBytes((long) payloadBytes * sample.moves.size())
+                      .build());
+
+          assertThat(result).isEqualTo(committed(opened.epoch(), sample.moves.size()));
+          assertThat(all(opened).stream().map(RandomMoves.Row::of))
+              .containsExactlyInAnyOrderElementsOf(sample.after);
+        });
+  }
+
+  @Test
+  void movesNoLargeRowForAFormerOwner() {
+    Opened former = opened();
+    StoredItem item = item(former, 1, "x".repeat(20_000));
+    committed(batch(former).items(item));
+    Opened owner = opened(former.key(), 2);
+    Move move = new Move(item.position(), item.position() + 1, NOW, ItemHead.READY, 1, null);
+
+    CommitResult result = commit(batch(former).moves(move).movedBytes(20_000).build());
+
+    assertThat(result).isInstanceOf(Fenced.class);
+    assertSame(all(owner), List.of(item));
   }
 
   @Test

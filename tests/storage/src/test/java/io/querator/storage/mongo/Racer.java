@@ -527,6 +527,7 @@ final class Racer {
           removedKeys,
           lowWater,
           StateChanges.NONE,
+          0,
           0);
     }
 

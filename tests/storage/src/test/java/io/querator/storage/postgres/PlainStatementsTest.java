@@ -8,11 +8,15 @@ class PlainStatementsTest {
 
   @Test
   void areThoseThatWereRecorded() {
-    PlainTurns.compare("postgres", batch -> new TurnStatement(TABLES, 17, batch).sql());
+    PlainTurns.compare(
+        "postgres",
+        batch -> new TurnStatement(TABLES, 17, batch, MoveMethod.fasterFor(batch)).sql());
   }
 
   @Test
   void areThoseThatWereRecordedForOlderServers() {
-    PlainTurns.compare("postgres-16", batch -> new TurnStatement(TABLES, 16, batch).sql());
+    PlainTurns.compare(
+        "postgres-16",
+        batch -> new TurnStatement(TABLES, 16, batch, MoveMethod.fasterFor(batch)).sql());
   }
 }

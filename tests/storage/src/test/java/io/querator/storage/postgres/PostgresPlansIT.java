@@ -111,6 +111,7 @@ final class PostgresPlansIT {
     write(batch(opened).items(item(opened, first + 2)).leases(lease(opened, first, first)));
     long began = System.nanoTime();
     write(everything(first));
+    write(largeMove(first + 3));
     store.items(opened, new PositionRange(first, Long.MAX_VALUE), new PageLimit(10, 1_000));
     store.heads(opened, PositionRange.READY, 10);
     store.heads(opened, new long[] {first, first + 2});
@@ -145,6 +146,13 @@ final class PostgresPlansIT {
         .removedKeys(KeyHash.of('k', "none"))
         .state(putAndDelete(state("s" + first, "value"), "s" + (first - 10)))
         .lowWater(new LowWater(first, -1));
+  }
+
+  private BatchBuilder largeMove(long from) {
+    long position = Position.ready(opened.epoch(), from);
+    return batch(opened)
+        .moves(new Move(position, position + 2, Samples.NOW, ItemHead.READY, 1, null))
+        .movedBytes(1_000_000);
   }
 
   private static KeyEntry key(long number, int minute) {
@@ -220,6 +228,11 @@ final class PostgresPlansIT {
           .contains("Index Scan Backward using state_pkey")
           .containsPattern("(Scan using|Bitmap Index Scan on) key_pkey");
     }
+    TurnStatement large =
+        new TurnStatement(new Tables("querator"), 16, largeMove(next).build(), MoveMethod.UPDATE);
+    assertThat(explain(large.sql(), large::bind))
+        .doesNotContain("Seq Scan")
+        .containsPattern("Index Cond: .*position\"? >= .*position\"? <= ");
     assertThat(explainKeysAfter())
         .doesNotContain("Seq Scan")
         .containsPattern("(Scan using|Bitmap Index Scan on) key_pkey")
@@ -229,7 +242,8 @@ final class PostgresPlansIT {
 
   private String planOfTurn(int version) throws SQLException {
     TurnStatement turn =
-        new TurnStatement(new Tables("querator"), version, everything(next).build());
+        new TurnStatement(
+            new Tables("querator"), version, everything(next).build(), MoveMethod.COPY);
     return explain(turn.sql(), turn::bind);
   }
 
