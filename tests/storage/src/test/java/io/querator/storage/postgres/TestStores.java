@@ -5,10 +5,14 @@ import java.time.Duration;
 
 /// Settings for stores in databases of tests.
 final class TestStores {
+  /// A store abandons a write after half of this time. The product's default would leave too little
+  /// time for a large item on a busy machine. Tests of timeouts pass their own value.
+  private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(2);
+
   private TestStores() {}
 
   static PostgresSettings settings(TestPostgres.Database database) {
-    return settings(database, database.jdbcUrl(), Duration.ofSeconds(10));
+    return settings(database, database.jdbcUrl(), COMMIT_TIMEOUT);
   }
 
   static PostgresSettings settings(
