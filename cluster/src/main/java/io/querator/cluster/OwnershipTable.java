@@ -44,7 +44,7 @@ public final class OwnershipTable {
 
   /// A partition that is not released within this time is reassigned anyway. The database fences
   /// the old owner.
-  static final long RELEASE_MAX_MILLIS = 5_000;
+  public static final long RELEASE_MAX_MILLIS = 5_000;
 
   /// How many departed processes are remembered, so that their late heartbeats can be ignored.
   private static final int LEFT_MAX = 64;

@@ -13,6 +13,7 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.alarm.LimitedWait;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -290,6 +291,13 @@ public final class Partition {
     closing.compareAndSet(null, reason);
     mailbox.signal();
     return ended;
+  }
+
+  /// Like [#close], for a partition that another node is waiting for. If the current load or turn
+  /// has not ended within `timeout`, it is abandoned at its next read or commit.
+  public CompletableFuture<Boolean> handOver(Duration timeout) {
+    loop.stopAfter(timeout);
+    return close(Reason.MOVED);
   }
 
   /// Completes when the loop has ended, for any reason.

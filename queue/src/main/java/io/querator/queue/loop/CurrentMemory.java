@@ -13,7 +13,6 @@ import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
-import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.state.LowWater;
 import java.util.OptionalLong;
@@ -28,7 +27,7 @@ final class CurrentMemory {
   private static final int MICROS_PER_MILLI = 1_000;
 
   private final PartitionKey key;
-  private final PartitionStore store;
+  private final DeadlineStore store;
   private final PartitionContext context;
   private final Consumers consumers;
   private final Runnable wake;
@@ -42,7 +41,7 @@ final class CurrentMemory {
 
   CurrentMemory(
       PartitionKey key,
-      PartitionStore store,
+      DeadlineStore store,
       Opened opened,
       PartitionContext context,
       Consumers consumers,
@@ -127,7 +126,7 @@ final class CurrentMemory {
   boolean loadFromScratch(QueueSettings settings) {
     discard();
     // The database time in `opened` may be too old to compute the offset from.
-    clockOffset = context.databaseClocks().offset(store);
+    clockOffset = context.databaseClocks().offset(store.shared());
     return load(settings, null);
   }
 

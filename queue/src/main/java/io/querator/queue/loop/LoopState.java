@@ -11,7 +11,6 @@ import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
-import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.state.LowWater;
 import java.util.List;
@@ -39,6 +38,7 @@ final class LoopState {
   ItemTotals totals = new ItemTotals();
 
   private final PartitionKey key;
+  private final DeadlineStore store;
   private final PartitionContext context;
   private final Mailbox mailbox;
   private final PartitionMaintenance maintenance;
@@ -49,7 +49,7 @@ final class LoopState {
 
   LoopState(
       PartitionKey key,
-      PartitionStore store,
+      DeadlineStore store,
       QueueSettings settings,
       CurrentMemory current,
       Mailbox mailbox,
@@ -57,6 +57,7 @@ final class LoopState {
       StatsPublisher publisher,
       PartitionContext context) {
     this.key = key;
+    this.store = store;
     this.settings = settings;
     this.current = current;
     this.mailbox = mailbox;
@@ -73,6 +74,11 @@ final class LoopState {
   /// Whether the memory is loaded, so that turns can run.
   boolean isServing() {
     return status == Status.SERVING;
+  }
+
+  /// Returns the reason for rejecting commands after the partition has stopped serving.
+  Reason refusal() {
+    return status == Status.CLOSED ? Reason.MOVED : Reason.FAILING;
   }
 
   /// Returns when a failing partition should next try to [#reopen()], in microseconds since 1970.
@@ -205,8 +211,17 @@ final class LoopState {
     history.restart();
   }
 
-  /// Marks the storage as unavailable. All commands are rejected until [#reopen()] succeeds.
+  /// Marks the storage as unavailable. All commands are rejected until [#reopen()] succeeds. If the
+  /// time for a handover has run out, closes the partition instead.
   void fail(@Nullable StorageException cause) {
+    if (store.hasExpired()) {
+      log.atWarn()
+          .addKeyValue("partition", key)
+          .setCause(cause)
+          .log("partition abandoned its work to finish a handover");
+      close(Reason.MOVED);
+      return;
+    }
     log.atWarn()
         .addKeyValue("partition", key)
         .setCause(cause)

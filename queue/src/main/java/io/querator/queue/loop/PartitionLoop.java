@@ -27,6 +27,7 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.TurnToken;
 import io.querator.storage.state.LowWater;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -56,7 +57,7 @@ public final class PartitionLoop {
 
   private final int index;
   private final PartitionKey key;
-  private final PartitionStore store;
+  private final DeadlineStore store;
   private final PartitionContext context;
   private final WaitingRoom room;
   private final Mailbox mailbox;
@@ -90,7 +91,7 @@ public final class PartitionLoop {
   public PartitionLoop(
       int index,
       PartitionKey key,
-      PartitionStore store,
+      PartitionStore sharedStore,
       Opened opened,
       QueueSettings settings,
       WaitingRoom room,
@@ -98,13 +99,13 @@ public final class PartitionLoop {
       PartitionContext context) {
     this.index = index;
     this.key = key;
-    this.store = store;
     this.room = room;
     this.mailbox = mailbox;
     this.context = context;
+    store = new DeadlineStore(sharedStore, context.clock());
     current = new CurrentMemory(key, store, opened, context, room.consumers(), mailbox::signal);
     budget = new TurnBudget(context);
-    maintenance = new PartitionMaintenance(store, context, mailbox);
+    maintenance = new PartitionMaintenance(sharedStore, context, mailbox);
     turns =
         new TurnBuilder(
             store, context.limits(), room, maintenance, () -> Micros.of(context.clock().instant()));
@@ -259,7 +260,7 @@ public final class PartitionLoop {
 
   private void serve(List<LoopMessage.Sent> messages, List<Submission<?>> commands, long began) {
     if (!followLoopCommands(commands)) {
-      refuse(commands, Reason.FAILING);
+      refuse(commands, state.refusal());
       return;
     }
     continues = false;
@@ -287,7 +288,7 @@ public final class PartitionLoop {
       continues = true;
       execute(List.of(), commands, 1);
     } else {
-      refuse(commands, isClosed() ? Reason.MOVED : Reason.FAILING);
+      refuse(commands, state.refusal());
     }
   }
 
@@ -357,6 +358,12 @@ public final class PartitionLoop {
       turn.deleteEndedLeases();
       commit(batch(turn));
     }
+  }
+
+  /// Limits the remaining work to `timeout` from now. After that, the loop closes at its next read
+  /// or commit, and rejects its commands as moved. Thread-safe.
+  public void stopAfter(Duration timeout) {
+    store.expireAfter(timeout);
   }
 
   /// Closes the partition on this node. The commands in the mailbox fail with `reason`.
@@ -554,7 +561,7 @@ public final class PartitionLoop {
         } else if (state.load(counts)) {
           execute(List.of(), stillWanted(commands), attempt + 1);
         } else {
-          refuse(commands, Reason.FAILING);
+          refuse(commands, state.refusal());
         }
       }
       case CommitResult.Refused refused -> {
@@ -586,7 +593,7 @@ public final class PartitionLoop {
     if (state.isServing()) {
       execute(List.of(), stillWanted(commands), attempt + 1);
     } else {
-      refuse(commands, isClosed() ? Reason.MOVED : Reason.FAILING);
+      refuse(commands, state.refusal());
     }
   }
 
@@ -595,13 +602,13 @@ public final class PartitionLoop {
   private void refused(
       CommitResult.Refused refused, ItemCounts counts, List<Submission<?>> commands) {
     if (!state.load(counts)) {
-      refuse(commands, Reason.FAILING);
+      refuse(commands, state.refusal());
     } else if (commands.size() > 1) {
       for (Submission<?> command : commands) {
         if (state.isServing()) {
           execute(List.of(), stillWanted(List.of(command)), 1);
         } else {
-          command.refuse(Reason.FAILING);
+          command.refuse(state.refusal());
         }
       }
     } else if (commands.isEmpty()) {
@@ -625,7 +632,7 @@ public final class PartitionLoop {
   private void fail(
       List<Submission<?>> commands, boolean mayHaveCommitted, @Nullable StorageException cause) {
     state.fail(cause);
-    commands.forEach(command -> command.interrupt(mayHaveCommitted, Reason.FAILING));
+    commands.forEach(command -> command.interrupt(mayHaveCommitted, state.refusal()));
   }
 
   private static void refuse(List<Submission<?>> commands, Reason reason) {

@@ -10,6 +10,7 @@ import io.querator.cluster.Ownership;
 import io.querator.cluster.OwnershipCommand.PartitionDefinition;
 import io.querator.cluster.OwnershipList;
 import io.querator.cluster.OwnershipList.Change;
+import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.Renewal.Fate;
 import io.querator.cluster.Renewal.Report;
@@ -66,6 +67,11 @@ public final class ClusterAssignment implements OwnershipHost {
   /// The bound for the random number of generations that are skipped while a storage is
   /// unavailable. Skipping makes it unlikely that this storage already contains the new generation.
   private static final int GENERATIONS_SKIPPED = 1_000_000;
+
+  /// How long a partition that moves to another node may continue its work. The rest of the time
+  /// that the ownership table allows is left for a running commit and for reporting the release.
+  private static final Duration HANDOVER_TIMEOUT =
+      Duration.ofMillis(OwnershipTable.RELEASE_MAX_MILLIS).minusSeconds(2);
 
   private static final Duration EPOCH_CHECK = Duration.ofSeconds(1);
   private static final Logger log = LoggerFactory.getLogger(ClusterAssignment.class);
@@ -239,7 +245,9 @@ public final class ClusterAssignment implements OwnershipHost {
     if (one == null) {
       act(holdings.closed(key));
     } else {
-      one.slot().pause(Reason.MOVED).thenRun(() -> thread.run(() -> act(holdings.closed(key))));
+      one.slot()
+          .handOver(HANDOVER_TIMEOUT)
+          .thenRun(() -> thread.run(() -> act(holdings.closed(key))));
       route(one.slot());
     }
   }

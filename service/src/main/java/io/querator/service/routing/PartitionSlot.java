@@ -18,6 +18,7 @@ import io.querator.storage.Epoch;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.PartitionRecord;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.OptionalLong;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -558,10 +560,19 @@ public final class PartitionSlot {
   ///
   /// @return completes when the partition loop has ended
   public CompletableFuture<?> pause(Reason reason) {
+    return pause(partition -> partition.close(reason));
+  }
+
+  /// Like [#pause(Reason)], but limits the time for work in progress; see [Partition#handOver].
+  public CompletableFuture<?> handOver(Duration timeout) {
+    return pause(partition -> partition.handOver(timeout));
+  }
+
+  private CompletableFuture<?> pause(Function<Partition, CompletableFuture<?>> close) {
     State before = state;
     reopening();
     return before instanceof State.Open(var partition)
-        ? partition.close(reason)
+        ? close.apply(partition)
         : CompletableFuture.completedFuture(true);
   }
 

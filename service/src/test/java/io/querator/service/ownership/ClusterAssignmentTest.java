@@ -4,6 +4,7 @@ import static io.querator.service.ownership.ScriptedLeader.OTHER;
 import static io.querator.service.ownership.ScriptedLeader.PATIENCE;
 import static io.querator.service.ownership.ScriptedLeader.SELF;
 import static io.querator.service.ownership.ScriptedLeader.owns;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,22 +12,33 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.Ownership;
 import io.querator.cluster.OwnershipCommand.Evict;
 import io.querator.cluster.OwnershipCommand.Leave;
+import io.querator.cluster.OwnershipTable;
+import io.querator.queue.Command;
+import io.querator.queue.Command.NewItem;
+import io.querator.queue.Outcome;
+import io.querator.queue.Outcome.Reason;
+import io.querator.queue.Partition;
+import io.querator.queue.Produced;
 import io.querator.service.ServedQueue;
 import io.querator.service.Switch;
 import io.querator.service.TestService;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.PartitionSlot.Place;
 import io.querator.storage.Faults;
+import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.Seeds;
 import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
+import io.querator.storage.item.ItemContent;
 import io.querator.storage.memory.MemoryPartitionStore;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +165,71 @@ class ClusterAssignmentTest {
     public boolean read() {
       readBy.complete(Thread.currentThread());
       allowed.join();
+      return false;
+    }
+  }
+
+  @Test
+  void abandonsASlowTurnBeforeTheClusterStopsWaitingForTheHandover() {
+    ServedQueue queue = elsewhere.queue(1);
+    ScriptedLeader leader = leader(queue);
+    SlowFailure commit = new SlowFailure();
+    Instant start = Instant.now();
+    AtomicReference<Instant> now = new AtomicReference<>(start);
+    try (ToldNode node =
+        new ToldNode(leader, queue, store, commit, () -> requireNonNull(now.get()))) {
+      PartitionSlot slot = node.slots.getFirst();
+      node.appear(slot);
+      node.member.join();
+      giveTo(SELF, leader.incarnation, leader, node);
+      await().atMost(PATIENCE).until(slot::isServedHere);
+      Partition partition = requireNonNull(slot.partitionNow());
+      CompletableFuture<Outcome<Produced>> outcome = produce(partition, start);
+
+      try {
+        await().atMost(PATIENCE).until(commit.began::isDone);
+        leader.apply(new Evict(SELF, leader.incarnation));
+        giveTo(OTHER, others, leader, node);
+        await().atMost(PATIENCE).until(slot::isOwnedElsewhere);
+        now.set(start.plusMillis(OwnershipTable.RELEASE_MAX_MILLIS).minusSeconds(1));
+      } finally {
+        commit.allowed.complete(true);
+      }
+
+      assertThat(outcome)
+          .succeedsWithin(PATIENCE)
+          .isEqualTo(new Outcome.NotExecuted<>(Reason.MOVED));
+      assertThat(partition.ended()).succeedsWithin(PATIENCE);
+    }
+  }
+
+  private static CompletableFuture<Outcome<Produced>> produce(Partition partition, Instant now) {
+    NewItem item = new NewItem(new ItemContent("", "", "", new byte[1]), Command.AT_ONCE);
+    Command.Produce produce = new Command.Produce(List.of(item), Micros.of(now), null);
+    long deadline = Micros.of(now.plus(PATIENCE.multipliedBy(2)));
+    return CompletableFuture.supplyAsync(
+        () -> partition.call(produce, deadline), Thread::startVirtualThread);
+  }
+
+  /// A storage whose first commit waits until it is allowed, and then fails. A retry would succeed.
+  private static final class SlowFailure implements Faults {
+    final CompletableFuture<Boolean> began = new CompletableFuture<>();
+    final CompletableFuture<Boolean> allowed = new CompletableFuture<>();
+
+    @Override
+    public CommitFault commit() {
+      boolean first = began.complete(true);
+      allowed.join();
+      return first ? CommitFault.NOT_COMMITTED : CommitFault.NONE;
+    }
+
+    @Override
+    public OpenFault open() {
+      return OpenFault.NONE;
+    }
+
+    @Override
+    public boolean read() {
       return false;
     }
   }

@@ -37,6 +37,16 @@ final class ToldNode implements AutoCloseable {
 
   /// @param queue of which nothing is known yet
   ToldNode(ScriptedLeader leader, ServedQueue queue, PartitionStore store, Faults faults) {
+    this(leader, queue, store, faults, InstantSource.system());
+  }
+
+  /// @param clock the clock of the partitions
+  ToldNode(
+      ScriptedLeader leader,
+      ServedQueue queue,
+      PartitionStore store,
+      Faults faults,
+      InstantSource clock) {
     this.queue = queue;
     slots =
         queue.partitions().stream()
@@ -54,7 +64,7 @@ final class ToldNode implements AutoCloseable {
             storages,
             missing,
             new HistoryLosses(InstantSource.system()),
-            OpenPartition.context(InstantSource.system()),
+            OpenPartition.context(clock),
             1);
     assignment =
         new ClusterAssignment(
