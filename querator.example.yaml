@@ -178,7 +178,7 @@ storages:
     # connections to a pool that all partitions share. Range: 1 to 64.
     lanes: 4
     # How long a node tries to find out whether an interrupted commit succeeded, before it tells clients that the
-    # outcome is unknown. The node waits for the database to answer a write for half of this time. PostgreSQL also
+    # outcome is unknown. The node waits up to half of this time for the database to answer a write. PostgreSQL also
     # cancels any write after 10s. Range: 1s to 5m.
     commit-timeout: 10s
     # Whether to use prepared statements on PostgreSQL. The node turns them off by itself when it detects a connection

@@ -130,6 +130,19 @@ final class TakeBackTest {
   }
 
   @Test
+  void isInItsPlaceForTheNextOwnerAfterTheHandoverTimeout() {
+    LoopHarness partition = partition();
+    partition.produce("a", "b");
+
+    leaseAndHangUp(partition, 1);
+    partition.loop.stopAfter(Duration.ZERO);
+    partition.handOver();
+
+    assertThat(partition.loop.stats().leased()).isZero();
+    assertInOrder(partition, "a", "b");
+  }
+
+  @Test
   void isNotTakenForGarbageBelowALowWaterMark() {
     LoopHarness partition = partition();
     partition.produce("a", "b", "c", "d");

@@ -36,8 +36,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The store as a partition loop uses it. After an optional deadline, the store seems unavailable:
-/// no further read, reopening or commit starts. Calls that are already running finish normally, so
-/// the deadline never makes the outcome of a commit unknown. Thread-safe.
+/// it refuses further reads, reopenings and commits. Calls that are already running or waiting for
+/// a connection finish normally, so the deadline never makes the outcome of a commit unknown.
+/// Thread-safe.
 ///
 /// A single load or turn can make dozens of reads, and on a busy node each of them waits for the
 /// reads of other partitions. A loop that stopped only between turns could therefore keep running

@@ -325,7 +325,8 @@ public final class PartitionLoop {
 
   /// Cancels undelivered leases and deletes the rows of ended leases, without assigning any items.
   /// Called before an orderly [#close], so that the next owner need not wait for those leases to
-  /// expire.
+  /// expire. [#stopAfter] does not prevent this turn, because no caller waits for it and the fence
+  /// refuses it if it is too late.
   public void tidyUp() {
     if ((current.hasServerChanged() || state.suspectsLoss()) && !isClosed()) {
       reloadFromNewServer(); // The next owner could not detect lost commits.
@@ -334,7 +335,7 @@ public final class PartitionLoop {
     if (memory != null && (current.hasUndelivered() || !memory.endedLeases.isEmpty())) {
       Turn turn =
           new Turn(
-              store,
+              store.shared(),
               memory,
               state.settings,
               state.totals,
@@ -356,7 +357,7 @@ public final class PartitionLoop {
       }
       memory.writeLowWaterRecords(turn.changes());
       turn.deleteEndedLeases();
-      commit(batch(turn));
+      commit(store.shared(), batch(turn));
     }
   }
 
@@ -410,7 +411,7 @@ public final class PartitionLoop {
                 current.opened().epoch(),
                 CommitResult.Reason.TOO_LARGE,
                 "the items that these reports wake are too large for one commit")
-            : commit(batch);
+            : commit(store, batch);
     budget.end();
     long commitNanos = System.nanoTime() - committing;
     if (result instanceof CommitResult.Committed committed) {
@@ -486,11 +487,11 @@ public final class PartitionLoop {
     return turn.changes().batch(current.opened(), new TurnToken(context.random().nextLong()));
   }
 
-  private CommitResult commit(Batch batch) {
+  private CommitResult commit(PartitionStore to, Batch batch) {
     current.get().keyFilters.add(batch.keys());
     CommitResult result;
     try {
-      result = store.commit(List.of(batch)).getFirst();
+      result = to.commit(List.of(batch)).getFirst();
     } catch (RuntimeException e) {
       notifyListener(CommitListener::lost);
       throw e;

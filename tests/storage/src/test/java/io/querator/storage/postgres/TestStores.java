@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /// Settings for stores in databases of tests.
 final class TestStores {
-  /// A store abandons a write after half of this time. The product's default would leave too little
+  /// A write gets half of this time, but at most 10 s. The product's default would leave too little
   /// time for a large item on a busy machine. Tests of timeouts pass their own value.
   private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(2);
 
