@@ -37,13 +37,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
   @AutoClose protected CutProxy proxy;
-  @AutoClose protected PartitionStore store;
 
   /// The URL of a fresh database, the same during a test, whose traffic a proxy can read.
   protected abstract String url();
 
-  /// A new store on that database, by this URL of it, with [#COMMIT_TIMEOUT].
-  protected abstract PartitionStore open(String url);
+  /// A new store on that database, by this URL of it.
+  protected abstract PartitionStore open(String url, Duration commitTimeout);
 
   /// A new session with that database.
   protected abstract Rival rival() throws SQLException;
@@ -52,8 +51,8 @@ public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
   protected abstract String turnMarker();
 
   @Override
-  protected final PartitionStore store() {
-    return store;
+  protected final PartitionStore openBehindProxy(Duration commitTimeout) {
+    return open(proxy.through(url()), commitTimeout);
   }
 
   @Override
@@ -64,11 +63,11 @@ public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
   @BeforeAll
   void start() throws IOException {
     proxy = CutProxy.before(url());
-    store = open(proxy.through(url()));
   }
 
   @Test
   void aTurnTakesAFreshConnectionWhereAFirewallForgotTheIdleOnes() {
+    useShortTimeout();
     proxy.forgetIdle(Duration.ofSeconds(1));
 
     long before = System.nanoTime();
@@ -76,7 +75,7 @@ public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
     Duration taken = Duration.ofNanos(System.nanoTime() - before);
 
     assertThat(result).isEqualTo(new Committed(opened.epoch(), OptionalLong.of(1)));
-    assertThat(taken).isLessThan(COMMIT_TIMEOUT);
+    assertThat(taken).isLessThan(SHORT_TIMEOUT);
     assertThat(store.superseded(Map.of(opened.key(), opened.epoch()))).isEmpty();
   }
 
@@ -99,6 +98,7 @@ public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
 
   @Test
   void aTurnThatHangsWhileItsConnectionStandsIsResolvedInTime() throws Exception {
+    useShortTimeout();
     try (Rival rival = rival()) {
       rival.lockItems(opened.key());
 
@@ -155,7 +155,7 @@ public abstract class SqlUnknownOutcomeContract extends UnknownOutcomeContract {
 
   @Test
   void anOwnerThatWasDeposedMeanwhileDoesNotKnow() throws Exception {
-    try (PartitionStore other = open(url())) {
+    try (PartitionStore other = open(url(), LONG_TIMEOUT)) {
       proxy.arm(CutProxy.Fault.HOLD_ANSWER, "marker");
       CompletableFuture<CommitResult> result = Async.supply(() -> commit(addAndRemove()));
       proxy.awaitSeen();

@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,8 +39,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Connections that break at the worst moments: the caller is told the truth, nothing is lost,
 /// nothing is there twice. What every store behind a network must do.
 public abstract class UnknownOutcomeContract {
-  /// Of the store under test.
-  protected static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(4);
+  /// The commit timeout of the tests that wait for it; see [#useShortTimeout].
+  protected static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
+
+  /// The commit timeout of all other tests. If a stall of the machine exceeded the timeout, the
+  /// store would correctly report an unknown outcome where the test expects a definite one.
+  protected static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
 
   /// What a busy machine may add to what takes no time.
   private static final Duration BUSY = Duration.ofSeconds(10);
@@ -52,8 +57,11 @@ public abstract class UnknownOutcomeContract {
   /// Of the partition of this test, with three items.
   protected Opened opened;
 
-  /// The store under test, the same during a test, behind [#proxy].
-  protected abstract PartitionStore store();
+  /// The store under test, behind [#proxy].
+  protected PartitionStore store;
+
+  /// Opens a new store behind [#proxy].
+  protected abstract PartitionStore openBehindProxy(Duration commitTimeout);
 
   protected abstract CutProxy proxy();
 
@@ -64,19 +72,35 @@ public abstract class UnknownOutcomeContract {
 
   @BeforeEach
   void open() {
+    openWith(LONG_TIMEOUT);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  /// Replaces the store and the partition, for a test in which the commit timeout must expire.
+  protected final void useShortTimeout() {
+    store.close();
+    openWith(SHORT_TIMEOUT);
+  }
+
+  private void openWith(Duration commitTimeout) {
+    store = openBehindProxy(commitTimeout);
     PartitionKey key = PartitionKey.random(random);
-    store().create(key);
-    opened = (Opened) store().open(Map.of(key, Epoch.NONE), claim(1)).getFirst();
+    store.create(key);
+    opened = (Opened) store.open(Map.of(key, Epoch.NONE), claim(1)).getFirst();
     commit(batch(opened).items(item(opened, 1), item(opened, 2), item(opened, 3)).build());
   }
 
   protected final CommitResult commit(Batch batch) {
-    return store().commit(List.of(batch)).getFirst();
+    return store.commit(List.of(batch)).getFirst();
   }
 
   /// The counts of the ready items.
   protected final List<Long> counts() {
-    return store().heads(opened, PositionRange.READY, 999).stream()
+    return store.heads(opened, PositionRange.READY, 999).stream()
         .map(head -> head.position() & 0xFFFF)
         .toList();
   }
@@ -89,6 +113,9 @@ public abstract class UnknownOutcomeContract {
   @ParameterizedTest
   @EnumSource(names = {"LOSE_REQUEST", "SWALLOW_REQUEST", "HOLD_REQUEST"})
   void aTurnThatTheServerNeverGotIsNotCommitted(Fault fault) throws Exception {
+    if (fault == Fault.SWALLOW_REQUEST) {
+      useShortTimeout();
+    }
     proxy().arm(fault, "marker");
 
     CommitResult result = commit(addAndRemove());
@@ -110,6 +137,9 @@ public abstract class UnknownOutcomeContract {
   @ParameterizedTest
   @EnumSource(names = {"LOSE_ANSWER", "SWALLOW_ANSWER"})
   void aTurnWhoseAnswerWasLostIsCommitted(Fault fault) {
+    if (fault == Fault.SWALLOW_ANSWER) {
+      useShortTimeout();
+    }
     proxy().arm(fault, "marker");
 
     CommitResult result = commit(addAndRemove());
@@ -133,12 +163,12 @@ public abstract class UnknownOutcomeContract {
 
     if (fault == Fault.LOSE_ANSWER) {
       assertThat(result).isEqualTo(new Committed(new Epoch(2), OptionalLong.empty()));
-      assertThat(states(store(), opened)).containsExactly(state("a", "marker"));
+      assertThat(states(store, opened)).containsExactly(state("a", "marker"));
     } else {
       assertThat(result).isEqualTo(new NotCommitted(new Epoch(2)));
-      assertThat(states(store(), opened)).containsExactly(state("a", "old"), state("b", "old"));
+      assertThat(states(store, opened)).containsExactly(state("a", "old"), state("b", "old"));
     }
-    assertThat(((Opened) store().reopen(opened)).mayHaveState()).isTrue();
+    assertThat(((Opened) store.reopen(opened)).mayHaveState()).isTrue();
   }
 
   /// A store may repeat such a turn, or report that it was not committed.
@@ -150,16 +180,17 @@ public abstract class UnknownOutcomeContract {
     CommitResult result = commit(batch(opened).state(puts(state("a", "marker"))).build());
 
     if (fault == Fault.LOSE_REQUEST && result instanceof NotCommitted) {
-      assertThat(states(store(), opened)).isEmpty();
+      assertThat(states(store, opened)).isEmpty();
     } else {
       assertThat(result).isEqualTo(new Committed(new Epoch(2), OptionalLong.empty()));
-      assertThat(states(store(), opened)).containsExactly(state("a", "marker"));
-      assertThat(((Opened) store().reopen(opened)).mayHaveState()).isTrue();
+      assertThat(states(store, opened)).containsExactly(state("a", "marker"));
+      assertThat(((Opened) store.reopen(opened)).mayHaveState()).isTrue();
     }
   }
 
   @Test
   void saysSoWhenTheDatabaseStaysAway() {
+    useShortTimeout();
     proxy().cutAll();
     try {
       long before = System.nanoTime();
@@ -167,17 +198,17 @@ public abstract class UnknownOutcomeContract {
       Duration taken = Duration.ofNanos(System.nanoTime() - before);
 
       assertThat(result).isIn(new Unavailable(false), new Unavailable(true));
-      assertThat(taken).isLessThan(COMMIT_TIMEOUT.plus(BUSY));
+      assertThat(taken).isLessThan(SHORT_TIMEOUT.plus(BUSY));
       assertThat(commit(addAndRemove())).isEqualTo(new Unavailable(false));
       assertThatThrownBy(this::counts).isInstanceOf(StorageException.Unavailable.class);
-      assertThatThrownBy(() -> store().reopen(opened))
+      assertThatThrownBy(() -> store.reopen(opened))
           .isInstanceOf(StorageException.Unavailable.class);
     } finally {
       proxy().restore();
     }
 
     long before = System.nanoTime();
-    Opened again = (Opened) store().reopen(opened);
+    Opened again = (Opened) store.reopen(opened);
     Duration taken = Duration.ofNanos(System.nanoTime() - before);
 
     assertThat(taken).isLessThan(BUSY);
@@ -187,6 +218,7 @@ public abstract class UnknownOutcomeContract {
 
   @Test
   protected final void doesNotKnowWhenTheDatabaseGoesAwayDuringATurn() throws Exception {
+    useShortTimeout();
     proxy().arm(Fault.HOLD_ANSWER, "marker");
     CompletableFuture<CommitResult> result = Async.supply(() -> commit(addAndRemove()));
     proxy().awaitSeen();
@@ -205,11 +237,11 @@ public abstract class UnknownOutcomeContract {
   void aTakeOverWhoseAnswerWasLostHappened() {
     proxy().arm(Fault.LOSE_ANSWER, OWNER);
 
-    assertThatThrownBy(() -> store().open(Map.of(opened.key(), Epoch.NONE), claim(2)))
+    assertThatThrownBy(() -> store.open(Map.of(opened.key(), Epoch.NONE), claim(2)))
         .isInstanceOf(StorageException.Unavailable.class);
 
     assertThat(commit(batch(opened).items(item(opened, 10)).build())).isEqualTo(new Fenced(false));
-    assertThat(store().open(Map.of(opened.key(), Epoch.NONE), claim(3)).getFirst())
+    assertThat(store.open(Map.of(opened.key(), Epoch.NONE), claim(3)).getFirst())
         .isInstanceOf(Opened.class);
   }
 
@@ -250,7 +282,7 @@ public abstract class UnknownOutcomeContract {
       }
     }
 
-    assertThat(store().heads(opened, PositionRange.READY, 999))
+    assertThat(store.heads(opened, PositionRange.READY, 999))
         .as("seed %d", seed)
         .extracting(ItemHead::position)
         .containsExactlyElementsOf(expected.keySet());

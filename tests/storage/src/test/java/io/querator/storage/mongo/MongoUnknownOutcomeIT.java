@@ -34,6 +34,7 @@ import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.LowWater;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -60,18 +61,25 @@ final class MongoUnknownOutcomeIT extends UnknownOutcomeContract {
 
   private MongoSettings settings;
   @AutoClose private CutProxy proxy;
-  @AutoClose private MongoPartitionStore store;
 
   @BeforeAll
   void start() throws IOException {
-    settings = TestMongo.settings(TestMongo.url(), COMMIT_TIMEOUT);
+    settings = TestMongo.settings(TestMongo.url(), LONG_TIMEOUT);
     proxy = TestMongo.proxy();
-    store = MongoPartitionStore.open(TestMongo.through(proxy, settings), null);
   }
 
   @Override
-  protected PartitionStore store() {
-    return store;
+  protected PartitionStore openBehindProxy(Duration commitTimeout) {
+    MongoSettings timed =
+        new MongoSettings(
+            settings.name(),
+            settings.url(),
+            settings.user(),
+            settings.password(),
+            settings.database(),
+            settings.connections(),
+            commitTimeout);
+    return MongoPartitionStore.open(TestMongo.through(proxy, timed), null);
   }
 
   @Override
@@ -99,6 +107,7 @@ final class MongoUnknownOutcomeIT extends UnknownOutcomeContract {
   /// A server that makes many collections at once may need longer than a turn may take.
   @Test
   void makesAPartitionAlthoughTheServerIsSilentAtFirst() {
+    useShortTimeout();
     PartitionKey key = new PartitionKey(99);
     proxy.arm(Fault.SWALLOW_ANSWER, "createIndexes");
 

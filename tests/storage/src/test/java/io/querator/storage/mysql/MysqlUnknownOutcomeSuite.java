@@ -38,8 +38,8 @@ abstract class MysqlUnknownOutcomeSuite extends SqlUnknownOutcomeContract {
   }
 
   @Override
-  protected PartitionStore open(String url) {
-    return MysqlPartitionStore.open(MysqlStores.settings(database, url, COMMIT_TIMEOUT), null);
+  protected PartitionStore open(String url, Duration commitTimeout) {
+    return MysqlPartitionStore.open(MysqlStores.settings(database, url, commitTimeout), null);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.querator.storage.TestPgBouncer.Mode;
 import io.querator.storage.TestPostgres;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 
 /// The same where every turn may reach another session, or wait for one.
@@ -25,8 +26,8 @@ final class PgBouncerUnknownOutcomeIT extends SqlUnknownOutcomeContract {
   }
 
   @Override
-  protected PartitionStore open(String url) {
-    return PostgresPartitionStore.open(TestStores.settings(database, url, COMMIT_TIMEOUT), null);
+  protected PartitionStore open(String url, Duration commitTimeout) {
+    return PostgresPartitionStore.open(TestStores.settings(database, url, commitTimeout), null);
   }
 
   @Override

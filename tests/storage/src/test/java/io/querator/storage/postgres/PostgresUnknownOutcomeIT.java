@@ -5,6 +5,7 @@ import io.querator.storage.Rival;
 import io.querator.storage.SqlUnknownOutcomeContract;
 import io.querator.storage.TestPostgres;
 import java.sql.SQLException;
+import java.time.Duration;
 import org.junit.jupiter.api.Order;
 
 @Order(1)
@@ -17,8 +18,8 @@ final class PostgresUnknownOutcomeIT extends SqlUnknownOutcomeContract {
   }
 
   @Override
-  protected PartitionStore open(String url) {
-    return PostgresPartitionStore.open(TestStores.settings(database, url, COMMIT_TIMEOUT), null);
+  protected PartitionStore open(String url, Duration commitTimeout) {
+    return PostgresPartitionStore.open(TestStores.settings(database, url, commitTimeout), null);
   }
 
   @Override
