@@ -40,8 +40,9 @@ public abstract class OutageContract {
       server.start();
       long restarted = System.nanoTime();
       store.databaseTime();
-      writer.awaitMore();
+      writer.awaitCommit();
       Duration pause = Duration.ofNanos(System.nanoTime() - restarted);
+      writer.awaitMore();
       writer.stop();
       writing.get(60, TimeUnit.SECONDS);
 

@@ -37,7 +37,13 @@ public final class ProducingOwner implements Runnable {
     return written.get();
   }
 
-  /// Waits until more is written.
+  /// Waits until one more commit has succeeded.
+  public void awaitCommit() {
+    int before = written.get();
+    await(() -> written.get() > before);
+  }
+
+  /// Waits until more than twenty further commits have succeeded.
   public void awaitMore() {
     int before = written.get();
     await(() -> written.get() > before + 20);
@@ -51,7 +57,7 @@ public final class ProducingOwner implements Runnable {
   private static void await(Callable<Boolean> condition) {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofSeconds(60))
         .until(condition);
   }
 

@@ -45,8 +45,9 @@ final class MongoOutageIT {
       writer.awaitUnavailable();
       proxy.restore();
       long restarted = System.nanoTime();
-      writer.awaitMore();
+      writer.awaitCommit();
       Duration pause = Duration.ofNanos(System.nanoTime() - restarted);
+      writer.awaitMore();
       writer.stop();
       writing.get(60, TimeUnit.SECONDS);
 
