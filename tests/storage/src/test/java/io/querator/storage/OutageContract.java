@@ -40,9 +40,8 @@ public abstract class OutageContract {
       server.start();
       long restarted = System.nanoTime();
       store.databaseTime();
-      writer.awaitCommit();
-      Duration pause = Duration.ofNanos(System.nanoTime() - restarted);
       writer.awaitMore();
+      Duration pause = Duration.ofNanos(System.nanoTime() - restarted);
       writer.stop();
       writing.get(60, TimeUnit.SECONDS);
 

@@ -37,13 +37,7 @@ public final class ProducingOwner implements Runnable {
     return written.get();
   }
 
-  /// Waits until one more commit has succeeded.
-  public void awaitCommit() {
-    int before = written.get();
-    await(() -> written.get() > before);
-  }
-
-  /// Waits until more than twenty further commits have succeeded.
+  /// Waits until more is written.
   public void awaitMore() {
     int before = written.get();
     await(() -> written.get() > before + 20);
@@ -57,7 +51,7 @@ public final class ProducingOwner implements Runnable {
   private static void await(Callable<Boolean> condition) {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(60))
+        .atMost(Duration.ofSeconds(20))
         .until(condition);
   }
 

@@ -45,9 +45,8 @@ final class MongoOutageIT {
       writer.awaitUnavailable();
       proxy.restore();
       long restarted = System.nanoTime();
-      writer.awaitCommit();
-      Duration pause = Duration.ofNanos(System.nanoTime() - restarted);
       writer.awaitMore();
+      Duration pause = Duration.ofNanos(System.nanoTime() - restarted);
       writer.stop();
       writing.get(60, TimeUnit.SECONDS);
 
