@@ -6,10 +6,11 @@ public enum Release {
   V0_1(2),
   V0_2(5),
   V0_3(6),
-  V0_4(7);
+  V0_4(7),
+  V0_5(8);
 
   /// The version of this build.
-  public static final Release CURRENT = V0_4;
+  public static final Release CURRENT = V0_5;
 
   private final int featureLevel;
 
