@@ -166,7 +166,8 @@ storages:
     user:
     # The database password. It overrides the password in the URL, and needs no percent-encoding of `/` and `?`.
     password:
-    # A file that contains only the password. Set either this or `password`.
+    # A file that contains only the password. It is read for each login, so it can be rotated.
+    # Set either this or `password`.
     password-file:
     # This storage's share of new partitions, relative to the other storages. With 0, it gets no new partitions.
     # Range: 0 to 1,000.
@@ -201,7 +202,8 @@ outboxes:
     user:
     # The database password. It overrides the password in the URL.
     password:
-    # A file that contains only the password. Set either this or `password`.
+    # A file that contains only the password. It is read for each login, so it can be rotated.
+    # Set either this or `password`.
     password-file:
     # The table or collection, optionally after a schema and a dot. The state table has `_state` appended to this name.
     table: querator_outbox

@@ -1,7 +1,6 @@
 package io.querator.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.querator.cli.yaml.FileText;
 import io.querator.node.config.NodeSettings;
 import io.querator.node.config.Secret;
 import io.querator.node.config.StorageSettings;
@@ -13,6 +12,7 @@ import io.querator.storage.database.Database;
 import io.querator.storage.database.DatabaseSettings;
 import io.querator.storage.embedded.EmbeddedPostgres;
 import io.querator.storage.outbox.OutboxName;
+import io.querator.storage.url.PasswordSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,9 +39,6 @@ final class Databases implements AutoCloseable {
 
   /// The embedded database's directory, relative to the data folder.
   static final String EMBEDDED = "postgres";
-
-  /// Only line breaks are trimmed from a password file, because a password may end with a space.
-  private static final Pattern LINE_END = Pattern.compile("[\\r\\n]+\\z");
 
   private final NodeSettings settings;
   private final MeterRegistry meters;
@@ -200,7 +196,7 @@ final class Databases implements AutoCloseable {
           .addKeyValue("pid", started.pid())
           .addKeyValue("found-running", started.adopted())
           .log("embedded database runs");
-      return database(storage, started.jdbcUrl(), started.user(), started.password());
+      return database(storage, started.jdbcUrl(), started.user(), started::password);
     } catch (StorageException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
@@ -212,7 +208,7 @@ final class Databases implements AutoCloseable {
     if (running == null || !outbox.url().isEmbedded()) {
       return database(outbox, outbox.url().reveal(), outbox.user(), password("outbox", outbox));
     }
-    DatabaseSettings own = database(outbox, running.jdbcUrl(), running.user(), running.password());
+    DatabaseSettings own = database(outbox, running.jdbcUrl(), running.user(), running::password);
     Database.createOutbox(own, table);
     return own;
   }
@@ -222,32 +218,32 @@ final class Databases implements AutoCloseable {
   }
 
   private static DatabaseSettings database(
-      StorageSettings storage, String url, @Nullable String user, @Nullable String password) {
+      StorageSettings storage, String url, @Nullable String user, PasswordSource password) {
     return new DatabaseSettings(
         storage.name(),
         url,
         user,
-        password,
         storage.schema(),
         storage.lanes(),
         storage.commitTimeout(),
         storage.preparedStatements(),
-        storage.durableWithoutFsync());
+        storage.durableWithoutFsync(),
+        password);
   }
 
-  /// Returns the configured password, or the password file's content without final line breaks.
-  static @Nullable String password(StorageSettings storage) {
+  /// Returns the source of a storage's password, which is either a setting or a file.
+  static PasswordSource password(StorageSettings storage) {
     return password("storage", storage);
   }
 
-  private static @Nullable String password(String kind, StorageSettings storage) {
+  private static PasswordSource password(String kind, StorageSettings storage) {
     Path file = storage.passwordFile();
     if (file == null) {
       Secret password = storage.password();
-      return password == null ? null : password.reveal();
+      return () -> password == null ? null : password.reveal();
     }
     try {
-      return LINE_END.matcher(FileText.read(file)).replaceFirst("");
+      return PasswordFile.open(file);
     } catch (IOException e) {
       throw new StartException(
           "cannot read the password of " + kind + " " + storage.name() + " from " + file + ": " + e,

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.node.config.CommandLine;
 import io.querator.node.config.SettingsReader;
+import io.querator.storage.url.PasswordSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +25,8 @@ final class StoragePasswordTest {
     Map<String, String> environment = Map.of("QUERATOR_STORAGES_0_" + variable, value);
     CommandLine flags = CommandLine.parse(List.of("--storage", url, "--storages-0-user", "me"));
     return Databases.password(
-        SettingsReader.read(flags, environment).settings().storages().getFirst());
+            SettingsReader.read(flags, environment).settings().storages().getFirst())
+        .current();
   }
 
   @ParameterizedTest
@@ -39,5 +43,30 @@ final class StoragePasswordTest {
 
     assertThat(password(url, "PASSWORD", password)).isEqualTo(password);
     assertThat(password(url, "PASSWORD_FILE", file.toString())).isEqualTo(password);
+  }
+
+  @Test
+  void keepsTheLastPasswordWhileTheFileIsBeingReplaced() throws IOException {
+    Path file = Files.writeString(directory.resolve("password"), "first");
+    PasswordSource password = PasswordFile.open(file);
+
+    Files.writeString(file, "second");
+    assertThat(password.current()).isEqualTo("second");
+    Files.delete(file);
+    assertThat(password.current()).isEqualTo("second");
+    Files.createFile(file);
+    assertThat(password.current()).isEqualTo("second");
+    Files.writeString(file, "third");
+    assertThat(password.current()).isEqualTo("third");
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void readsAPipeOnlyOnce() throws IOException, InterruptedException {
+    Path pipe = directory.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    new ProcessBuilder("sh", "-c", "echo secret >pipe").directory(directory.toFile()).start();
+
+    assertThat(PasswordFile.open(pipe).current()).isEqualTo("secret");
   }
 }

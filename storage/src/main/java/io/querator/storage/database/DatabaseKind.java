@@ -54,12 +54,12 @@ enum DatabaseKind {
           settings.name(),
           settings.url(),
           settings.user(),
-          settings.password(),
           settings.schema(),
           settings.lanes(),
           settings.commitTimeout(),
           settings.preparedStatements(),
-          settings.durableWithoutFsync());
+          settings.durableWithoutFsync(),
+          settings.passwordSource());
     }
   },
 
@@ -91,10 +91,10 @@ enum DatabaseKind {
           settings.name(),
           settings.url(),
           settings.user(),
-          settings.password(),
           settings.schema(),
           settings.lanes(),
-          settings.commitTimeout());
+          settings.commitTimeout(),
+          settings.passwordSource());
     }
   },
 
@@ -129,10 +129,10 @@ enum DatabaseKind {
           settings.name(),
           settings.url(),
           settings.user(),
-          settings.password(),
           null,
           CONNECTIONS_A_LANE * settings.lanes(),
-          settings.commitTimeout());
+          settings.commitTimeout(),
+          settings.passwordSource());
     }
   };
 

@@ -2,6 +2,7 @@ package io.querator.storage.database;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.storage.url.PasswordSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -12,23 +13,23 @@ import org.jspecify.annotations.Nullable;
 /// @param name the name of this storage in logs and metrics
 /// @param url begins with one of [Database#schemes]
 /// @param user overrides the user in the URL
-/// @param password overrides the password in the URL
 /// @param schema the schema for all tables
 /// @param lanes the number of connection pairs over which the partitions are spread, 1 to 64
 /// @param commitTimeout how long a commit is retried, 1 s to 5 min
 /// @param preparedStatements false if the database is known to be behind a pooler
 /// @param durableWithoutFsync whether the operator declares that commits are durable although
 ///   PostgreSQL runs with `fsync=off`
+/// @param passwordSource overrides the password in the URL
 public record DatabaseSettings(
     String name,
     String url,
     @Nullable String user,
-    @Nullable String password,
     String schema,
     int lanes,
     Duration commitTimeout,
     boolean preparedStatements,
-    boolean durableWithoutFsync) {
+    boolean durableWithoutFsync,
+    PasswordSource passwordSource) {
   public DatabaseSettings {
     requireNonNull(name, "name");
     requireNonNull(url, "url");
@@ -36,7 +37,7 @@ public record DatabaseSettings(
     requireNonNull(commitTimeout, "commitTimeout");
   }
 
-  /// Settings for a server that must run with `fsync=on`.
+  /// Settings with a fixed password, for a server that must run with `fsync=on`.
   public DatabaseSettings(
       String name,
       String url,
@@ -46,7 +47,7 @@ public record DatabaseSettings(
       int lanes,
       Duration commitTimeout,
       boolean preparedStatements) {
-    this(name, url, user, password, schema, lanes, commitTimeout, preparedStatements, false);
+    this(name, url, user, schema, lanes, commitTimeout, preparedStatements, false, () -> password);
   }
 
   @Override

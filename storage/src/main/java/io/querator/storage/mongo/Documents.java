@@ -21,8 +21,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
@@ -35,40 +37,48 @@ public final class Documents {
   private static final UpdateOptions UPSERT = new UpdateOptions().upsert(true);
   private static final ReplaceOptions NO_UPSERT = new ReplaceOptions().upsert(false);
 
-  private final MongoClient client;
-  private final MongoCollection<BsonDocument> collection;
+  private final Supplier<MongoClient> clients;
+  private final Function<MongoClient, MongoCollection<BsonDocument>> collections;
   private final CausalClock clock;
   private final Runnable guard;
 
+  /// @param clients is asked for each operation, because a new password needs a new client
+  /// @param collections returns the collection as a client sees it
   public Documents(
-      MongoClient client, MongoCollection<BsonDocument> collection, CausalClock clock) {
-    this(client, collection, clock, () -> {});
+      Supplier<MongoClient> clients,
+      Function<MongoClient, MongoCollection<BsonDocument>> collections,
+      CausalClock clock) {
+    this(clients, collections, clock, () -> {});
   }
 
   private Documents(
-      MongoClient client,
-      MongoCollection<BsonDocument> collection,
+      Supplier<MongoClient> clients,
+      Function<MongoClient, MongoCollection<BsonDocument>> collections,
       CausalClock clock,
       Runnable guard) {
     this.guard = guard;
-    this.client = client;
-    this.collection = collection;
+    this.clients = clients;
+    this.collections = collections;
     this.clock = clock;
   }
 
   /// The same collection, with a check that runs before each request and may refuse it.
   Documents guardedBy(Runnable check) {
-    return new Documents(client, collection, clock, check);
+    return new Documents(clients, collections, clock, check);
   }
 
-  private <T> T run(Function<@Nullable ClientSession, T> operation) {
+  private <T> T run(
+      BiFunction<MongoCollection<BsonDocument>, @Nullable ClientSession, T> operation) {
+    // The client is chosen first, so that the guard also covers a client that was replaced
+    // meanwhile.
+    MongoClient client = clients.get();
     guard.run();
-    return clock.run(client, operation);
+    return clock.run(client, session -> operation.apply(collections.apply(client), session));
   }
 
   /// Inserts in the given order, and stops at the first that fails.
   void insert(List<BsonDocument> documents) {
-    run(session ->
+    run((collection, session) ->
         session == null
             ? collection.insertMany(documents, ORDERED)
             : collection.insertMany(session, documents, ORDERED));
@@ -76,7 +86,7 @@ public final class Documents {
 
   /// @return the number of deleted documents
   long delete(Bson filter) {
-    return run(session ->
+    return run((collection, session) ->
             session == null
                 ? collection.deleteMany(filter)
                 : collection.deleteMany(session, filter))
@@ -84,7 +94,7 @@ public final class Documents {
   }
 
   void upsert(Bson filter, Bson update) {
-    run(session ->
+    run((collection, session) ->
         session == null
             ? collection.updateOne(filter, update, UPSERT)
             : collection.updateOne(session, filter, update, UPSERT));
@@ -92,14 +102,14 @@ public final class Documents {
 
   /// Updates the first matching document, if there is one.
   void update(Bson filter, Bson update) {
-    run(session ->
+    run((collection, session) ->
         session == null
             ? collection.updateOne(filter, update)
             : collection.updateOne(session, filter, update));
   }
 
   void updateAll(Bson filter, Bson update) {
-    run(session ->
+    run((collection, session) ->
         session == null
             ? collection.updateMany(filter, update)
             : collection.updateMany(session, filter, update));
@@ -109,7 +119,7 @@ public final class Documents {
   ///
   /// @return the number of modified documents
   int updateEach(List<UpdateOneModel<BsonDocument>> updates) {
-    return run(session ->
+    return run((collection, session) ->
             session == null
                 ? collection.bulkWrite(updates, UNORDERED)
                 : collection.bulkWrite(session, updates, UNORDERED))
@@ -118,7 +128,7 @@ public final class Documents {
 
   /// @return whether a document matched
   boolean replace(Bson filter, BsonDocument replacement) {
-    return run(session ->
+    return run((collection, session) ->
             session == null
                 ? collection.replaceOne(filter, replacement, NO_UPSERT)
                 : collection.replaceOne(session, filter, replacement, NO_UPSERT))
@@ -139,7 +149,7 @@ public final class Documents {
 
   /// Passes the matching documents to `sink` until it returns false.
   void read(Query query, Predicate<BsonDocument> sink) {
-    run(session -> {
+    run((collection, session) -> {
       FindIterable<BsonDocument> found =
           session == null
               ? collection.find(query.filter())
@@ -158,7 +168,7 @@ public final class Documents {
   }
 
   List<BsonDocument> aggregate(List<? extends Bson> pipeline, Duration atMost) {
-    return run(session -> {
+    return run((collection, session) -> {
       AggregateIterable<BsonDocument> results =
           session == null
               ? collection.aggregate(pipeline)
@@ -174,7 +184,7 @@ public final class Documents {
 
   /// Creates the indexes and the collection in one step, unless they exist.
   void createIndexes(List<IndexModel> indexes) {
-    run(session ->
+    run((collection, session) ->
         session == null
             ? collection.createIndexes(indexes)
             : collection.createIndexes(session, indexes));
@@ -186,7 +196,7 @@ public final class Documents {
   /// @param filter a query that the index can answer
   boolean hasIndex(Bson keys, Bson filter) {
     try {
-      run(session ->
+      run((collection, session) ->
           (session == null ? collection.find(filter) : collection.find(session, filter))
               .hint(keys)
               .limit(1)
@@ -201,7 +211,7 @@ public final class Documents {
   }
 
   void drop() {
-    run(session -> {
+    run((collection, session) -> {
       if (session == null) {
         collection.drop();
       } else {

@@ -570,6 +570,7 @@ public final class MongoPartitionStore implements PartitionStore {
         "use the database",
         () -> {
           try {
+            connections.followPassword();
             restores.poll();
             return connections.primaryTime();
           } catch (MongoException e) {

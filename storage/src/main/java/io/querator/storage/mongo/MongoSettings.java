@@ -3,6 +3,7 @@ package io.querator.storage.mongo;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.storage.mongo.connection.MongoUrl;
+import io.querator.storage.url.PasswordSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -14,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// @param url `mongodb://user:password@host:port,…/database?option=…` or
 ///   `mongodb+srv://user:password@name/database?option=…`
 /// @param user overrides the user in the URL
-/// @param password overrides the password in the URL
 /// @param database overrides the database in the URL. The default is `querator`
 /// @param connections the pool size for everything except counts, 2 to 1,000
 /// @param commitTimeout how long a commit is retried, 1 s to 5 min
+/// @param passwordSource overrides the password in the URL
 public record MongoSettings(
     String name,
     String url,
     @Nullable String user,
-    @Nullable String password,
     @Nullable String database,
     int connections,
-    Duration commitTimeout) {
+    Duration commitTimeout,
+    PasswordSource passwordSource) {
   public static final String DEFAULT_NAME = "mongodb";
   public static final int DEFAULT_CONNECTIONS = 32;
   public static final Duration DEFAULT_COMMIT_TIMEOUT = Duration.ofSeconds(10);
@@ -42,7 +43,7 @@ public record MongoSettings(
     requireNonNull(name, "name");
     requireNonNull(url, "url");
     MongoUrl parsed = MongoUrl.parse(url);
-    parsed.check(user, password);
+    parsed.check(user, passwordSource.current());
     String used = database == null ? parsed.database() : database;
     if (!DATABASE.matcher(used).matches()) {
       throw new IllegalArgumentException(
@@ -58,6 +59,18 @@ public record MongoSettings(
     }
   }
 
+  /// Settings with a fixed password.
+  public MongoSettings(
+      String name,
+      String url,
+      @Nullable String user,
+      @Nullable String password,
+      @Nullable String database,
+      int connections,
+      Duration commitTimeout) {
+    this(name, url, user, database, connections, commitTimeout, () -> password);
+  }
+
   /// The defaults, for the database at `url`.
   public static MongoSettings of(String url) {
     return new MongoSettings(
@@ -67,6 +80,11 @@ public record MongoSettings(
   /// The name of the database that holds all collections.
   public String usedDatabase() {
     return database == null ? MongoUrl.parse(url).database() : database;
+  }
+
+  /// Returns the current password, or null to use the password in the URL.
+  public @Nullable String password() {
+    return passwordSource.current();
   }
 
   /// Names of parameters in the url that have no effect.

@@ -3,6 +3,7 @@ package io.querator.storage.mysql;
 import io.querator.storage.alarm.LimitedSockets;
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
+import io.querator.storage.url.PasswordSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Properties;
@@ -23,6 +24,7 @@ final class MysqlConnector implements Connector {
   private final MysqlUrl url;
   private final Hosts hosts;
   private final Properties properties;
+  private final PasswordSource passwordSource;
   private final Preparation preparation;
   private final Driver driver = new Driver();
   private volatile boolean withoutTls;
@@ -37,6 +39,7 @@ final class MysqlConnector implements Connector {
     this.hosts = hosts;
     this.url = MysqlUrl.parse(settings.url());
     this.properties = properties(settings, url, silentSeconds);
+    this.passwordSource = settings.passwordSource();
     this.preparation = preparation;
   }
 
@@ -123,6 +126,7 @@ final class MysqlConnector implements Connector {
   private Connection connect(String host, String sslMode) throws SQLException {
     Properties all = new Properties();
     all.putAll(properties);
+    put(all, "password", passwordSource.current(), url.password());
     all.setProperty("sslMode", sslMode);
     if (sslMode.equals("disable")) {
       all.putIfAbsent("allowPublicKeyRetrieval", "true");

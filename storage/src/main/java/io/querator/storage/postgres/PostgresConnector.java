@@ -2,6 +2,7 @@ package io.querator.storage.postgres;
 
 import io.querator.storage.sql.Connector;
 import io.querator.storage.sql.Hosts;
+import io.querator.storage.url.PasswordSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -16,6 +17,7 @@ final class PostgresConnector implements Connector {
   private final PostgresUrl url;
   private final Hosts hosts;
   private final Properties properties;
+  private final PasswordSource passwordSource;
   private final int socketTimeoutMillis;
   private final boolean ownSessions;
   private final Driver driver = new Driver();
@@ -30,6 +32,7 @@ final class PostgresConnector implements Connector {
     this.url = PostgresUrl.parse(settings.url());
     this.hosts = hosts;
     this.properties = Session.properties(settings, silentSeconds);
+    this.passwordSource = settings.passwordSource();
     this.socketTimeoutMillis =
         Integer.parseInt(properties.getProperty("socketTimeout", "0")) * 1_000;
     this.ownSessions = settings.preparedStatements();
@@ -55,7 +58,12 @@ final class PostgresConnector implements Connector {
   }
 
   private Connection connect(String host) throws SQLException {
-    Connection connection = driver.connect(url.jdbc(host), properties);
+    Properties login = new Properties();
+    login.putAll(properties);
+    if (passwordSource.current() instanceof String password) {
+      login.setProperty("password", password);
+    }
+    Connection connection = driver.connect(url.jdbc(host), login);
     if (connection == null) {
       throw new SQLException("the driver does not accept " + url.jdbc(host), "08001");
     }

@@ -3,6 +3,7 @@ package io.querator.storage.postgres;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.storage.sql.SessionLimits;
+import io.querator.storage.url.PasswordSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// @param url `postgres://user:password@host:port/database?sslmode=…` or
 ///   `jdbc:postgresql://host:port/database?…`
 /// @param user overrides the user in the URL
-/// @param password overrides the password in the URL
 /// @param schema the schema for all tables, which is created if it is missing
 /// @param lanes the number of connection pairs over which the partitions are spread, 1 to 64
 /// @param commitTimeout how long a commit is retried, 1 s to 5 min
@@ -22,16 +22,17 @@ import org.jspecify.annotations.Nullable;
 ///   and each carries the session settings
 /// @param durableWithoutFsync whether the operator declares that commits are durable although
 ///   PostgreSQL runs with `fsync=off`
+/// @param passwordSource overrides the password in the URL
 public record PostgresSettings(
     String name,
     String url,
     @Nullable String user,
-    @Nullable String password,
     String schema,
     int lanes,
     Duration commitTimeout,
     boolean preparedStatements,
-    boolean durableWithoutFsync) {
+    boolean durableWithoutFsync,
+    PasswordSource passwordSource) {
   public static final String DEFAULT_NAME = "postgres";
   public static final String DEFAULT_SCHEMA = "querator";
   public static final int DEFAULT_LANES = 4;
@@ -50,7 +51,7 @@ public record PostgresSettings(
     SessionLimits.check(lanes, commitTimeout);
   }
 
-  /// Settings for a server that must run with `fsync=on`.
+  /// Settings with a fixed password, for a server that must run with `fsync=on`.
   public PostgresSettings(
       String name,
       String url,
@@ -60,7 +61,7 @@ public record PostgresSettings(
       int lanes,
       Duration commitTimeout,
       boolean preparedStatements) {
-    this(name, url, user, password, schema, lanes, commitTimeout, preparedStatements, false);
+    this(name, url, user, schema, lanes, commitTimeout, preparedStatements, false, () -> password);
   }
 
   /// The defaults, for the database at `url`.
@@ -72,7 +73,12 @@ public record PostgresSettings(
   /// Returns these settings, adjusted for a database behind a pooler.
   PostgresSettings withoutPreparedStatements() {
     return new PostgresSettings(
-        name, url, user, password, schema, lanes, commitTimeout, false, durableWithoutFsync);
+        name, url, user, schema, lanes, commitTimeout, false, durableWithoutFsync, passwordSource);
+  }
+
+  /// Returns the current password, or null to use the password in the URL.
+  public @Nullable String password() {
+    return passwordSource.current();
   }
 
   /// Names of parameters in the url that have no effect.

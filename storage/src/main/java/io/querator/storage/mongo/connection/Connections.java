@@ -25,19 +25,29 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Two driver clients: one with short timeouts, and one for counts, which may take minutes.
 /// Thread-safe.
 public final class Connections implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Connections.class);
+
   /// This can be short, because commits and takeovers are retried until their own deadline.
   private static final int CONNECT_SECONDS = 2;
 
@@ -51,6 +61,10 @@ public final class Connections implements AutoCloseable {
 
   /// Lets the server report a missing majority before the connection times out.
   private static final Duration ANSWER_TIME = Duration.ofMillis(250);
+
+  /// The pause after a new password has failed, for example because the server does not have it
+  /// yet.
+  private static final Duration LOGIN_PAUSE = Duration.ofSeconds(2);
 
   private record Clients(MongoClient quick, MongoClient counting) implements AutoCloseable {
     @Override
@@ -68,6 +82,16 @@ public final class Connections implements AutoCloseable {
   private volatile Clients clients;
   private volatile boolean oldHello;
 
+  /// Lets one thread try a new password, while the others continue with the current clients.
+  private final Lock rotation = new ReentrantLock();
+
+  /// The clients that were replaced for a new password, and may still have operations in flight.
+  private final Set<Clients> retired = ConcurrentHashMap.newKeySet();
+
+  // Guarded by rotation
+  private @Nullable String password;
+  private long nextLoginNanos = System.nanoTime();
+
   // Guarded by this
   private boolean closed;
 
@@ -76,6 +100,7 @@ public final class Connections implements AutoCloseable {
     this.settings = settings;
     this.meters = meters;
     this.majority = new MajorityWatch(writeTimeout(settings));
+    this.password = settings.password();
     this.clients = connect(settings, meters);
   }
 
@@ -165,6 +190,50 @@ public final class Connections implements AutoCloseable {
     }
   }
 
+  /// Switches to new clients if the password has changed and the server accepts it. The driver
+  /// cannot change the credentials of a client. Operations in flight finish on the old clients.
+  public void followPassword() {
+    if (!rotation.tryLock()) {
+      return;
+    }
+    try {
+      String current = settings.password();
+      if (!Objects.equals(current, password) && System.nanoTime() - nextLoginNanos >= 0) {
+        retire(replace(logIn()));
+        password = current;
+      }
+    } catch (MongoException e) {
+      nextLoginNanos = System.nanoTime() + LOGIN_PAUSE.toNanos();
+      log.atWarn()
+          .addKeyValue("storage", settings.name())
+          .addKeyValue("problem", e.getMessage())
+          .log("cannot log in with the new password; using the previous one and retrying");
+    } finally {
+      rotation.unlock();
+    }
+  }
+
+  private Clients logIn() {
+    Clients fresh = connect(settings, meters);
+    try {
+      database(fresh.quick()).runCommand(new BsonDocument("ping", new BsonInt32(1)));
+      return fresh;
+    } catch (RuntimeException e) {
+      fresh.close();
+      throw e;
+    }
+  }
+
+  /// Closes `old` after the longest time that an operation can take.
+  private void retire(Clients old) {
+    retired.add(old);
+    CompletableFuture.delayedExecutor(COUNT_SILENCE.toSeconds(), TimeUnit.SECONDS)
+        .execute(() -> {
+          retired.remove(old);
+          old.close();
+        });
+  }
+
   /// Returns the clients that are not in use afterwards.
   private synchronized Clients replace(Clients fresh) {
     if (closed) {
@@ -249,12 +318,12 @@ public final class Connections implements AutoCloseable {
   /// @param link wraps each collection, so that tests can intercept requests
   public Collections collections(Server server, UnaryOperator<MongoCollection<BsonDocument>> link) {
     CausalClock clock = new CausalClock(server.hasSessions());
-    BiFunction<MongoClient, String, Documents> documents =
+    BiFunction<Supplier<MongoClient>, String, Documents> documents =
         (client, name) ->
-            new Documents(client, link.apply(collection(client, name, server)), clock);
+            new Documents(client, by -> link.apply(collection(by, name, server)), clock);
     return new Collections(
-        name -> documents.apply(clients.quick(), name),
-        name -> documents.apply(clients.counting(), name),
+        name -> documents.apply(() -> clients.quick(), name),
+        name -> documents.apply(() -> clients.counting(), name),
         () -> database(clients.quick()).listCollectionNames().into(new ArrayList<>()));
   }
 
@@ -284,5 +353,6 @@ public final class Connections implements AutoCloseable {
       closed = true;
     }
     clients.close();
+    retired.forEach(Clients::close);
   }
 }

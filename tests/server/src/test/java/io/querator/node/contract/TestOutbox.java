@@ -92,7 +92,7 @@ interface TestOutbox extends AutoCloseable {
         : List.of(
             flag + "-url=" + database.url(),
             flag + "-user=" + database.user(),
-            flag + "-password=" + database.password());
+            flag + "-password=" + database.passwordSource().current());
   }
 
   static DatabaseSettings settings(String url, @Nullable String user, @Nullable String password) {

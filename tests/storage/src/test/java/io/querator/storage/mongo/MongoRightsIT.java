@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import org.bson.Document;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,6 +103,31 @@ final class MongoRightsIT {
       store.pruneKeys(opened, 6);
       assertThat(store.catalogue().queues()).isEmpty();
       assertThat(store.created(store.databaseTime().plusSeconds(1))).contains(key);
+      store.drop(key);
+    }
+  }
+
+  @Test
+  void keepsItsOpenPartitionsWhenThePasswordChanges() {
+    String root = server.url().replace("//", "//root:secret@");
+    run(root, "{createUser: 'rotated', pwd: 'old', roles: ['queue']}");
+    AtomicReference<String> password = new AtomicReference<>("old");
+    MongoSettings settings =
+        new MongoSettings(
+            "test", server.url(), "rotated", "querator", 8, Duration.ofSeconds(30), password::get);
+    try (MongoPartitionStore store = MongoPartitionStore.open(settings, null)) {
+      PartitionKey key = PartitionKey.random(new Random());
+      store.create(key);
+      Opened opened = (Opened) store.open(Map.of(key, Epoch.NONE), claim(1)).getFirst();
+
+      // Dropping a user also logs out its sessions.
+      run(root, "{dropUser: 'rotated'}", "{createUser: 'rotated', pwd: 'new', roles: ['queue']}");
+      password.set("new");
+      var _ = store.databaseTime();
+
+      assertThat(store.commit(List.of(batch(opened).items(item(opened, 1)).build())))
+          .singleElement()
+          .isInstanceOf(Committed.class);
       store.drop(key);
     }
   }

@@ -1,0 +1,117 @@
+package io.querator.node.contract;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.querator.storage.StoppableServer;
+import io.querator.storage.TestMysql;
+import io.querator.storage.TestMysqlServer;
+import io.querator.storage.TestPostgres;
+import io.querator.storage.TestPostgresServer;
+import io.querator.storage.mongo.TestMongoServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import org.bson.Document;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Follows the manual's recipe for rotating the database password, while clients are working.
+final class PasswordRotationIT {
+  private static final int ITEMS = 50;
+
+  @TempDir private Path folder;
+
+  @Test
+  void followsThePasswordFileOnPostgres() throws Throwable {
+    try (TestPostgresServer server = TestPostgres.ownServer()) {
+      TestPostgres.Database database = server.database();
+      execute(database.connect(), "CREATE ROLE app SUPERUSER LOGIN PASSWORD 'old'");
+
+      rotate(
+          server,
+          database.jdbcUrl(),
+          () -> execute(database.connect(), "ALTER ROLE app PASSWORD 'new'"));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("long")
+  void followsThePasswordFileOnMysql(TestMysql.Kind kind) throws Throwable {
+    try (TestMysqlServer server = TestMysql.ownServer(kind)) {
+      TestMysql.Database database = server.createDatabase();
+      execute(database.connect(), "CREATE USER app IDENTIFIED BY 'old'; GRANT ALL ON *.* TO app");
+
+      rotate(
+          server,
+          database.url(),
+          () -> execute(database.connect(), "ALTER USER app IDENTIFIED BY 'new'"));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void followsThePasswordFileOnMongo() throws Throwable {
+    Assumptions.assumeTrue(TestMongoServer.program().isPresent(), "needs mongod");
+    Path key = Files.writeString(folder.resolve("key"), "secretOfTheMembers");
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    try (TestMongoServer server = new TestMongoServer("--auth", "--keyFile=" + key)) {
+      String url = server.url();
+      command(url, "{createUser: 'app', pwd: 'old', roles: ['root']}");
+
+      rotate(
+          server,
+          url,
+          () -> command(url.replace("//", "//app:old@"), "{updateUser: 'app', pwd: 'new'}"));
+    }
+  }
+
+  private void rotate(StoppableServer database, String url, Executable changePassword)
+      throws Throwable {
+    Path file = Files.writeString(folder.resolve("password"), "old\n");
+    List<String> flags =
+        List.of("--storage=" + url, "--storages-0-user=app", "--storages-0-password-file=" + file);
+    try (TestServer node = TestServer.onStorages(flags)) {
+      TestQueue queue = node.queue(info -> info.setLeaseTimeout("3s"));
+      Traffic traffic =
+          new Traffic(node.api(), queue, 1, Duration.ofSeconds(20)).patient().start(1);
+      try {
+        traffic.awaitMore(ITEMS);
+        changePassword.execute();
+        Files.writeString(file, "new\n");
+        traffic.awaitMore(4 * ITEMS);
+
+        // The restart ends the sessions that were opened with the old password.
+        database.kill();
+        database.start();
+        traffic.awaitMore(ITEMS);
+      } finally {
+        traffic.stop();
+      }
+      traffic.assertNothingLost();
+    }
+  }
+
+  private static void execute(Connection connection, String sql) throws SQLException {
+    try (connection;
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  private static void command(String url, String json) {
+    try (MongoClient client = MongoClients.create(url)) {
+      client.getDatabase("admin").runCommand(Document.parse(json));
+    }
+  }
+}
