@@ -39,6 +39,7 @@ import io.querator.service.AdmissionRules;
 import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.SteadyClock;
+import io.querator.service.stats.Findings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -77,6 +78,10 @@ public final class Node implements AutoCloseable {
   private final NodeState state = new NodeState();
   private final NodeMetrics metrics = new NodeMetrics(NodeVersion.text());
   private final HealthReporter health;
+
+  /// The findings of components that exist before the service does.
+  private final Findings findings = new Findings();
+
   private final StopRequest stop = new StopRequest();
   private final KeyAuthenticator keys;
   private final ServingCheck servingCheck;
@@ -207,6 +212,7 @@ public final class Node implements AutoCloseable {
     NodeService.Setup setup =
         Services.setup(settings, databases, clock, metrics.turns(), connection.membership());
     NodeService opened = new NodeService(setup, queues, new AdmissionRules(quotas::of));
+    opened.findings().add(findings::current);
     service = opened;
     allowed.onLoss(() -> opened.losses().ofAccessData(settings.storages().getFirst().name()));
     metrics.gauge(

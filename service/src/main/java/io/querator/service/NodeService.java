@@ -48,6 +48,7 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
 import io.querator.service.routing.Peers.Answer;
 import io.querator.service.stats.ClusterStats;
+import io.querator.service.stats.Findings;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.SlowStorages;
 import io.querator.service.stats.StorageHeartbeats;
@@ -118,6 +119,7 @@ public final class NodeService implements AutoCloseable {
   private final StorageHeartbeats heartbeats;
   private final HistoryLosses losses;
   private final SlowStorages slow = new SlowStorages();
+  private final Findings findings = new Findings();
   private final ClusterAssignment assignment;
   private final Peers peers;
   private final PartitionRouter router;
@@ -288,6 +290,11 @@ public final class NodeService implements AutoCloseable {
     thread.runAfter(RecentWork.STEP, this::countWork);
     queues.all().forEach(queue -> queue.countWork(slow));
     slow.endStep();
+  }
+
+  /// Returns the registry through which any component reports its problems to operators.
+  public Findings findings() {
+    return findings;
   }
 
   /// Returns the problems that this node currently has with its storages.
