@@ -298,6 +298,10 @@ cluster:
   secret:
   # A file that contains only the secret. Set either this or `secret`.
   secret-file:
+  # A second secret that this node accepts from other nodes, but never signs with. Set it while you rotate `secret`.
+  accepted-secret:
+  # A file that contains only the second secret. Set either this or `accepted-secret`.
+  accepted-secret-file:
   # This node's PEM certificate for TLS between nodes. Set all three TLS files on all nodes, or none of them. Host names
   # in the certificates are not checked.
   tls-certificate:

@@ -26,6 +26,8 @@ cluster:
   existingSecret: querator
   # Any text of 16 characters or more.
   secretKey: cluster-secret
+  # The entry with a second secret, which nodes accept while you rotate the first.
+  acceptedSecretKey: ""
   tls:
     # Encrypts what nodes say to each other: tls.crt, tls.key and ca.crt. Cannot be switched while nodes run.
     existingSecret: ""

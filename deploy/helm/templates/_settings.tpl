@@ -35,6 +35,9 @@ Secret would give them an embedded database that is gone with the pod. */}}
 - {name: QUERATOR_CLUSTER_API_ADDRESS, value: "[$(POD_IP)]:2319"}
 - {name: QUERATOR_ACCESS_MODE, value: {{ .Values.access.mode }}}
 {{ include "querator.secretVariable" (list "QUERATOR_CLUSTER_SECRET" .Values.cluster.existingSecret .Values.cluster.secretKey) }}
+{{- with .Values.cluster.acceptedSecretKey }}
+{{ include "querator.secretVariable" (list "QUERATOR_CLUSTER_ACCEPTED_SECRET" $.Values.cluster.existingSecret .) }}
+{{- end }}
 {{ include "querator.secretVariable" (list "QUERATOR_STORAGES_0_URL" $database.existingSecret $database.urlKey) }}
 {{- with $database.userKey }}
 {{ include "querator.secretVariable" (list "QUERATOR_STORAGES_0_USER" $database.existingSecret .) }}

@@ -52,6 +52,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -111,6 +112,7 @@ final class ClusterConnection implements AutoCloseable {
       given.addresses().forEach((name, address) -> seeds.put(new NodeId(name), address));
     }
     byte[] secret = ClusterSecret.of(cluster);
+    List<byte[]> accepted = ClusterSecret.accepted(cluster, secret);
     int callsMax = FileDescriptors.TO_NODES.connectionsMax(PeerClient.CALLS_MAX);
     client =
         new PeerClient(
@@ -131,7 +133,7 @@ final class ClusterConnection implements AutoCloseable {
             this::find,
             ready -> learn(ready));
     servingCheck =
-        new ServingCheck(state, new PeerAuthenticator(node, secret, WallClock.system()), true);
+        new ServingCheck(state, new PeerAuthenticator(node, accepted, WallClock.system()), true);
     server =
         Listener.start(
             settings,

@@ -114,6 +114,7 @@ public final class Node implements AutoCloseable {
     audit =
         new AuditLog(metrics.access()::refused, settings.access().mode() == AccessMode.OPEN, clock);
     health = new HealthReporter(NodeVersion.text(), state, settings.health(), clock);
+    findings.add(() -> ClusterSecret.findings(settings.cluster()));
     AccessStart.note(settings).ifPresent(health::note);
     if (settings.keepsNothing()) {
       log.atWarn().log(Databases.NOTHING_KEPT);

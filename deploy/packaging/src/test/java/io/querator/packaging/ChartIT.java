@@ -181,6 +181,8 @@ final class ChartIT {
             "user",
             "password",
             "p@ss",
+            "next-secret",
+            "sixteen other characters",
             "cluster-secret",
             "sixteen characters",
             "admin-key",

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param apiAddress the address to display for clients, if it differs from the listen address
 /// @param secret the secret shared by all nodes, at least 16 characters long
 /// @param secretFile a file that contains only the secret; read at startup
+/// @param acceptedSecret a second secret that other nodes may sign with during a rotation
+/// @param acceptedSecretFile a file that contains only that second secret; read at startup
 /// @param tlsCertificate a PEM file with this node's certificate, followed by any intermediate
 ///   certificates; null disables TLS
 /// @param tlsKey a PEM file with the certificate's private key
@@ -32,6 +34,8 @@ public record ClusterSettings(
     @Nullable HostPort apiAddress,
     @Nullable Secret secret,
     @Nullable Path secretFile,
+    @Nullable Secret acceptedSecret,
+    @Nullable Path acceptedSecretFile,
     @Nullable Path tlsCertificate,
     @Nullable Path tlsKey,
     @Nullable Path tlsAuthority,
@@ -51,6 +55,8 @@ public record ClusterSettings(
           null,
           null,
           null,
+          null,
+          null,
           Duration.ofMillis(1_500),
           Duration.ofMillis(500),
           Duration.ZERO);
@@ -61,6 +67,13 @@ public record ClusterSettings(
     }
     if (secret != null && secret.reveal().length() < SECRET_MIN) {
       throw new SettingException("secret", "must be " + SECRET_MIN + " characters or more");
+    }
+    if (acceptedSecret != null && acceptedSecretFile != null) {
+      throw new SettingException(
+          "acceptedSecretFile", "give either accepted-secret or accepted-secret-file, not both");
+    }
+    if (acceptedSecret != null && acceptedSecret.reveal().length() < SECRET_MIN) {
+      throw new SettingException("acceptedSecret", "must be " + SECRET_MIN + " characters or more");
     }
     checkTls("tlsCertificate", tlsCertificate, tlsKey, tlsAuthority);
     checkTls("tlsKey", tlsKey, tlsCertificate, tlsAuthority);

@@ -12,6 +12,7 @@ import io.querator.node.http.FrameSigner;
 import io.querator.node.http.RequestHeaders;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,22 +25,33 @@ public final class PeerAuthenticator implements Authenticator {
   private static final Duration WINDOW = Duration.ofSeconds(30);
 
   private final NodeId own;
-  private final byte[] secret;
+  private final List<byte[]> secrets;
   private final InstantSource clock;
 
-  /// @param secret the cluster secret
-  public PeerAuthenticator(NodeId own, byte[] secret, InstantSource clock) {
+  /// @param secrets the cluster secret, followed by a second one during a rotation
+  public PeerAuthenticator(NodeId own, List<byte[]> secrets, InstantSource clock) {
     this.own = requireNonNull(own, "own");
-    this.secret = secret.clone();
+    this.secrets = secrets.stream().map(byte[]::clone).toList();
     this.clock = requireNonNull(clock, "clock");
+  }
+
+  /// A valid signature, and the secret with which the sender also signs everything else.
+  private record Verified(Signature signature, byte[] secret) {}
+
+  private Verified verify(RequestHeaders headers) {
+    for (byte[] secret : secrets) {
+      Signature signature = Signature.verified(headers, own.value(), secret);
+      if (signature != null) {
+        return new Verified(signature, secret);
+      }
+    }
+    throw new ReplyException(ReplyCode.UNAUTHORIZED, "only other nodes are served here");
   }
 
   @Override
   public Caller authenticate(RequestHeaders headers) {
-    Signature signature = Signature.verified(headers, own.value(), secret);
-    if (signature == null) {
-      throw new ReplyException(ReplyCode.UNAUTHORIZED, "only other nodes are served here");
-    }
+    Verified verified = verify(headers);
+    Signature signature = verified.signature();
     long now = clock.millis();
     if (Math.abs(now - signature.atMillis()) > WINDOW.toMillis()) {
       throw new ReplyException(
@@ -50,7 +62,7 @@ public final class PeerAuthenticator implements Authenticator {
     return new Caller(
         headers
             .value(CallerHeader.NAME)
-            .map(given -> caller(given, headers))
+            .map(given -> caller(given, headers, verified.secret()))
             .orElse(signature.from()),
         new Forwarded(
             signature.partition(),
@@ -60,10 +72,12 @@ public final class PeerAuthenticator implements Authenticator {
 
   @Override
   public Optional<FrameSigner> frameSigner(RequestHeaders upgrade, String nonce) {
-    return upgrade.value(Signature.HEADER).map(signed -> Signature.ofFrames(signed, nonce, secret));
+    return upgrade
+        .value(Signature.HEADER)
+        .map(signed -> Signature.ofFrames(signed, nonce, verify(upgrade).secret()));
   }
 
-  private String caller(String given, RequestHeaders headers) {
+  private static String caller(String given, RequestHeaders headers, byte[] secret) {
     return CallerHeader.verified(given, headers.value(Signature.HEADER).orElseThrow(), secret)
         .orElseThrow(() ->
             new ReplyException(

@@ -13,6 +13,7 @@ import io.querator.node.http.RequestHeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +31,7 @@ class PeerAuthenticatorTest {
   private static final String PROTOBUF = "application/protobuf";
 
   private final PeerAuthenticator authenticator =
-      new PeerAuthenticator(new NodeId("b"), SECRET, () -> NOW);
+      new PeerAuthenticator(new NodeId("b"), List.of(SECRET), () -> NOW);
 
   private static Signature signature(String to, Instant at) {
     return new Signature(
@@ -97,6 +98,24 @@ class PeerAuthenticatorTest {
   @Test
   void refusesWhatNobodySigned() {
     assertThat(refusal(RequestHeaders.NONE).text()).isEqualTo("only other nodes are served here");
+  }
+
+  @Test
+  void acceptsRequestsCallersAndFramesThatAreSignedWithTheSecondSecret() {
+    PeerAuthenticator rotating =
+        new PeerAuthenticator(
+            new NodeId("b"), List.of("the next secret of all".getBytes(UTF_8), SECRET), () -> NOW);
+    Headers request =
+        new Headers(PATH, signed())
+            .with(CallerHeader.NAME, CallerHeader.signed("ana", signed(), SECRET));
+    byte[] sent = new byte[64];
+    byte[] expected = new byte[64];
+
+    Signature.ofFrames(signed(), "nonce", SECRET).sign(sent);
+    rotating.frameSigner(request, "nonce").orElseThrow().sign(expected);
+
+    assertThat(rotating.authenticate(request).name()).isEqualTo("ana");
+    assertThat(sent).isEqualTo(expected);
   }
 
   @Test

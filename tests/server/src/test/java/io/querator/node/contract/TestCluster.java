@@ -146,12 +146,14 @@ final class TestCluster implements AutoCloseable {
               List.of(
                   "--name=" + name,
                   "--cluster-seeds=" + list,
-                  "--cluster-secret=" + SECRET,
                   "--storages-0-url=" + way.apply(name, on.jdbcUrl()),
                   "--storages-0-user=" + on.user(),
                   "--storages-0-password=" + on.password()));
       given.addAll(further.apply(name));
       given.addAll(List.of(flags));
+      if (given.stream().noneMatch(flag -> flag.startsWith("--cluster-secret="))) {
+        given.add("--cluster-secret=" + SECRET);
+      }
       NodeProcess node =
           NodeProcess.start(jar, directory, List.of(), environment, given.toArray(String[]::new));
       started.add(node);

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +58,7 @@ final class ControlConnectionsIT {
             Map.of(),
             Map.of(PeerClient.MESSAGES + CONTROL, urgent, PeerClient.MESSAGES + ORDINARY, ordinary),
             SiteRules.ANY_NAME,
-            new PeerAuthenticator(SERVER, SECRET, InstantSource.system()),
+            new PeerAuthenticator(SERVER, List.of(SECRET), InstantSource.system()),
             AccessObserver.NONE));
   }
 

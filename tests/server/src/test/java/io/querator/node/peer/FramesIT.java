@@ -79,7 +79,8 @@ final class FramesIT {
   }
 
   private HttpServer server() {
-    PeerAuthenticator peers = new PeerAuthenticator(SERVER, SECRET, InstantSource.system());
+    PeerAuthenticator peers =
+        new PeerAuthenticator(SERVER, List.of(SECRET), InstantSource.system());
     Authenticator observed =
         new Authenticator() {
           @Override

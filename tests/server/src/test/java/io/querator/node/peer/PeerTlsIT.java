@@ -20,6 +20,7 @@ import io.querator.node.http.Tls;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -58,7 +59,7 @@ final class PeerTlsIT {
             Map.of(),
             Map.of(PeerClient.MESSAGES + "echo", (_, message, _) -> message),
             SiteRules.ANY_NAME,
-            new PeerAuthenticator(NODE, SECRET, InstantSource.system()),
+            new PeerAuthenticator(NODE, List.of(SECRET), InstantSource.system()),
             AccessObserver.NONE),
         new Tls(() -> context, Tls.Clients.NODES));
   }
