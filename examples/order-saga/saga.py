@@ -16,7 +16,7 @@ def order(article: str, price: int, address: str) -> str:
     try:
         item.once("reserve", lambda: note(article, "reserved"))
         undo.append(("restock", partial(note, article, "back in stock")))
-        if price > 1000 and not item.wait_for("approval", timeout=3 * 86400, default=False):
+        if price > 1000 and not item.wait_for("approval", timeout=3 * 86400, default=False, returns=bool):
             raise Reject("not approved")
         item.once("charge", lambda: note(article, "charged"))
         undo.append(("refund", partial(note, article, "refunded")))

@@ -14,6 +14,9 @@ import pytest
 from aiosmtpd.smtp import SMTP
 from support import output_of, running
 
+from querator import Reject, Tasks, current_item
+from querator.testing import Simulation
+
 PACKAGE = Path(__file__).parents[1]
 EXAMPLES = PACKAGE.parents[1] / "examples"
 
@@ -109,6 +112,25 @@ def test_first_program_of_page(url, client, queue, page):
     source = re.sub(r'Tasks\("\w+"', f'Tasks("{queue}-new"', source)
     assert stdout_of(url, "-c", source) == printed
     client.delete_queue(f"{queue}-new", force=True)
+
+
+@pytest.mark.parametrize(
+    ("approvals", "charged"), [([True, True, True], 3), ([True], 1), ([True, "False", True], 1)]
+)
+def test_loop_of_the_guide_charges_once_for_each_approval(approvals, charged):
+    text = (EXAMPLES.parent / "docs/guides/workflows.md").read_text("utf-8")
+    tasks, keys = Tasks("orders", keep=30 * 86400), []
+    names = {"tasks": tasks, "current_item": current_item, "Reject": Reject}
+    names["charge"] = lambda key: keys.append(key)
+    exec(re.search(r"## Loops.*?```python\n(.*?)```", text, re.DOTALL)[1], names)
+
+    with Simulation(tasks, crash_after_steps=True) as simulation:
+        job = names["instalments"].enqueue(3)
+        for n, approval in enumerate(approvals):
+            job.signal(f"approval-{n}", approval)
+        simulation.run()
+
+    assert [key.rpartition("/")[2] for key in keys] == [f"charge-{n}" for n in range(charged)]
 
 
 class Mailbox(asyncio.Queue):
