@@ -14,9 +14,9 @@ from workspace import CheckFailed, Release
 # The slowest checks come first, so that the others run beside them.
 CHECKS = {
     "python-tests": programs.python_tests,
+    "python-hosts": programs.python_hosts,
     "typescript-tests": programs.typescript_tests,
     "java-tests": programs.java_tests,
-    "python-hosts": programs.python_hosts,
     "metrics": metrics.compare,
     "examples": programs.other_examples,
     "java-api": interfaces.java_api,

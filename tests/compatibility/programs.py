@@ -38,18 +38,22 @@ def python_tests(release: Release) -> str:
 
 
 def python_hosts(release: Release) -> str:
-    """Runs the tests with gunicorn, uWSGI and uvicorn, which need an installed copy of the SDK."""
+    """Runs the tests with Django 6, gunicorn, uWSGI and uvicorn, on an installed copy of the SDK."""
     venv, constraints = WORK / "hosts", "constraints/dev.txt"
-    run(sys.executable, "-m", "venv", "--without-pip", venv)
+    python = Path(os.environ.get("QUERATOR_TEST_PYTHON_BIN", ""), "python3")
+    if run(python, "-c", "import sys; print(sys.version_info >= (3, 12))").strip() != "True":
+        raise CheckFailed("Django 6 needs Python 3.12. Set QUERATOR_TEST_PYTHON_BIN to its bin directory.")
+    run(python, "-m", "venv", "--without-pip", venv)
     run(
         *(sys.executable, "-m", "pip", "--python", venv, "install", "--quiet", "--no-compile"),
-        *(".", "--requirement", "tests/hosts/requirements.txt"),
+        *(".[django,otel]", "psycopg[binary]", "--requirement", "tests/hosts/requirements.txt"),
         cwd=ROOT / "sdk/python",
         env={"PIP_CONSTRAINT": constraints, "PIP_BUILD_CONSTRAINT": constraints},
     )
     for example in ("django-signup", "fastapi-mail"):
         shutil.copytree(release.sources / "examples" / example, release.sources / "sdk/python" / example)
-    return _pytest(release, venv / "bin/python", "tests/hosts")
+    folders = ("tests/hosts", "tests/django_tasks")
+    return ", ".join(f"{_pytest(release, venv / 'bin/python', tests)} in {tests}" for tests in folders)
 
 
 def typescript_tests(release: Release) -> str:

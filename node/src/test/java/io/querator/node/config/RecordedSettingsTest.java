@@ -12,13 +12,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Users have these keys in files, variables and flags: they keep their names, types and defaults.
-/// The list has all settings of version 0.3.0. A new setting need not be here.
+/// The list has all settings of version 0.4.0. A new setting need not be here.
 class RecordedSettingsTest {
   private static final String RECORDED =
       """
       name String -
       listen HostPort localhost:2319
       data Path ./data
+      apply Path -
       start-timeout Duration 5m0s
       shutdown-timeout Duration 30s
       access.mode AccessMode -
@@ -78,6 +79,9 @@ class RecordedSettingsTest {
       outboxes.0.queues String *
       outboxes.0.interval Duration 50ms
       push.allow String public
+      push.deny String -
+      push.proxy Secret -
+      push.proxy-resolves boolean false
       push.tls-authority Path -
       push.requests-max int 2000
       push.memory ByteSize -

@@ -16,6 +16,7 @@ import io.querator.node.NodeProcess;
 import io.querator.node.recorded.ChainQueues;
 import io.querator.node.recorded.ConnectorQueues;
 import io.querator.node.recorded.FeatureQueues;
+import io.querator.node.recorded.JobQueues;
 import io.querator.node.recorded.Release;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
@@ -54,6 +55,7 @@ final class ReleasedVersionIT {
 
   /// In a private network, without settings of access.
   @Test
+  @Tag("long")
   void version010IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
     try (TestCluster cluster =
         cluster(Release.V0_1_0.jar(), TestCluster.LONG_LEASE, "--listen=0.0.0.0:0")) {
@@ -73,6 +75,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version020IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
     try (TestCluster cluster = cluster(Release.V0_2_0.jar(), TestCluster.LONG_LEASE)) {
       TestQueue queue = cluster.queue(PARTITIONS);
@@ -100,6 +103,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version030IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
     try (TestCluster cluster =
             cluster(Release.V0_3_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW);
@@ -128,6 +132,41 @@ final class ReleasedVersionIT {
       try (QueratorClient after = QueratorClient.to(cluster.node("c").uri())) {
         jobs.finish(new ChainCalls(after));
       }
+    }
+  }
+
+  @Test
+  void version040IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
+    try (TestCluster cluster =
+        cluster(Release.V0_4_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
+      TestQueue queue = cluster.queue(PARTITIONS);
+      FeatureQueues features = new FeatureQueues(cluster.api("a"));
+      ChainQueues chains = new ChainQueues(cluster.api("a"));
+      ConnectorQueues connectors = new ConnectorQueues(cluster.api("a"));
+      JobQueues jobs = new JobQueues(cluster.api("a"));
+      features.fill();
+      chains.fill();
+      connectors.fill();
+      jobs.fill();
+
+      upgradeUnderLoad(
+          cluster,
+          queue,
+          name -> {
+            assertThat(cluster.api(name).get("/metrics").text())
+                .containsPattern("queue_build_info.version=\"(?!0\\.4\\.0)");
+            for (String asked : cluster.names()) {
+              // A lookup gets 454 while a partition changes its owner.
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .untilAsserted(new JobQueues(cluster.api(asked))::checkStatuses);
+            }
+          });
+
+      features.finish();
+      chains.finish();
+      connectors.finish();
+      jobs.finish();
     }
   }
 
@@ -315,6 +354,22 @@ final class ReleasedVersionIT {
     try (NodeProcess node = alone(released, database)) {
       assertThat(node.awaitEnd()).isNotZero();
       assertThat(node.output()).contains("needs at least version 5 of this program; it has 4");
+    }
+  }
+
+  @Test
+  void version040ContinuesTheJobsOfThisBuild() throws IOException, InterruptedException {
+    Path released = Release.V0_4_0.jar();
+    TestPostgres.Database database = TestPostgres.database();
+    try (TestServer server = TestServer.on(database)) {
+      new JobQueues(server.api()).fill();
+    }
+
+    try (NodeProcess node = alone(released, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri)) {
+      JobQueues jobs = new JobQueues(api);
+      jobs.checkStatuses();
+      jobs.finish();
     }
   }
 

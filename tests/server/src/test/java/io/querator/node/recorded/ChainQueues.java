@@ -77,7 +77,7 @@ public final class ChainQueues extends QueueCalls {
     await().until(() -> parts(id).size() == 2);
   }
 
-  /// The released node has stored neither a count of its joins nor the queues of their parts.
+  /// Version 0.3.0 has stored neither a count of its joins nor the queues of their parts.
   void showOpenJoin() {
     String id =
         call("storage/items.search", "videos", ",'state':'waiting_for_parts'")

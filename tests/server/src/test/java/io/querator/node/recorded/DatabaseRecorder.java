@@ -42,6 +42,9 @@ final class DatabaseRecorder {
         new ConnectorQueues(api).fill();
         new OpenOutboxBatch(api, database).fill();
       }
+      if (release.hasJobs()) {
+        new JobQueues(api).fill();
+      }
       exchanges = EarlierQueues.fill(api);
     } finally {
       node.stop(PATIENCE);

@@ -85,6 +85,11 @@ final class RecordedDatabasesIT {
             new ConnectorQueues(server.api())::finish,
             new OpenOutboxBatch(server.api(), database)::finish);
       }
+      if (release.hasJobs()) {
+        JobQueues jobs = new JobQueues(server.api());
+        jobs.checkStatuses();
+        jobs.finish();
+      }
     }
   }
 

@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 public enum Release {
   V0_1_0,
   V0_2_0,
-  V0_3_0;
+  V0_3_0,
+  V0_4_0;
 
   /// The exit status of `bin/released-jar` in a clone without history.
   private static final int NO_HISTORY = 3;
@@ -34,6 +35,11 @@ public enum Release {
   /// Whether it has the features that [ChainQueues], [ConnectorQueues] and [OpenOutboxBatch] use.
   boolean hasChainsAndConnectors() {
     return compareTo(V0_3_0) >= 0;
+  }
+
+  /// Whether it has the features that [JobQueues] uses.
+  boolean hasJobs() {
+    return compareTo(V0_4_0) >= 0;
   }
 
   /// The flags of the node that writes this release's recording, and of the node that reads it.
