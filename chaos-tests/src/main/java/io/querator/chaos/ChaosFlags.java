@@ -100,7 +100,8 @@ final class ChaosFlags {
       names = "--faults",
       paramLabel = "a,b",
       description =
-          "only these faults; 'replicas' means all faults of replicas, and 'none' no faults")
+          "only these faults; 'replicas' means all faults of replicas, 'mistakes' all mistakes "
+              + "of operators, and 'none' no faults; default: all possible faults except the mistakes")
   private @Nullable String faults;
 
   @Option(
@@ -278,6 +279,7 @@ final class ChaosFlags {
     List<FaultKind> quickFaults = replicated ? replicaFaults(storage) : QUICK_FAULTS;
     return (quick ? quickFaults : FaultKind.all())
         .stream()
+            .filter(kind -> !kind.isMistake())
             .filter(kind -> namespaces || !kind.needsNamespaces())
             .filter(kind -> Options.fits(kind, storage, second))
             .toList();
@@ -298,6 +300,8 @@ final class ChaosFlags {
     for (String name : text.split(",", -1)) {
       if (name.equals("replicas")) {
         kinds.addAll(replicaFaults(storage));
+      } else if (name.equals("mistakes")) {
+        FaultKind.all().stream().filter(FaultKind::isMistake).forEach(kinds::add);
       } else {
         kinds.add(
             FaultKind.of(name)

@@ -2,8 +2,11 @@ package io.querator.chaos;
 
 import io.querator.chaos.cluster.Cluster;
 import io.querator.chaos.cluster.Replicas;
+import io.querator.chaos.diagnosis.Examiner;
+import io.querator.chaos.diagnosis.Outages;
 import io.querator.chaos.fault.FaultKind;
 import io.querator.chaos.fault.Injector;
+import io.querator.chaos.fault.Mistakes;
 import io.querator.chaos.fault.Plan;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
@@ -16,6 +19,7 @@ import io.querator.chaos.push.WebhookWorkload;
 import io.querator.chaos.report.Report;
 import io.querator.chaos.sqs.SqsWorkload;
 import io.querator.chaos.workflow.WorkflowWorkload;
+import io.querator.chaos.workload.Tasks;
 import io.querator.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /// One run, from an empty directory to its report.
@@ -46,6 +51,7 @@ public final class ChaosRun {
   private final Options options;
   private final Consumer<String> progress;
   private final Path historyFile;
+  private final Outages outages = new Outages();
 
   private ChaosRun(Options options, Consumer<String> progress) throws IOException {
     this.options = options;
@@ -80,7 +86,7 @@ public final class ChaosRun {
                 options.nodes(),
                 options.features(),
                 options.namespaces() ? Namespace::new : () -> Host.SHARED);
-        History history = new History(historyFile)) {
+        History history = new History(historyFile, outages::take)) {
       work(cluster, history);
     }
   }
@@ -91,6 +97,7 @@ public final class ChaosRun {
     }
     Instant startedAt = Instant.now();
     long startNanos = System.nanoTime();
+    LongSupplier clock = () -> System.nanoTime() - startNanos;
     history.add(
         new Entry.Setup(
             options.seed(),
@@ -104,7 +111,7 @@ public final class ChaosRun {
                 options.mix(options.jars().isMixed() && featureLevel(cluster) < FLOW_CONTROL_LEVEL),
                 options.seed(),
                 history,
-                () -> System.nanoTime() - startNanos,
+                clock,
                 startedAt);
         OrderWorkload orders =
             options.orders() == 0
@@ -115,17 +122,13 @@ public final class ChaosRun {
                     cluster,
                     options.jars().later(),
                     history,
-                    () -> System.nanoTime() - startNanos);
+                    clock);
         SqsWorkload sqs =
-            options.sqs()
-                ? new SqsWorkload(
-                    cluster.balancer().uri(), history, () -> System.nanoTime() - startNanos)
-                : null;
+            options.sqs() ? new SqsWorkload(cluster.balancer().uri(), history, clock) : null;
         WebhookWorkload webhooks =
             options.webhooks() == 0
                 ? null
-                : new WebhookWorkload(
-                    cluster.balancer().uri(), history, () -> System.nanoTime() - startNanos);
+                : new WebhookWorkload(cluster.balancer().uri(), history, clock);
         WorkflowWorkload workflows =
             options.workflows() == 0
                 ? null
@@ -145,8 +148,14 @@ public final class ChaosRun {
                     cluster.balancer().uri(),
                     options.report().resolve("workers"),
                     history,
-                    startNanos)) {
+                    startNanos);
+        Tasks examining = new Tasks()) {
       workload.prepare();
+      Examiner examiner = new Examiner(cluster, options.jars().later(), history, clock);
+      Mistakes mistakes = new Mistakes(cluster, examiner, history, clock, progress);
+      if (options.hasMistakes()) {
+        mistakes.prepare();
+      }
       if (sqs != null) {
         sqs.start(options.seed(), options.loadPercent());
       }
@@ -167,15 +176,18 @@ public final class ChaosRun {
       }
       workload.start();
       CountDownLatch end = new CountDownLatch(1);
-      Watcher watcher = new Watcher(cluster, history, () -> System.nanoTime() - startNanos);
+      Watcher watcher = new Watcher(cluster, history, clock);
       FutureTask<Boolean> watching = new FutureTask<>(() -> watch(watcher, workload, end), true);
       Thread.ofVirtual().name("watch").start(watching);
+      // Older versions do not report the causes of outages.
+      if (!options.jars().isMixed()) {
+        examining.start(() -> examiner.watch(outages, end));
+      }
       try {
         boolean _ = end.await(WARM_UP.toMillis(), TimeUnit.MILLISECONDS);
         long faultsNanos = System.nanoTime();
         Plan plan = Plan.of(options.seed(), options.faults(), options.time().toMillis());
-        new Injector(cluster, history, () -> System.nanoTime() - startNanos, progress)
-            .run(plan, end);
+        new Injector(cluster, mistakes, history, clock, progress).run(plan, end);
         long rest = options.time().toNanos() - (System.nanoTime() - faultsNanos);
         if (options.faults().contains(FaultKind.PROMOTE_LAGGING)) {
           rest = Math.max(rest, AFTER_LAG.toNanos());
@@ -185,6 +197,7 @@ public final class ChaosRun {
         end.countDown();
       }
       await(watching);
+      examining.finish();
       if (jobs != null) {
         jobs.beginDrain();
       }
@@ -213,6 +226,9 @@ public final class ChaosRun {
       if (jobs != null) {
         progress.accept("waiting for the last jobs");
         jobs.finish();
+      }
+      if (examiner.hasExaminedAnOutage()) {
+        examiner.examineRepair();
       }
       watcher.recordLosses();
       watcher.recordLastFailovers();

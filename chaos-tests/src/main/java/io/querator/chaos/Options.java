@@ -115,6 +115,10 @@ public record Options(
       if (kind == FaultKind.MOVE_PARTITIONS && second == null) {
         throw new UsageException(kind.text() + " needs --second");
       }
+      if (kind.isMistake() && (second != null || jars.isMixed() || loadPercent == 0)) {
+        throw new UsageException(
+            kind.text() + " cannot be combined with --second, --upgrade-from or --load 0");
+      }
       if (!fits(kind, storage, second)) {
         throw new UsageException(kind.text() + " cannot be done to --storage " + storage.text());
       }
@@ -163,12 +167,22 @@ public record Options(
     if (webhooks > 0 || route.topic()) {
       features.add(NodeFeature.PUSH);
     }
+    if (hasMistakes()) {
+      features.add(NodeFeature.MAINTENANCE);
+    }
     return features;
+  }
+
+  boolean hasMistakes() {
+    return faults.stream().anyMatch(FaultKind::isMistake);
   }
 
   static boolean fits(FaultKind kind, Storage storage, @Nullable Storage second) {
     if (kind.needsReplicas()) {
       return storage instanceof Storage.Replicated replicas && kind.fitsReplicas(replicas.isSql());
+    }
+    if (kind.isMistake()) {
+      return storage instanceof Storage.Own && storage.isStoppable();
     }
     boolean stoppable = storage.isStoppable() && (second == null || second.isStoppable());
     return (stoppable || !kind.needsServer())

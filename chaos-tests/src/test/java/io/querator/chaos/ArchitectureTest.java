@@ -39,6 +39,8 @@ final class ArchitectureTest {
                   .and(not(nameStartingWith("io.querator.storage.TestMysql")))
                   .and(not(nameStartingWith("io.querator.storage.TestPgpool")))
                   .and(not(nameStartingWith("io.querator.storage.TestPostgres")))
+                  .and(not(nameStartingWith("io.querator.storage.TestServerCopy")))
+                  .and(not(nameStartingWith("io.querator.storage.TestTableLock")))
                   .and(not(nameStartingWith("io.querator.storage.Replicat")))
                   .and(not(nameStartingWith("io.querator.storage.mongo.ReplicatedMongo")))
                   .and(not(nameStartingWith("io.querator.storage.mongo.TestMongoServer"))));

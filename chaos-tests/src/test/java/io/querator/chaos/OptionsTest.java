@@ -35,7 +35,7 @@ class OptionsTest {
                 42,
                 FaultKind.all().stream()
                     .filter(kind -> !kind.needsNamespaces() && kind != FaultKind.MOVE_PARTITIONS)
-                    .filter(kind -> !kind.needsReplicas())
+                    .filter(kind -> !kind.needsReplicas() && !kind.isMistake())
                     .toList(),
                 Path.of("/project/target/chaos/seed-42"),
                 new Jars(JAR, JAR),
@@ -73,7 +73,10 @@ class OptionsTest {
                 0,
                 0));
     assertThat(of("--namespaces --second mysql").faults())
-        .isEqualTo(FaultKind.all().stream().filter(kind -> !kind.needsReplicas()).toList());
+        .isEqualTo(
+            FaultKind.all().stream()
+                .filter(kind -> !kind.needsReplicas() && !kind.isMistake())
+                .toList());
     assertThat(of("--second mysql").second()).isEqualTo(Storage.Own.MYSQL);
     assertThat(of("--faults unplug-node --namespaces").namespaces()).isTrue();
     assertThat(of("--faults none").faults()).isEmpty();
@@ -195,6 +198,23 @@ class OptionsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"postgres", "mysql", "mariadb", "mongodb"})
+  void selectAllMistakesByOneName(String storage) {
+    Options options = of("--faults mistakes --storage " + storage);
+
+    assertThat(options.faults())
+        .extracting(FaultKind::text)
+        .containsExactly(
+            "start-on-copy",
+            "redirect-to-copy",
+            "move-seed",
+            "lock-table",
+            "jump-clock",
+            "rotate-password");
+    assertThat(options.features()).contains(NodeFeature.MAINTENANCE);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "--storage oracle",
@@ -210,6 +230,12 @@ class OptionsTest {
         "--replicated --storage mongodb --faults promote-lagging",
         "--faults fail-over",
         "--faults replicas",
+        "--faults mistakes --replicated",
+        "--faults mistakes --storage postgres://db/app",
+        "--faults mistakes --storage mongodb-emulator",
+        "--faults mistakes --upgrade-from /old.jar",
+        "--faults lock-table --second mysql",
+        "--faults lock-table --load 0 --jobs 7",
         "--load 4",
         "--load 101",
         "--nodes 2",

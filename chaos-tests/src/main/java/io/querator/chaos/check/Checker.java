@@ -15,8 +15,13 @@ public final class Checker {
   /// @param bursts how many short histories were searched for an order
   /// @param overrunNanos how long after its request timeout the latest call has ended
   /// @param cases how many cases each rule about cancels, redrives and sagas has checked
+  /// @param operationsCases the same for the rules about mistakes and their diagnosis
   public record Verdict(
-      List<Violation> violations, long bursts, long overrunNanos, Map<Rule, Long> cases) {}
+      List<Violation> violations,
+      long bursts,
+      long overrunNanos,
+      Map<Rule, Long> cases,
+      Map<Rule, Long> operationsCases) {}
 
   /// @throws IllegalStateException if it is not a whole history
   public static Verdict check(List<Entry> recorded) {
@@ -46,11 +51,19 @@ public final class Checker {
     violations.addAll(StateRules.check(evidence));
     violations.addAll(Linearizability.check(evidence));
     violations.addAll(RollbackRules.check(recorded));
+    List<Findings> operations = new ArrayList<>(DiagnosisRules.check(recorded, evidence));
+    operations.addAll(ServiceRules.check(history));
+    operations.forEach(findings -> violations.addAll(findings.violations()));
     return new Verdict(
         List.copyOf(violations),
         Linearizability.known(evidence),
         TimeRule.longestNanos(evidence),
-        jobs.stream().collect(Collectors.toUnmodifiableMap(Findings::rule, Findings::cases)));
+        cases(jobs),
+        cases(operations));
+  }
+
+  private static Map<Rule, Long> cases(List<Findings> rules) {
+    return rules.stream().collect(Collectors.toUnmodifiableMap(Findings::rule, Findings::cases));
   }
 
   private static List<Findings> checkJobs(List<Entry> history, Evidence evidence) {

@@ -64,7 +64,9 @@ final class Evidence {
 
   private void take(Entry entry) {
     switch (entry) {
-      case Entry.Setup setup -> clocksMoved = setup.faults().contains("move-clock");
+      case Entry.Setup setup ->
+          clocksMoved =
+              setup.faults().contains("move-clock") || setup.faults().contains("jump-clock");
       case Entry.Queue queue -> queues.put(queue.name(), queue);
       case Entry.Produce produce -> {
         if (!burst(produce.queue(), produce)) {
@@ -116,6 +118,7 @@ final class Evidence {
       case Entry.Subscriber _ -> {} // see SubscriberRule
       case Entry.Backlog _ -> {} // see BacklogRule
       case Entry.Change _ -> {} // only counted in the report
+      case Entry.Operations _ -> {} // see DiagnosisRules and ServiceRules
       case Entry.Workflow _ -> {} // see WorkflowEvidence
       case Entry.JobControl _ -> {} // see JobEvidence
     }

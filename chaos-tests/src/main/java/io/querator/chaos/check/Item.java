@@ -162,6 +162,7 @@ final class Item {
           Entry.Subscriber _,
           Entry.Backlog _,
           Entry.JobControl _,
+          Entry.Operations _,
           Entry.Workflow _,
           Entry.Rest _,
           Entry.Scheduled _,

@@ -57,7 +57,7 @@ final class RollbackRules {
     List<Entry.LossReport> reports = Evidence.all(history, Entry.LossReport.class);
     long firstLoss = firstLoss();
     for (Entry.LossReport report : reports) {
-      if (report.at() < firstLoss) {
+      if (report.at() < firstLoss && !isAboutACopy(report)) {
         add(Rule.A_LOSS_IS_REPORTED, report.node() + " reports a loss, but none happened", report);
       }
     }
@@ -72,6 +72,13 @@ final class RollbackRules {
         add(Rule.A_LOSS_IS_REPORTED, "acknowledged items were lost, but no node says so", lag);
       }
     }
+  }
+
+  /// A copy of the database lacks the latest commits, so a node that reaches it may report a loss.
+  private boolean isAboutACopy(Entry.LossReport report) {
+    return Evidence.all(history, Entry.Fault.class).stream()
+        .filter(fault -> fault.kind().endsWith("-copy") && fault.target().equals(report.node()))
+        .anyMatch(fault -> Evidence.overlaps(fault.span(), report.at(), report.at()));
   }
 
   /// A cancelled commit is not acknowledged, but other sessions see it. So nodes can follow a queue

@@ -94,6 +94,18 @@ public enum Rule {
   NO_SIGNAL_IS_LOST,
   /// Each saga ends, and has either charged an approved order or released it.
   AN_ORDER_IS_CHARGED_OR_RELEASED,
+  /// If the calls to a partition have failed for 30 seconds, `doctor` fails and names the partition
+  /// and a cause, and the paging metric is above zero.
+  AN_OUTAGE_IS_DIAGNOSED,
+  /// After a repair, `doctor` succeeds and the paging metric is zero.
+  A_HEALED_CLUSTER_IS_QUIET,
+  /// A locked table or a misconfigured node does not keep other nodes from serving other
+  /// partitions.
+  A_FAULT_STAYS_WHERE_IT_IS,
+  /// Nodes log in with the new password after their password file has changed.
+  A_NEW_PASSWORD_IS_USED,
+  /// A node delivers the items that are due after its clock has jumped forward to the right time.
+  A_CLOCK_JUMP_IS_FOLLOWED,
   /// A call ends at most two seconds after its request timeout, unless its answer is kept back on
   /// the way, or the machine stands still.
   A_CALL_ENDS_IN_TIME,

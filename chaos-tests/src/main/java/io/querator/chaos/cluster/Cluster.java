@@ -62,7 +62,7 @@ public final class Cluster implements AutoCloseable {
   private static final String CLOCK = "clock";
   private static final String FIRST = "first";
   private static final String SECOND = "second";
-  private static final String FENCED = "queue_commits_fenced_total ";
+  private static final String FENCED = "queue_commits_fenced_total";
   private static final String HISTORY_LOST = "storage_history_lost";
   private static final int OK = 200;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -78,6 +78,7 @@ public final class Cluster implements AutoCloseable {
   private final Database database;
   private final @Nullable Database second;
   private final @Nullable Database pgpool;
+  private final @Nullable Maintenance maintenance;
   private final Balancer balancer;
   private final QueratorClient operator;
   private final String secret = secret();
@@ -140,6 +141,8 @@ public final class Cluster implements AutoCloseable {
     pgpool = features.contains(NodeFeature.PGPOOL_OUTBOX) ? new PgpoolDatabase() : null;
     database = storage.start(directory.resolve("postgres"));
     second = other == null ? null : other.start(directory.resolve("second"));
+    maintenance =
+        features.contains(NodeFeature.MAINTENANCE) ? new Maintenance(database, directory) : null;
     balancer = new Balancer();
     operator = QueratorClient.to(balancer.uri());
     for (int i = 1; i <= Math.min(5, size - 1 + size % 2); i++) {
@@ -193,6 +196,10 @@ public final class Cluster implements AutoCloseable {
   /// The database that has the outbox.
   public Database outboxDatabase() {
     return pgpool == null ? database : pgpool;
+  }
+
+  public Maintenance maintenance() {
+    return Objects.requireNonNull(maintenance, "the cluster lacks NodeFeature.MAINTENANCE");
   }
 
   /// Where clients call.
@@ -256,6 +263,14 @@ public final class Cluster implements AutoCloseable {
     begin(name, jars.later());
   }
 
+  /// Starts a seed node on a new port, which only its own list of seeds has. Its next start uses
+  /// the usual port again.
+  public void beginAtNewAddress(String name) throws IOException, InterruptedException {
+    int usual = Objects.requireNonNull(peerPorts.put(name, ChildNode.freePort()), name);
+    begin(name);
+    peerPorts.put(name, usual);
+  }
+
   private void begin(String name, Path jar) throws IOException, InterruptedException {
     if (!peerPorts.containsKey(name)) {
       prepare(name);
@@ -264,6 +279,9 @@ public final class Cluster implements AutoCloseable {
     int own = Objects.requireNonNull(peerPorts.get(name));
     Map<String, String> settings = new HashMap<>();
     Map<String, String> first = database.settings(entry(database, databaseLinks, name, "database"));
+    if (maintenance != null) {
+      first = maintenance.withPasswordFile(first);
+    }
     first.forEach((key, value) -> settings.put(ChildNode.variable("storages.0." + key), value));
     if (features.contains(NodeFeature.PUSH)) {
       settings.put(ChildNode.variable("push.allow"), "127.0.0.1");
@@ -348,10 +366,17 @@ public final class Cluster implements AutoCloseable {
               name + " " + server,
               name + " to " + what,
               host(name).gateway(),
-              () -> of.addresses().get(server));
+              () -> target(name, of, server));
       entries.add(link.entry());
     }
     return String.join(",", entries);
+  }
+
+  private InetSocketAddress target(String name, Database of, int server) {
+    InetSocketAddress real = of.addresses().get(server);
+    return maintenance != null && of.equals(database)
+        ? maintenance.redirection(name).orElse(real)
+        : real;
   }
 
   private void prepare(String name) throws IOException, InterruptedException {
@@ -518,10 +543,15 @@ public final class Cluster implements AutoCloseable {
   /// How many commits of a node the database has refused since it started; empty if it does not
   /// answer.
   public OptionalLong fenced(String name) throws InterruptedException {
+    return metric(name, FENCED);
+  }
+
+  /// The value of a node's metric without labels, or empty if the node does not answer.
+  public OptionalLong metric(String name, String metric) throws InterruptedException {
     return get(name, "/metrics").stream()
         .flatMap(String::lines)
-        .filter(line -> line.startsWith(FENCED))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(FENCED.length())))
+        .filter(line -> line.startsWith(metric + " "))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(metric.length())))
         .findFirst();
   }
 
@@ -532,17 +562,23 @@ public final class Cluster implements AutoCloseable {
     return lines;
   }
 
-  private Optional<String> get(String name, String path) throws InterruptedException {
+  /// The URL that reaches a node without the load balancer and the links. It is empty unless the
+  /// node is running and has become ready.
+  public Optional<URI> uri(String name) {
     ChildNode node = nodes.get(name);
     Optional<InetSocketAddress> api =
         node == null || !node.isAlive() ? Optional.empty() : apiAddress(name);
+    return api.map(
+        at -> URI.create("http://" + at.getAddress().getHostAddress() + ":" + at.getPort()));
+  }
+
+  private Optional<String> get(String name, String path) throws InterruptedException {
+    Optional<URI> api = uri(name);
     if (api.isEmpty()) {
       return Optional.empty();
     }
     try {
-      String host = api.get().getAddress().getHostAddress() + ":" + api.get().getPort();
-      HttpRequest request =
-          HttpRequest.newBuilder(URI.create("http://" + host + path)).timeout(ASK).build();
+      HttpRequest request = HttpRequest.newBuilder(api.get().resolve(path)).timeout(ASK).build();
       HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
       return response.statusCode() == OK ? Optional.of(response.body()) : Optional.empty();
     } catch (IOException e) {

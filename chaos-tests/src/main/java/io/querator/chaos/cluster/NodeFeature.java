@@ -6,6 +6,8 @@ public enum NodeFeature {
   OUTBOX,
   /// The nodes drain an outbox in a separate PostgreSQL, which they reach through Pgpool-II.
   PGPOOL_OUTBOX,
+  /// The nodes read their database password from a file, and the cluster offers [Maintenance].
+  MAINTENANCE,
   /// The nodes may push items to 127.0.0.1.
   PUSH
 }

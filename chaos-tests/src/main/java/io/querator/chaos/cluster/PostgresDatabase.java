@@ -1,5 +1,6 @@
 package io.querator.chaos.cluster;
 
+import io.querator.storage.TestServerCopy;
 import io.querator.storage.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,6 +39,10 @@ final class PostgresDatabase implements Database {
   @Override
   public Connection connect() throws SQLException {
     return DriverManager.getConnection(server.jdbcUrl(), server.user(), server.password());
+  }
+
+  TestServerCopy copy() throws IOException {
+    return TestServerCopy.of(server, directory);
   }
 
   /// Kills its first process, whose children end with it.

@@ -73,7 +73,19 @@ public enum FaultKind {
   /// MongoDB's primary hands over to a secondary.
   STEP_DOWN,
   /// Replication stops, and MongoDB fails over later. The old primary rolls its last writes back.
-  ROLL_BACK;
+  ROLL_BACK,
+  /// A node restarts on a restored copy of the database.
+  START_ON_COPY,
+  /// The database connections of a serving node end, and its new connections lead to a copy.
+  REDIRECT_TO_COPY,
+  /// A seed node restarts under a new address, which only its own list of seeds has.
+  MOVE_SEED,
+  /// The table of one partition is locked, and its owner is killed and restarted.
+  LOCK_TABLE,
+  /// A node's wall clock jumps forward by an hour to the right time, as after a sleep.
+  JUMP_CLOCK,
+  /// The database password and the nodes' password file change, and all sessions end.
+  ROTATE_PASSWORD;
 
   /// Of a cluster, which a fault breaks or relies on.
   private enum Part {
@@ -110,7 +122,9 @@ public enum FaultKind {
 
   /// Whether one of them cannot begin, or not be mended, while the other is under way.
   boolean excludes(FaultKind other) {
-    return !Collections.disjoint(breaks(), other.needs())
+    return isMistake()
+        || other.isMistake()
+        || !Collections.disjoint(breaks(), other.needs())
         || !Collections.disjoint(needs(), other.breaks());
   }
 
@@ -131,6 +145,15 @@ public enum FaultKind {
   boolean planned() {
     return switch (this) {
       case STOP_NODE, DRAIN_NODE, ROLLING_RESTART, ADD_NODES, MOVE_PARTITIONS -> true;
+      default -> false;
+    };
+  }
+
+  /// Whether it is one of the [Mistakes], which a run injects only on request.
+  public boolean isMistake() {
+    return switch (this) {
+      case START_ON_COPY, REDIRECT_TO_COPY, MOVE_SEED, LOCK_TABLE, JUMP_CLOCK, ROTATE_PASSWORD ->
+          true;
       default -> false;
     };
   }

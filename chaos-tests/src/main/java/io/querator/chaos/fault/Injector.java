@@ -37,6 +37,7 @@ public final class Injector {
   private static final Condition LATE = new Condition.Slow(LATE_MILLIS, SLOW_BYTES_PER_SECOND);
 
   private final Cluster cluster;
+  private final Mistakes mistakes;
   private final History history;
   private final LongSupplier clock;
   private final Consumer<String> progress;
@@ -66,8 +67,14 @@ public final class Injector {
 
   /// @param clock nanoseconds since the run began
   /// @param progress gets a line for every fault
-  public Injector(Cluster cluster, History history, LongSupplier clock, Consumer<String> progress) {
+  public Injector(
+      Cluster cluster,
+      Mistakes mistakes,
+      History history,
+      LongSupplier clock,
+      Consumer<String> progress) {
     this.cluster = cluster;
+    this.mistakes = mistakes;
     this.history = history;
     this.clock = clock;
     this.progress = progress;
@@ -193,6 +200,8 @@ public final class Injector {
           STEP_DOWN,
           ROLL_BACK ->
           onReplicas(step);
+      case START_ON_COPY, REDIRECT_TO_COPY, MOVE_SEED, LOCK_TABLE, JUMP_CLOCK, ROTATE_PASSWORD ->
+          makeMistake(step);
       case REFUSE_DATABASE -> onLinks(step, cluster.databaseLinks(), Link::refuse);
       case LOSE_COMMITS ->
           onLinks(step, cluster.databaseLinks(), link -> link.set(Condition.OPEN, Condition.LOST));
@@ -347,6 +356,13 @@ public final class Injector {
         postponing(step.endMillis(), () -> faults.end(step.kind())));
   }
 
+  /// Postpones the plan by as much as the mistake and its checks take longer than planned.
+  private void makeMistake(Plan.Step step) throws IOException, InterruptedException {
+    long plannedEnd = clock.getAsLong() + step.lastsMillis() * NANOS_PER_MILLI;
+    mistakes.run(step);
+    postponedNanos += Math.max(0, clock.getAsLong() - plannedEnd);
+  }
+
   /// Postpones the plan by as much as `action` ends after its planned time.
   private Action postponing(long plannedMillis, Action action) {
     return () -> {
@@ -498,7 +514,7 @@ public final class Injector {
         () -> cluster.moveClock(node, 0));
   }
 
-  /// A node reads the wall clock only when it starts, so only a restart corrects its time.
+  /// Up to version 0.4.0, a node reads the wall clock only at its start, so it needs a restart.
   private void restartNodesBehind() throws IOException, InterruptedException {
     for (String node : startedBehind) {
       progress.accept("restarting " + node + " with the correct time");

@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Entry.Subscriber.class, name = "subscriber"),
   @JsonSubTypes.Type(value = Entry.Backlog.class, name = "backlog"),
   @JsonSubTypes.Type(value = Entry.Change.class, name = "change"),
+  @JsonSubTypes.Type(value = Diagnosis.class, name = "diagnosis"),
+  @JsonSubTypes.Type(value = ServiceCheck.class, name = "service-check"),
   @JsonSubTypes.Type(value = WorkflowStart.class, name = "workflow"),
   @JsonSubTypes.Type(value = Attempt.class, name = "attempt"),
   @JsonSubTypes.Type(value = WaitAnswer.class, name = "wait"),
@@ -359,6 +361,11 @@ public sealed interface Entry {
       SUBSCRIPTION,
       PARTITIONS
     }
+  }
+
+  /// The entries that compare the cluster's behavior with what an operator expects.
+  sealed interface Operations extends Entry permits Diagnosis, ServiceCheck {
+    Span span();
   }
 
   /// The entries about workflows, which have rules of their own.

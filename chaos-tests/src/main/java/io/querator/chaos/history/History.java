@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// A history as a file: JSON, an entry a line, in the order in which they ended.
 public final class History implements AutoCloseable {
@@ -17,10 +18,17 @@ public final class History implements AutoCloseable {
   /// Guarded by this.
   private final BufferedWriter writer;
 
+  private final Consumer<Entry> listener;
   private boolean closed;
 
   /// Begins a new one.
   public History(Path file) throws IOException {
+    this(file, _ -> {});
+  }
+
+  /// @param listener gets each entry that is added, and must not block
+  public History(Path file, Consumer<Entry> listener) throws IOException {
+    this.listener = listener;
     writer = Files.newBufferedWriter(file);
   }
 
@@ -29,6 +37,7 @@ public final class History implements AutoCloseable {
     if (closed) {
       return;
     }
+    listener.accept(entry);
     try {
       writer.write(JSON.writerFor(Entry.class).writeValueAsString(entry));
       writer.write('\n');

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How many cases each rule about cancels, redrives and sagas has checked.
+/// How many cases each rule of a group has checked.
 ///
 /// @param unchecked the rules without a case, about which the run shows nothing
 public record Coverage(Map<Rule, Long> cases, List<Rule> unchecked) {
@@ -19,9 +19,10 @@ public record Coverage(Map<Rule, Long> cases, List<Rule> unchecked) {
             .toList());
   }
 
-  String lines() {
+  /// @param subject what the rules are about
+  String lines(String subject) {
     if (unchecked.size() == cases.size()) {
-      return "\n  the rules about cancels, redrives and sagas had nothing to check";
+      return "\n  the rules about " + subject + " had nothing to check";
     }
     StringBuilder text = new StringBuilder();
     cases.forEach((rule, count) ->

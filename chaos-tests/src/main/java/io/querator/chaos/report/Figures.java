@@ -40,6 +40,7 @@ public record Figures(
     JobCounts jobs,
     SagaCounts sagas,
     Coverage coverage,
+    Coverage operationsCoverage,
     ChangeCounts changes,
     List<Service.Gaps> gaps) {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -73,6 +74,7 @@ public record Figures(
         JobCounts.of(history),
         SagaCounts.of(history),
         Coverage.of(verdict.cases()),
+        Coverage.of(verdict.operationsCases()),
         ChangeCounts.of(history),
         new Service(history).byKind(faults));
   }
@@ -137,6 +139,7 @@ public record Figures(
             Entry.Subscriber _,
             Entry.Backlog _,
             Entry.Change _,
+            Entry.Operations _,
             Entry.Workflow _,
             Entry.JobControl _,
             Entry.Rest _ -> {}
@@ -201,7 +204,8 @@ public record Figures(
             + jobs.line()
             + sagas.line()
             + changes.line()
-            + coverage.lines(),
+            + coverage.lines("cancels, redrives and sagas")
+            + operationsCoverage.lines("mistakes and their diagnosis"),
         gaps.stream().map(one -> "\n  " + one.text()).collect(Collectors.joining()));
   }
 }

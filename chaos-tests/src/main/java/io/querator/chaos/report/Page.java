@@ -102,6 +102,7 @@ final class Page {
           Entry.Subscriber _,
           Entry.Backlog _,
           Entry.Change _,
+          Entry.Operations _,
           Entry.Workflow _,
           Entry.JobControl _,
           Entry.Rest _ -> {}
@@ -261,6 +262,7 @@ final class Page {
           case Attempt attempt -> attempt.span();
           case WaitAnswer answer -> answer.span();
           case Entry.JobControl one -> one.span();
+          case Entry.Operations one -> one.span();
           case WorkerKill kill -> kill.span();
           case Entry.Change change -> change.span();
           case Entry.Orders _,

@@ -90,6 +90,18 @@ class PlanTest {
     }
   }
 
+  @Test
+  void nothingElseIsBrokenDuringAMistake() {
+    for (long seed = 0; seed < 100; seed++) {
+      List<Plan.Step> steps = Plan.of(seed, FaultKind.all(), TWENTY_MINUTES).steps();
+
+      assertThat(steps)
+          .filteredOn(step -> step.kind().isMistake())
+          .isNotEmpty()
+          .allMatch(step -> meanwhile(step, steps).isEmpty());
+    }
+  }
+
   private static List<FaultKind> meanwhile(Plan.Step one, List<Plan.Step> steps) {
     return steps.stream()
         .filter(other -> !other.equals(one))

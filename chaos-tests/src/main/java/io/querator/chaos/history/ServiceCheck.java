@@ -1,0 +1,19 @@
+package io.querator.chaos.history;
+
+import java.util.List;
+
+/// A round of calls that must succeed although an operator has made a mistake. Each call was
+/// repeated until it succeeded or its time was up.
+///
+/// @param failures describes each call that never succeeded
+public record ServiceCheck(Span span, Subject subject, List<String> failures)
+    implements Entry.Operations {
+  public enum Subject {
+    /// Produces to the partitions that a fault must not affect.
+    OTHER_PARTITIONS,
+    /// Produces after the password has changed and all sessions have ended.
+    NEW_PASSWORD,
+    /// Leases of an item that is due according to a clock that has jumped forward.
+    DUE_ITEM
+  }
+}
