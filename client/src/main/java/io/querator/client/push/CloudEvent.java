@@ -51,6 +51,7 @@ final class CloudEvent {
     if (!was(EventForm.ABSENT, "time")) {
       attributes.put("time", item.createdAt().toString());
     }
+    addOriginals(item);
     attributes.put(CONTENT_TYPE, contentType);
     item.headers()
         .forEach((name, value) -> {
@@ -64,6 +65,22 @@ final class CloudEvent {
     if (!Webhook.isMediaType(contentType())) {
       attributes.put(CONTENT_TYPE, contentType);
     }
+  }
+
+  /// Adds what stays the same when an item is redriven or replayed. An event that has brought its
+  /// own id and time keeps those anyway, and is sent as it was received.
+  private void addOriginals(Item<?> item) {
+    if (!item.parent().isEmpty() && !overrides(item, "id")) {
+      attributes.put("parentid", item.parent());
+    }
+    if (!was(EventForm.ABSENT, "time") && !overrides(item, "time")) {
+      IdTime.of(item.origin()).ifPresent(time -> attributes.put("origintime", time.toString()));
+      IdTime.of(item.parent()).ifPresent(time -> attributes.put("parenttime", time.toString()));
+    }
+  }
+
+  private static boolean overrides(Item<?> item, String attribute) {
+    return !item.headers().getOrDefault(PREFIX + attribute, "").isEmpty();
   }
 
   private boolean was(EventForm form, String member) {

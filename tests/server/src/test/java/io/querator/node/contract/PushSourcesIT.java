@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.Timestamp;
 import io.querator.client.Call;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
@@ -160,6 +161,40 @@ final class PushSourcesIT {
     List<Received> both = awaitRequests(2);
     assertThat(both.getLast().body()).isEqualTo(both.getFirst().body());
     assertThat(tree(both.getLast().body()).has("time")).isEqualTo(hasTime);
+  }
+
+  @Test
+  void namesTheOriginalEventAfterARedriveAndInAReplay() throws IOException {
+    push("cloudevents-json");
+    String topic = subscribedTopic();
+    Instant before = Instant.now();
+    String id = new ChainCalls(client).produce(topic, "invalid");
+    queue.awaitDead(1);
+    JsonNode first = tree(awaitRequests(1).getFirst().body());
+    Instant copiedAt = Instant.parse(first.path("origintime").asText());
+    assertThat(Instant.parse(first.path("parenttime").asText()))
+        .isBetween(before.minusSeconds(10), copiedAt.plusSeconds(1));
+    assertThat(copiedAt).isBetween(before.minusSeconds(10), Instant.now().plusSeconds(10));
+    await().until(() -> Instant.now().isAfter(copiedAt.plusSeconds(1)));
+
+    client.redrive(QueueRedriveRequest.newBuilder().setDeadQueue(queue.name() + "-dead").build());
+    JsonNode redriven = tree(awaitRequests(2).getLast().body());
+    client.subscribe(
+        Subscription.newBuilder()
+            .setQueueName(topic)
+            .setTo(queue.name())
+            .setName("again")
+            .setSince(Timestamp.getDefaultInstance())
+            .build());
+    JsonNode replayed = tree(awaitRequests(3).getLast().body());
+
+    assertThat(redriven.get("time")).isNotEqualTo(first.get("time"));
+    assertThat(redriven.get("origintime")).isEqualTo(first.get("origintime"));
+    assertThat(replayed.get("id")).isNotEqualTo(first.get("id"));
+    for (JsonNode event : List.of(first, redriven, replayed)) {
+      assertThat(event.path("parentid").asText()).isEqualTo(id);
+      assertThat(event.get("parenttime")).isEqualTo(first.get("parenttime"));
+    }
   }
 
   @Test
