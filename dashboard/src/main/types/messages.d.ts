@@ -1374,4 +1374,5 @@ export interface PlannedChange {
   differences?: string[];
   new_dead_queue?: string;
   error?: Reply;
+  warnings?: string[];
 }

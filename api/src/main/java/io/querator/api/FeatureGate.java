@@ -320,7 +320,8 @@ public final class FeatureGate {
     }
   }
 
-  private static ReplyException tooOld(String refusal) {
+  /// Returns the error for a feature that some node does not have yet.
+  public static ReplyException tooOld(String refusal) {
     return Refusals.invalid(RefusalCode.TOO_OLD, refusal + "; a node of the cluster is too old");
   }
 }

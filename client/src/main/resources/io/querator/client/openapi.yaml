@@ -960,8 +960,8 @@ paths:
       summary: Creates or changes a subscription, which copies completed items into another queue.
       description: |
         The queue must have `keep`, and the caller needs the permission `queue.produce` for `to`. A call that changes nothing, or
-        only `kinds`, keeps the subscription's place. Any other change starts it again. The call returns when every partition has
-        applied the subscription.
+        only `kinds` and `until`, keeps the subscription's place. Any other change starts it again. The call returns when every
+        partition has applied the subscription.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:
@@ -995,6 +995,7 @@ paths:
         - 400 to is invalid; no such queue named '<q>'
         - 400 to is invalid; '<q>' is a topic
         - 400 to is invalid; a queue is copied into itself only with an until in the past
+        - 400 until cannot be changed; a node of the cluster is too old
         - 400 to queue name is invalid; cannot be greater than '512' bytes
         - 400 to queue name is invalid; cannot contain a NUL character
         - 400 name is invalid; cannot be greater than '512' bytes
@@ -4353,7 +4354,7 @@ components:
     unknown-key: With 401. The API key does not exist.
     expired-key: With 401. The API key has expired.
     no-certificate: With 401. The node requires a client certificate.
-    no-permission: With 403. The caller lacks the permission that `details.permission` names.
+    no-permission: With 403. The caller lacks the permission that `details.permission` names. For a new queue, `details.namespace` can name the namespace in which it is missing.
     foreign-site: With 403. A page of another site sent the request.
     foreign-host: With 403. The header `Host` is not a name of the node.
     public-address: With 403. The node is open to private addresses only.
@@ -10930,6 +10931,13 @@ components:
           x-protobuf-name: error
           x-protobuf-number: 4
           x-protobuf-type: querator.Reply
+        warnings:
+          description: The warnings that the put would return.
+          type: array
+          items: {type: string}
+          x-protobuf-name: warnings
+          x-protobuf-number: 5
+          x-protobuf-type: repeated string
     Protobuf:
       type: string
       format: binary

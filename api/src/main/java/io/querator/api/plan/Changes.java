@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class Changes {
   public static final String HIDDEN = "...";
 
   private static final int VALUE_BYTES_MAX = 200;
+  private static final Pattern PLAIN = Pattern.compile("[^\\s,\"]+");
 
   private Changes() {}
 
@@ -86,8 +88,17 @@ public final class Changes {
                   flatten((path.isEmpty() ? "" : path + ".") + field.getJsonName(), inner, into));
       case List<?> list when list.getFirst() instanceof Message ->
           list.forEach(element -> flattenElement(path, (Message) element, into));
+      case List<?> list ->
+          into.put(path, list.stream().map(one -> quoted(one.toString())).toList().toString());
       default -> into.put(path, value.toString());
     }
+  }
+
+  /// Quotes an element of a list that would otherwise look like several elements, or like none.
+  private static String quoted(String text) {
+    return PLAIN.matcher(text).matches()
+        ? text
+        : '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
   /// The first field identifies a map entry, a tenant or an attribute.

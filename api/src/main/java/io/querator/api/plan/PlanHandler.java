@@ -38,6 +38,7 @@ import java.util.function.Function;
 public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesPlanResponse> {
   private static final int PUTS_MAX = 50_000;
   private static final int DIFFERENCES_MAX = 5_000;
+  private static final int WARNING_CHARS_MAX = 1 << 20;
   private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeService service;
@@ -102,6 +103,7 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
     private final Map<Class<?>, Function<Message, PlannedChange>> planners = new HashMap<>();
     private final Set<String> refusedQueues = new HashSet<>();
     private int differences;
+    private long warningChars;
 
     Plan(RequestContext context) {
       this.context = context;
@@ -133,7 +135,7 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
         return Changes.SKIPPED;
       }
       try {
-        return check(queue, request);
+        return withBoundedWarnings(check(queue, request));
       } catch (ReplyException e) {
         if (e.code() != ReplyCode.BAD_REQUEST && e.code() != ReplyCode.REQUEST_FAILED) {
           Map<String, String> details = new LinkedHashMap<>(e.details());
@@ -145,6 +147,16 @@ public final class PlanHandler implements CallHandler<QueuesPlanRequest, QueuesP
         }
         return Changes.refused(e);
       }
+    }
+
+    private PlannedChange withBoundedWarnings(PlannedChange change) {
+      warningChars += change.getWarningsList().stream().mapToInt(String::length).sum();
+      return warningChars <= WARNING_CHARS_MAX || change.getWarningsCount() == 0
+          ? change
+          : change.toBuilder()
+              .clearWarnings()
+              .addWarnings("The plan has too many warnings to show these.")
+              .build();
     }
 
     private PlannedChange check(String name, Message request) {

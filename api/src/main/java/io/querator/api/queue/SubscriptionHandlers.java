@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandlers;
+import io.querator.api.FeatureGate;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
@@ -24,6 +25,7 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.SubscriptionsDeleteRequest;
 import io.querator.client.message.SubscriptionsListRequest;
 import io.querator.client.message.SubscriptionsListResponse;
+import io.querator.cluster.Release;
 import io.querator.queue.Command;
 import io.querator.queue.PartitionStats;
 import io.querator.service.NodeService;
@@ -86,6 +88,7 @@ final class SubscriptionHandlers {
     Subscription wanted =
         SubscriptionFields.of(
             request, target.record(), random.nextLong(), service.clock().instant());
+    recordOldEnd(queue, wanted, request, context);
     AtomicBoolean applied = new AtomicBoolean();
     AtomicReference<@Nullable Subscription> old = new AtomicReference<>();
     DefinitionResult result =
@@ -127,18 +130,44 @@ final class SubscriptionHandlers {
         .forEach(one -> all.put(one.name(), one));
     Subscription old = all.get(wanted.name());
     put(wanted, all, queue, access);
-    draft.put(
-        queue.name(),
-        queue.namespace(),
-        queue.definition().withKeeping(keeping.with(List.copyOf(all.values()))));
+    QueueRecord after =
+        draft.put(
+            queue.name(),
+            queue.namespace(),
+            queue.definition().withKeeping(keeping.with(List.copyOf(all.values()))));
+    SubscriptionWarnings warnings =
+        new SubscriptionWarnings(draft::find, after, service.clock().instant());
+    return compare(queue.name(), old, requireNonNull(all.get(wanted.name()))).toBuilder()
+        .addAllWarnings(warnings.ofPut(old, wanted))
+        .build();
+  }
+
+  private static PlannedChange compare(
+      String queue, @Nullable Subscription old, Subscription changed) {
     if (old == null) {
       return Changes.CREATED;
     }
-    return old.equals(all.get(wanted.name()))
+    return old.equals(changed)
         ? Changes.UNCHANGED
         : Changes.updated(
-            SubscriptionFields.sum(queue.name(), old, List.of()),
-            SubscriptionFields.sum(queue.name(), wanted, List.of()));
+            SubscriptionFields.sum(queue, old, List.of()),
+            SubscriptionFields.sum(queue, changed, List.of()));
+  }
+
+  /// Makes every partition apply a subscription's `until` before it is changed. A cursor that ended
+  /// before version 0.5.0 needs that time to find the place at which it must continue.
+  private void recordOldEnd(
+      ServedQueue queue,
+      Subscription wanted,
+      io.querator.client.message.Subscription request,
+      RequestContext context) {
+    if (SubscriptionChanges.current(service, queue.record()).stream()
+        .anyMatch(old ->
+            old.name().equals(wanted.name())
+                && old.until() != null
+                && old.isEndChangedBy(wanted))) {
+      owners.changeEach(queue, request, context);
+    }
   }
 
   private static void checkHasTarget(io.querator.client.message.Subscription request) {
@@ -194,8 +223,11 @@ final class SubscriptionHandlers {
   private void put(
       Subscription wanted, Map<String, Subscription> all, QueueRecord queue, CallAccess access) {
     Subscription old = all.get(wanted.name());
-    if (old != null && old.hasSameRange(wanted)) {
-      all.put(old.name(), old.withKinds(wanted.kinds()));
+    if (old != null && old.hasSameStart(wanted)) {
+      if (old.isEndChangedBy(wanted) && !service.clusterSupports(Release.V0_5)) {
+        throw FeatureGate.tooOld("until cannot be changed");
+      }
+      all.put(old.name(), old.continuedAs(wanted));
       return;
     }
     if (old != null) {

@@ -4,6 +4,7 @@ import io.querator.client.GoDuration;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.storage.catalog.NamePattern;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.catalog.Subscription;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,13 +16,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Finds subscriptions that are valid, but probably do not do what their author intended.
 ///
+/// @param queues finds a queue by its name. In a plan, it includes the changes of the earlier puts
 /// @param source the queue whose items are copied
-public record SubscriptionWarnings(Queues queues, ServedQueue source, Instant now) {
+public record SubscriptionWarnings(
+    Function<String, @Nullable QueueRecord> queues, QueueRecord source, Instant now) {
   /// The wildcards of RabbitMQ, MQTT and NATS, and a list that was given as one pattern.
   private static final Pattern FOREIGN_SYNTAX = Pattern.compile("(^|[./])[#+>]($|[./])|,");
 
@@ -32,17 +36,25 @@ public record SubscriptionWarnings(Queues queues, ServedQueue source, Instant no
   private static final int COMPARED_KINDS_MAX = 8;
   private static final int FOLLOWED_SUBSCRIPTIONS_MAX = 500;
 
+  /// Checks against the queues as they are stored.
+  public SubscriptionWarnings(Queues stored, ServedQueue source, Instant now) {
+    this(
+        name -> Optional.ofNullable(stored.find(name)).map(ServedQueue::record).orElse(null),
+        source.record(),
+        now);
+  }
+
   /// Returns the warnings for the response of `subscriptions.put`.
   ///
   /// @param old the subscription that had the same name before the call
   List<String> ofPut(@Nullable Subscription old, Subscription wanted) {
     List<String> warnings = new ArrayList<>();
-    if (old == null || !old.hasSameRange(wanted)) {
+    if (old == null || !old.hasSameStart(wanted)) {
       if (old != null) {
         warnings.add(
             about(
                 wanted,
-                "has replaced one with the same name but another to, since or until. The old subscription"
+                "has replaced one with the same name but another to or since. The old subscription"
                     + " copies nothing more, not even the items that it was behind with. To have both, give them different names."));
       }
       period(wanted).ifPresent(warnings::add);
@@ -55,8 +67,30 @@ public record SubscriptionWarnings(Queues queues, ServedQueue source, Instant no
                       old.kinds().isEmpty() ? "all kinds" : "the kinds " + old.kinds(),
                       wanted.kinds())));
     }
+    if (old != null && old.isEndChangedBy(wanted)) {
+      changedEnd(old, wanted).ifPresent(warnings::add);
+    }
     warnings.addAll(of(wanted));
     return warnings;
+  }
+
+  private Optional<String> changedEnd(Subscription old, Subscription wanted) {
+    Instant oldEnd = old.until();
+    if (oldEnd != null && old.isOver(now) && !wanted.isOver(oldEnd)) {
+      return Optional.of(
+          about(
+              wanted,
+              "had ended at %s, and continues from there with the items that are still kept (for %s). To skip them, give a since."
+                  .formatted(
+                      oldEnd.truncatedTo(ChronoUnit.SECONDS),
+                      GoDuration.format(source.definition().keeping().keep()))));
+    }
+    return !old.isOver(now) && wanted.isOver(now)
+        ? Optional.of(
+            about(
+                wanted,
+                "copies no new items, because until has passed. It still copies those from before until that it is behind with."))
+        : Optional.empty();
   }
 
   private static boolean losesKinds(Subscription old, Subscription wanted) {
@@ -65,7 +99,7 @@ public record SubscriptionWarnings(Queues queues, ServedQueue source, Instant no
 
   private Optional<String> period(Subscription subscription) {
     Instant since = subscription.since();
-    Duration keep = source.settings().keeping().keep();
+    Duration keep = source.definition().keeping().keep();
     if (since == null && subscription.isOver(now)) {
       return Optional.of(
           about(
@@ -97,7 +131,7 @@ public record SubscriptionWarnings(Queues queues, ServedQueue source, Instant no
     if (subscription.isOver(now)) {
       return warnings;
     }
-    source.settings().keeping().subscriptions().stream()
+    source.definition().keeping().subscriptions().stream()
         .filter(other ->
             other.anchor() == subscription.anchor() && !other.name().equals(subscription.name()))
         .filter(other -> overlap(subscription, other))
@@ -124,9 +158,9 @@ public record SubscriptionWarnings(Queues queues, ServedQueue source, Instant no
     Deque<Subscription> next = new ArrayDeque<>(List.of(start));
     for (int i = 0; i < FOLLOWED_SUBSCRIPTIONS_MAX && !next.isEmpty(); i++) {
       Subscription step = next.remove();
-      ServedQueue target = queues.find(step.to());
+      QueueRecord target = queues.apply(step.to());
       if (target != null && overlap(start, step) && reached.add(target.name())) {
-        next.addAll(target.settings().keeping().subscriptions());
+        next.addAll(target.definition().keeping().subscriptions());
       }
     }
     return reached.contains(source.name());

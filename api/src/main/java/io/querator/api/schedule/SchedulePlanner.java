@@ -57,7 +57,9 @@ final class SchedulePlanner implements Planner<Schedule> {
     PlannedChange change = compare(old, wanted, request);
     bytes = total;
     schedules.put(wanted.name(), wanted);
-    return change;
+    return change.toBuilder()
+        .addAllWarnings(ScheduleWarnings.of(request, wanted.timing().every()))
+        .build();
   }
 
   /// A hidden `push-url` would not pass the check against the queue's push settings.

@@ -3,6 +3,7 @@ package io.querator.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.cluster.Release;
 import io.querator.service.GatedCatalogue;
 import io.querator.service.ServiceSettings;
 import io.querator.service.Storage;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.Test;
 /// and the owner of the partition has missed the announcement.
 class SubscriptionStartTest {
   private static final String TO_MAIL = "{'queue_name':'events','to':'mail','kinds':[%s]}";
+  private static final String WITH_END =
+      "{'queue_name':'events','to':'mail','until':'2099-01-01T00:00:00Z'}";
 
   private final Catalogue catalogue = new MemoryCatalogue();
   private final GatedCatalogue gated = new GatedCatalogue(catalogue);
@@ -164,5 +167,28 @@ class SubscriptionStartTest {
     assertThat(put("'b'")).isEqualTo(454);
     assertThat(put("'b'")).isEqualTo(454);
     assertThat(put("'a'")).isEqualTo(454);
+  }
+
+  @Test
+  void changesAnEndOnlyAfterEveryPartitionHasRecordedTheOldOne() {
+    call("subscriptions.put", WITH_END);
+    QueueRecord subscribed = stored();
+    failPartition();
+
+    assertThat(put("")).isEqualTo(454);
+
+    assertThat(stored()).isEqualTo(subscribed);
+  }
+
+  @Test
+  void refusesToChangeAnEndWhileANodeWouldLoseThePlace() {
+    try (TestNode mixed = new TestNode(Release.V0_4)) {
+      mixed.post("/v1/queues.put", "{'queue_name':'events','topic':true}");
+      mixed.post("/v1/queues.put", "{'queue_name':'mail'}");
+
+      assertThat(mixed.post("/v1/subscriptions.put", WITH_END).status()).isEqualTo(200);
+      assertThat(mixed.post("/v1/subscriptions.put", TO_MAIL.formatted("")).message())
+          .isEqualTo("until cannot be changed; a node of the cluster is too old");
+    }
   }
 }

@@ -24,12 +24,15 @@ import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +67,7 @@ final class Subscriptions {
     private long missed;
     private long behindSince;
     private boolean ended;
+    private @Nullable Instant until;
     private long retryAt = Long.MIN_VALUE;
 
     /// The position of the last copy of the previous page, or 0 once that copy is delivered. It is
@@ -79,6 +83,7 @@ final class Subscriptions {
       missed = stored.missed();
       behindSince = stored.behindSince();
       ended = stored.ended();
+      until = stored.until();
     }
 
     private boolean isAwake(long now) {
@@ -86,7 +91,7 @@ final class Subscriptions {
     }
 
     private SubscriptionCursor record() {
-      return new SubscriptionCursor(id, after, pending, copied, missed, behindSince, ended);
+      return new SubscriptionCursor(id, after, pending, copied, missed, behindSince, ended, until);
     }
   }
 
@@ -161,6 +166,9 @@ final class Subscriptions {
   }
 
   private static long nextStep(Subscription subscription, Cursor cursor, PartitionMemory memory) {
+    if (!Objects.equals(cursor.until, subscription.until())) {
+      return Long.MIN_VALUE;
+    }
     if (cursor.ended) {
       return Long.MAX_VALUE;
     }
@@ -188,6 +196,7 @@ final class Subscriptions {
       Cursor known = cursors.get(subscription.id());
       SubscriptionCursor before = known == null ? null : known.record();
       Cursor cursor = known == null ? start(subscription, moves) : known;
+      applyEnd(subscription, cursor, moves);
       if (cursor.after < moves.memory.chains.lastKept && cursor.behindSince == 0 && !cursor.ended) {
         cursor.behindSince = moves.now + moves.memory.clockOffset;
       }
@@ -203,6 +212,19 @@ final class Subscriptions {
         moves.changes.putState(cursor.record().encode());
       }
     }
+  }
+
+  /// Lets a cursor that has ended continue if the subscription now ends later.
+  private static void applyEnd(Subscription subscription, Cursor cursor, ItemMoves moves) {
+    if (cursor.ended && cursor.until != null) {
+      cursor.ended = subscription.isOver(cursor.until);
+    } else if (cursor.ended && moves.memory.chains.kept > 0) {
+      // Versions before 0.5.0 left the cursor after its last page, including the rows beyond
+      // `until`.
+      cursor.after = Math.min(cursor.after, firstEndedFrom(until(subscription), moves) - 1);
+    }
+    cursor.until = subscription.until();
+    cursor.ended &= cursor.until != null;
   }
 
   /// Returns the places of the cursors that are ready for their next page.
@@ -229,7 +251,10 @@ final class Subscriptions {
         subscription.since() == null || chains.kept == 0
             ? chains.lastKept
             : firstEndedFrom(Micros.of(subscription.since()), moves) - 1;
-    Cursor cursor = new Cursor(new SubscriptionCursor(subscription.id(), after, 0, 0, 0, 0, false));
+    Cursor cursor =
+        new Cursor(
+            new SubscriptionCursor(
+                subscription.id(), after, 0, 0, 0, 0, false, subscription.until()));
     cursors.put(cursor.id, cursor);
     return cursor;
   }
@@ -308,7 +333,11 @@ final class Subscriptions {
             .takeWhile(row -> !row.head().isKept() || row.head().placedAt() < until(subscription))
             .toList();
     cursor.ended = passed.size() < page.size();
-    cursor.after = page.isEmpty() ? last : Position.number(page.getLast().position());
+    if (cursor.ended) {
+      cursor.after = Position.number(page.get(passed.size()).position()) - 1;
+    } else {
+      cursor.after = page.isEmpty() ? last : Position.number(page.getLast().position());
+    }
     if (cursor.ended || cursor.after >= pages.chains.lastKept) {
       cursor.behindSince = 0;
     } else if (!page.isEmpty()) {

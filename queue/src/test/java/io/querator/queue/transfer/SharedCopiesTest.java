@@ -13,13 +13,22 @@ import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import io.querator.storage.catalog.Subscription;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.Position;
+import io.querator.storage.state.StateChanges;
+import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKind;
+import io.querator.storage.state.SubscriptionCursor;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks how the subscriptions of one topic share their reads.
+/// Checks how the subscriptions of one topic share their reads, and keep their places.
 final class SharedCopiesTest {
   private static final List<String> SUBSCRIBERS = List.of("a", "b", "c");
 
@@ -78,11 +87,54 @@ final class SharedCopiesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void continuesInTheMiddleOfAPageWhenTheEndIsRemoved(boolean endedInOlderVersion) {
+    Topic topic = new Topic(1);
+    topic.cluster.network.silent.addAll(SUBSCRIBERS);
+    for (int i = 0; i < 3; i++) {
+      topic.publishAndSettle();
+    }
+    List<String> beforeTheEnd = List.copyOf(topic.published);
+    topic.endAt(topic.cluster.clock.instant().minusSeconds(1));
+    for (int i = 0; i < 3; i++) {
+      topic.publishAndSettle();
+    }
+    topic.writesOldCursors = endedInOlderVersion;
+    topic.cluster.network.silent.clear();
+    topic.settle();
+    topic.writesOldCursors = false;
+    topic.cluster.replaceOwner(topic.partition);
+    topic.settle();
+    assertThat(topic.received("a")).isEqualTo(beforeTheEnd);
+    assertThat(topic.published).hasSizeGreaterThan(beforeTheEnd.size());
+
+    topic.endAt(null);
+
+    topic.assertAllHaveEveryEvent();
+  }
+
+  @Test
+  void copiesNothingTwiceAfterTheEndWasMovedIntoThePast() {
+    Topic topic = new Topic(1);
+    topic.publishAndSettle();
+    topic.endAt(Instant.EPOCH);
+    topic.publishAndSettle();
+    topic.cluster.replaceOwner(topic.partition);
+    topic.settle();
+    assertThat(topic.received("a")).hasSize(1);
+
+    topic.endAt(topic.cluster.clock.instant());
+
+    topic.assertAllHaveEveryEvent();
+  }
+
   private static final class Topic {
     private final List<String> published = new ArrayList<>();
     private final long seed;
     private final SimulatedCluster cluster;
     private final SimulatedPartition partition;
+    private boolean writesOldCursors;
 
     Topic(long seed) {
       this.seed = seed;
@@ -116,7 +168,11 @@ final class SharedCopiesTest {
     }
 
     private CommitResult commit(Batch batch) {
-      CommitResult result = cluster.truth.commit(List.of(batch)).getFirst();
+      CommitResult result =
+          cluster
+              .truth
+              .commit(List.of(writesOldCursors ? withOldCursors(batch) : batch))
+              .getFirst();
       if (result instanceof CommitResult.Committed
           && cluster.queueOf(batch.partition().key()).equals("topic")) {
         batch.items().stream()
@@ -124,6 +180,62 @@ final class SharedCopiesTest {
             .forEach(row -> published.add(ChainLedger.payload(row.content())));
       }
       return result;
+    }
+
+    private Batch withOldCursors(Batch batch) {
+      List<StateEntry> puts =
+          batch.state().puts().stream()
+              .map(entry ->
+                  entry.key().kind() == StateKind.SUBSCRIPTION_CURSOR
+                      ? asOldCursor(SubscriptionCursor.decode(entry)).encode()
+                      : entry)
+              .toList();
+      return new Batch(
+          batch.partition(),
+          batch.token(),
+          batch.items(),
+          batch.moves(),
+          batch.removed(),
+          batch.leases(),
+          batch.endedLeases(),
+          batch.keys(),
+          batch.removedKeys(),
+          batch.lowWater(),
+          new StateChanges(puts, batch.state().deletes()),
+          batch.workBytes(),
+          batch.movedBytes());
+    }
+
+    /// Version 0.4.0 stored no `until`, and left an ended cursor after its last page.
+    private SubscriptionCursor asOldCursor(SubscriptionCursor cursor) {
+      long last =
+          partition.rows().stream()
+              .filter(row -> row.head().isKept())
+              .mapToLong(row -> Position.number(row.position()))
+              .max()
+              .orElseThrow();
+      return new SubscriptionCursor(
+          cursor.id(),
+          cursor.ended() ? last : cursor.after(),
+          cursor.pending(),
+          cursor.copied(),
+          cursor.missed(),
+          cursor.behindSince(),
+          cursor.ended(),
+          null);
+    }
+
+    void endAt(@Nullable Instant until) {
+      KeepRule rule = partition.settings.keeping();
+      List<Subscription> changed =
+          rule.subscriptions().stream()
+              .map(one ->
+                  new Subscription(
+                      one.id(), one.name(), one.to(), one.anchor(), List.of(), null, until, false))
+              .toList();
+      partition.settings = partition.settings.withKeeping(rule.with(changed));
+      partition.owner().call(new Command.Configure(partition.settings));
+      settle();
     }
 
     void publish() {

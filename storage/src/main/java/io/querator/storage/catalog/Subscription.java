@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param kinds patterns in which `*` matches any text. An empty list matches all items
 /// @param since null to start in each partition when its owner first applies the subscription
 /// @param applied whether every partition is known to have stored a cursor and to use these `kinds`
+///   and this `until`
 public record Subscription(
     long id,
     String name,
@@ -26,11 +27,14 @@ public record Subscription(
     kinds = List.copyOf(kinds);
   }
 
-  /// Whether `other` copies the same period to the same queue, so that it can continue this one.
-  public boolean hasSameRange(Subscription other) {
-    return anchor == other.anchor
-        && Objects.equals(since, other.since)
-        && Objects.equals(until, other.until);
+  /// Whether `other` copies to the same queue from the same time, so that it can continue this one.
+  public boolean hasSameStart(Subscription other) {
+    return anchor == other.anchor && Objects.equals(since, other.since);
+  }
+
+  /// Whether `other` continues this subscription with another `until`.
+  public boolean isEndChangedBy(Subscription other) {
+    return hasSameStart(other) && !Objects.equals(until, other.until);
   }
 
   /// Whether it copies no item that is completed at or after `time`.
@@ -38,10 +42,11 @@ public record Subscription(
     return until != null && !until.isAfter(time);
   }
 
-  public Subscription withKinds(List<String> changed) {
-    return changed.equals(kinds)
+  /// Returns a subscription with the same cursors, and with the kinds and the end of `wanted`.
+  public Subscription continuedAs(Subscription wanted) {
+    return kinds.equals(wanted.kinds) && Objects.equals(until, wanted.until)
         ? this
-        : new Subscription(id, name, to, anchor, changed, since, until, false);
+        : new Subscription(id, name, to, anchor, wanted.kinds, since, wanted.until, false);
   }
 
   public Subscription withApplied(boolean changed) {

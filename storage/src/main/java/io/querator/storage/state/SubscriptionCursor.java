@@ -1,7 +1,9 @@
 package io.querator.storage.state;
 
 import io.querator.storage.encoding.StoredJson;
+import java.time.Instant;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /// How far a subscription has copied the kept items of one partition.
 ///
@@ -12,9 +14,17 @@ import java.util.HexFormat;
 /// @param behindSince about when the first item that is not handled yet has ended, by the
 ///   database's clock, or 0 if there is none
 /// @param ended whether the cursor has reached the subscription's `until`
-
+/// @param until the subscription's `until` when the cursor was written. Versions before 0.5.0 did
+///   not store it
 public record SubscriptionCursor(
-    long id, long after, long pending, long copied, long missed, long behindSince, boolean ended) {
+    long id,
+    long after,
+    long pending,
+    long copied,
+    long missed,
+    long behindSince,
+    boolean ended,
+    @Nullable Instant until) {
   public StateKey key() {
     return new StateKey(StateKind.SUBSCRIPTION_CURSOR, HexFormat.of().toHexDigits(id));
   }

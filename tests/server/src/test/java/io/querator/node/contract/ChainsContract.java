@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Timestamp;
+import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueAttempt;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.QueueExtendRequest;
@@ -227,5 +228,34 @@ abstract class ChainsContract {
     assertThat(calls().subscriptions(topic))
         .extracting(Subscription::getName)
         .containsExactly(mail);
+  }
+
+  @Test
+  void keepsThePlaceOfASubscriptionWhoseEndChanges() {
+    QueratorClient client = calls().client();
+    String topic = calls().queue(request -> request.setTopic(true).setRequestedPartitions(2));
+    String mail = calls().queue();
+    Subscription.Builder subscription = Subscription.newBuilder().setQueueName(topic).setTo(mail);
+    client.pause(QueuePauseRequest.newBuilder().setQueueName(mail).setProduce(true).build());
+    client.subscribe(subscription.build());
+    List<String> behind = List.of("a", "b", "c", "d", "e");
+    behind.forEach(payload -> calls().produce(topic, payload));
+    await().until(() -> calls().figures(topic).getKept() == 5);
+
+    client.subscribe(
+        subscription
+            .setUntil(Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond() + 2))
+            .build());
+    client.resume(QueueResumeRequest.newBuilder().setQueueName(mail).build());
+    await().until(() -> calls().subscriptions(topic).getFirst().getEnded());
+    calls().produce(topic, "late");
+    await().until(() -> calls().figures(topic).getKept() == 6);
+    assertThat(calls().subscriptions(topic).getFirst().getCopied()).isEqualTo(5);
+    client.subscribe(subscription.clearUntil().build());
+
+    assertThat(calls().lease(mail, 6))
+        .extracting(Leased::payload)
+        .containsExactlyInAnyOrder("a", "b", "c", "d", "e", "late");
+    assertThat(calls().subscriptions(topic).getFirst().getCopied()).isEqualTo(6);
   }
 }

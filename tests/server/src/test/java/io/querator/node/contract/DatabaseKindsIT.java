@@ -122,6 +122,7 @@ final class DatabaseKindsIT {
       chains.keepsADeadItemUntilKeepIsShortened();
       chains.continuesAnItemWhenItsPartsHaveEnded();
       chains.copiesTheItemsOfATopicAndReplaysThem();
+      chains.keepsThePlaceOfASubscriptionWhoseEndChanges();
     }
   }
 

@@ -99,6 +99,16 @@ final class TopicsIT {
   }
 
   @Test
+  void warnsWhenAChangedEndStopsOrResumesASubscription() {
+    subscribe(copying(topic, mail));
+
+    assertThat(subscribe(copying(topic, mail).setUntil(minutesAgo(-60)))).isEmpty();
+    assertThat(subscribe(copying(topic, mail).setUntil(minutesAgo(1))))
+        .contains("copies no new items");
+    assertThat(subscribe(copying(topic, mail))).contains("continues from there");
+  }
+
+  @Test
   void warnsAboutKindsThatAreWrittenAsInOtherBrokers() {
     assertThat(subscribe(copying(topic, mail, "order.paid"))).isEmpty();
     assertThat(subscribe(copying(topic, mail, "order.*", "c++", "issue#1"))).isEmpty();
