@@ -8,6 +8,8 @@ import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.Permission;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,18 @@ public final class CallAccess {
   public void check(String namespace, String queue) {
     about(namespace, queue);
     check(permission(), namespace, queue);
+  }
+
+  /// Like [#check(String, String)], for the namespace that a request has chosen for a queue. The
+  /// error names that namespace, which the caller may have chosen only by leaving it out.
+  public void checkChosen(String namespace, String queue) {
+    try {
+      check(namespace, queue);
+    } catch (ReplyException e) {
+      Map<String, String> details = new LinkedHashMap<>(e.details());
+      details.put("namespace", namespace);
+      throw new ReplyException(e.code(), e.text(), details);
+    }
   }
 
   /// Checks an additional permission for a queue.

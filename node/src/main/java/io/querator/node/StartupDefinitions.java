@@ -13,6 +13,7 @@ import io.querator.client.Call;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,10 @@ final class StartupDefinitions {
     }
   }
 
+  List<String> warnings() {
+    return file.warnings();
+  }
+
   /// Waits until the file is applied. If that takes too long, the work continues in the background.
   ///
   /// @param api must accept calls although the node is not serving yet
@@ -71,14 +76,12 @@ final class StartupDefinitions {
   }
 
   private void applyWithRetries(Api api, StopRequest stop) {
+    file.warnings().forEach(StartupDefinitions::logWarning);
     int refusals = 0;
     while (true) {
       try {
         new Plan(file, new NodeCalls(api, stop))
-            .apply(
-                StartupDefinitions::logStep,
-                warning ->
-                    log.atWarn().addKeyValue("warning", warning).log("check the definitions file"));
+            .apply(StartupDefinitions::logStep, StartupDefinitions::logWarning);
         log.atInfo().log("applied the definitions file");
         return;
       } catch (CommandFailure e) {
@@ -90,6 +93,10 @@ final class StartupDefinitions {
         stop.await(RETRY_DELAY);
       }
     }
+  }
+
+  private static void logWarning(String warning) {
+    log.atWarn().addKeyValue("warning", warning).log("check the definitions file");
   }
 
   private static void logStep(Plan.Step step) {

@@ -47,7 +47,7 @@ public record CreateQueueHandler(
     String name = info.getQueueName();
     QueueChecks.syntax(info);
     String namespace = Namespaces.orDefault(info.getNamespace());
-    access.check(namespace, name);
+    access.checkChosen(namespace, name);
     namespaces.checkExists(namespace);
     new QueueLookup(service).checkLoaded();
     if (service.queues().find(name) != null) {

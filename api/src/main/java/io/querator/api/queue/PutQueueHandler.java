@@ -113,7 +113,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
     QueueChecks.positive(fresh);
     access.checkName(fresh.getQueueName());
     if (!fresh.getNamespace().isEmpty()) {
-      access.check(fresh.getNamespace(), fresh.getQueueName());
+      access.checkChosen(fresh.getNamespace(), fresh.getQueueName());
     }
   }
 
@@ -153,7 +153,7 @@ final class PutQueueHandler implements CallHandler<QueuesPutRequest, QueuesPutRe
   /// @param dead its dead-letter queue, if that exists
   private String checkNew(QueuesPutRequest request, @Nullable QueueRecord dead, CallAccess access) {
     String namespace = Namespaces.orDefault(request.getNamespace());
-    access.check(namespace, request.getQueueName());
+    access.checkChosen(namespace, request.getQueueName());
     creates.namespaces().checkExists(namespace);
     QueueChecks.newName("queue name", request.getQueueName());
     // The default name must not send dead items to someone else's queue that has that name.

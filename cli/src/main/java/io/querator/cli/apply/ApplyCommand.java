@@ -36,6 +36,7 @@ public final class ApplyCommand extends NodeCommand {
   private boolean dryRun;
 
   private final List<Plan.Step> steps = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   public ApplyCommand(Shell shell) {
     super(shell);
@@ -46,11 +47,12 @@ public final class ApplyCommand extends NodeCommand {
     Input input = new Input(shell, file);
     DefinitionsFile definitions =
         DefinitionsFile.read(input.name(), input::bytes, shell.environment());
-    // Warnings are printed below, with their line.
+    definitions.warnings().forEach(this::warn);
+    // The warnings of calls are printed below, with their line.
     client().onWarning(_ -> {});
     Plan plan = new Plan(definitions, this::send);
     if (dryRun) {
-      plan.preview(this::print);
+      plan.preview(this::print, this::warn);
     } else {
       apply(plan);
     }
@@ -65,7 +67,7 @@ public final class ApplyCommand extends NodeCommand {
 
   private void apply(Plan plan) {
     try {
-      plan.apply(this::print, warning -> output().note("warning: " + warning));
+      plan.apply(this::print, this::warn);
     } catch (CommandFailure e) {
       throw steps.stream().anyMatch(Plan.Step::isChange)
           ? e.after("a part of the file was applied, so run the command again")
@@ -84,6 +86,11 @@ public final class ApplyCommand extends NodeCommand {
               .putAllDetails(e.details())
               .build());
     }
+  }
+
+  private void warn(String warning) {
+    warnings.add(warning);
+    output().note("warning: " + warning);
   }
 
   private void print(Plan.Step step) {
@@ -115,6 +122,7 @@ public final class ApplyCommand extends NodeCommand {
               .put("result", step.result());
       step.differences().forEach(entry.putArray("differences")::add);
     }
+    warnings.forEach(json.putArray("warnings")::add);
     return json;
   }
 }

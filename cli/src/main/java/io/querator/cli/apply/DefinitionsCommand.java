@@ -13,6 +13,7 @@ import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
+import io.querator.cli.yaml.Placeholders;
 import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.message.Push;
@@ -76,7 +77,7 @@ public final class DefinitionsCommand extends NodeCommand {
             : names) {
       QueueInfo queue = QueueList.info(client(), name);
       file.withObjectProperty(queue.getTopic() ? "topics" : "queues")
-          .set(escaped(name), definition(queue));
+          .set(Placeholders.escape(name), definition(queue));
     }
     if (output().isJson()) {
       output().json(file);
@@ -111,7 +112,9 @@ public final class DefinitionsCommand extends NodeCommand {
             connection().timeout())
         .getItemsList()
         .forEach(one ->
-            definition.withObjectProperty("schedules").set(escaped(one.getName()), schedule(one)));
+            definition
+                .withObjectProperty("schedules")
+                .set(Placeholders.escape(one.getName()), schedule(one)));
     return definition;
   }
 
@@ -176,7 +179,7 @@ public final class DefinitionsCommand extends NodeCommand {
   /// The node has already hidden the query.
   private String url(String name, String url) {
     String shown = showPaths ? url : url.replaceFirst("(://[^/?]+)/[^?]+", "$1/...");
-    return shown.endsWith("...") ? variable(name, shown) : escaped(shown);
+    return shown.endsWith("...") ? variable(name, shown) : Placeholders.escape(shown);
   }
 
   /// Returns a reference to a variable that no other value in the file uses.
@@ -222,7 +225,7 @@ public final class DefinitionsCommand extends NodeCommand {
           nodes.textNode(
               DURATION.matcher(key).matches()
                   ? text.replace("m0s", "m").replace("h0m", "h")
-                  : escaped(text));
+                  : Placeholders.escape(text));
       default -> json;
     };
   }
@@ -231,11 +234,10 @@ public final class DefinitionsCommand extends NodeCommand {
     ObjectNode sorted = Json.object();
     map.properties().stream()
         .sorted(Map.Entry.comparingByKey())
-        .forEach(entry -> sorted.put(escaped(entry.getKey()), escaped(entry.getValue().asText())));
+        .forEach(entry ->
+            sorted.put(
+                Placeholders.escape(entry.getKey()),
+                Placeholders.escape(entry.getValue().asText())));
     return sorted;
-  }
-
-  private static String escaped(String text) {
-    return text.replace("${", "$${");
   }
 }

@@ -20,13 +20,15 @@ public final class DefinitionsFile {
 
   private final String name;
   private final YamlValues values;
+  private final Mistakes mistakes;
   private final MessageReader messages;
   private final Map<String, Definition> queues = new LinkedHashMap<>();
   private final List<Definition> others = new ArrayList<>();
 
-  private DefinitionsFile(String name, YamlValues values) {
+  private DefinitionsFile(String name, YamlValues values, Mistakes mistakes) {
     this.name = name;
     this.values = values;
+    this.mistakes = mistakes;
     messages = new MessageReader(values);
   }
 
@@ -37,7 +39,8 @@ public final class DefinitionsFile {
     Mistakes mistakes = new Mistakes(name);
     try {
       YamlText text = YamlText.read(opener, MEBIBYTES_MAX);
-      DefinitionsFile file = new DefinitionsFile(name, new YamlValues(text, environment, mistakes));
+      DefinitionsFile file =
+          new DefinitionsFile(name, new YamlValues(text, environment, mistakes), mistakes);
       List<Node> documents = text.documents(new FailsafeSchema(), Integer.MAX_VALUE);
       if (documents.stream().allMatch(YamlValues::isEmpty)) {
         mistakes.add(1, "the file is empty; expected 'queues:' or 'topics:'");
@@ -53,6 +56,11 @@ public final class DefinitionsFile {
 
   String name() {
     return name;
+  }
+
+  /// Returns the warnings that can be found without a node, each with its line.
+  public List<String> warnings() {
+    return mistakes.warnings();
   }
 
   boolean declares(String queue) {

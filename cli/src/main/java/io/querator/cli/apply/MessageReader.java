@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.querator.cli.apply.YamlValues.Entry;
+import io.querator.cli.yaml.YamlText;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.StringMap;
 import java.math.BigDecimal;
@@ -12,15 +13,18 @@ import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /// Sets the fields of an API message from YAML. It checks only keys and types, and leaves all other
 /// rules to the node. Errors do not quote values, which may be secrets.
 record MessageReader(YamlValues values) {
+  private static final Pattern SEPARATOR = Pattern.compile("[,;|\\s]");
+
   Lines read(Entry mapping, Message.Builder message) {
     return read(mapping, message, List.of());
   }
@@ -43,6 +47,9 @@ record MessageReader(YamlValues values) {
 
   private Lines set(Entry entry, FieldDescriptor field, Message.Builder message) {
     Lines lines = new Lines(entry.line());
+    if (field.isRepeated() && lacksValue(entry, field.isMapField() ? "{}" : "[]")) {
+      return lines;
+    }
     if (field.isMapField()) {
       List<FieldDescriptor> pair = field.getMessageType().getFields();
       for (Entry one : values.named(entry)) {
@@ -65,6 +72,8 @@ record MessageReader(YamlValues values) {
               message.addRepeatedField(field, value);
               if (value instanceof QueueTenant tenant) {
                 lines.keys().put("'" + tenant.getName() + "'", below);
+              } else if (value instanceof String text) {
+                warnIfSeveral(one, text);
               }
             });
       }
@@ -72,6 +81,33 @@ record MessageReader(YamlValues values) {
       value(entry, field, message, lines).ifPresent(value -> message.setField(field, value));
     }
     return lines;
+  }
+
+  /// Reports a key whose entries are missing, as when they are commented out. An empty list or
+  /// mapping would remove a filter or a limit.
+  private boolean lacksValue(Entry entry, String empty) {
+    boolean lacks = YamlValues.isEmpty(entry.value());
+    if (lacks) {
+      values.report(
+          entry,
+          "%s has no value; give one, write %s %s, or remove the line"
+              .formatted(
+                  entry.key(),
+                  empty,
+                  entry.key().equals("kinds") ? "for all kinds" : "for an empty one"));
+    }
+    return lacks;
+  }
+
+  private void warnIfSeveral(Entry element, String text) {
+    if (element.value() instanceof ScalarNode scalar
+        && (scalar.isPlain() || text.contains("\n"))
+        && SEPARATOR.matcher(text).find()) {
+      values.warn(
+          element,
+          element.key()
+              + " has one entry that looks like several. Write a list as [a, b], or put a single entry in quotes.");
+    }
   }
 
   private Optional<Object> value(
@@ -85,7 +121,7 @@ record MessageReader(YamlValues values) {
               entry,
               "a number, such as 2 or 0.5",
               text -> new BigDecimal(digits(text)).doubleValue());
-      case BOOLEAN -> parse(entry, "true or false", MessageReader::flag);
+      case BOOLEAN -> parse(entry, "true or false", YamlText::parseBoolean);
       case BYTE_STRING ->
           parse(
               entry,
@@ -101,6 +137,9 @@ record MessageReader(YamlValues values) {
     if (message instanceof Timestamp.Builder) {
       return parse(
           entry, "a time with its zone, such as 2030-01-31T08:00:00Z", MessageReader::time);
+    }
+    if (lacksValue(entry, "{}")) {
+      return Optional.empty();
     }
     Lines below =
         message instanceof StringMap.Builder
@@ -121,14 +160,6 @@ record MessageReader(YamlValues values) {
 
   private static String digits(String text) {
     return text.strip().replace("_", "");
-  }
-
-  private static boolean flag(String text) {
-    return switch (text.strip().toLowerCase(Locale.ROOT)) {
-      case "true", "yes", "on" -> true;
-      case "false", "no", "off" -> false;
-      default -> throw new IllegalArgumentException("not a boolean");
-    };
   }
 
   private static Timestamp time(String text) {

@@ -5,11 +5,12 @@ import io.querator.cli.shell.TerminalText;
 import io.querator.cli.shell.Words;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Collects the mistakes in a file, so that they can be reported together.
+/// Collects the mistakes and warnings of a file, so that they can be reported together.
 final class Mistakes {
   private static final int SHOWN_MAX = 50;
   private static final int COLUMNS_MAX = 600;
@@ -18,6 +19,7 @@ final class Mistakes {
 
   private final String file;
   private final Set<Mistake> found = new LinkedHashSet<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
 
   Mistakes(String file) {
     this.file = file;
@@ -29,6 +31,19 @@ final class Mistakes {
     if (found.size() >= SHOWN_MAX) {
       check();
     }
+  }
+
+  /// Records something that is valid, but probably not what the author meant.
+  void warn(int line, String text) {
+    warnings.add(
+        TerminalText.safe(
+            warnings.size() < SHOWN_MAX
+                ? file + ":" + line + ": " + TerminalText.cut(text, COLUMNS_MAX)
+                : file + ": Further warnings are not shown."));
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   /// @throws CommandFailure if there is a mistake

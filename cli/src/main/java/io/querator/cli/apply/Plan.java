@@ -13,6 +13,7 @@ import io.querator.client.message.QueuesPlanRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,8 @@ import java.util.stream.Collectors;
 public final class Plan {
   private static final String CREATED = "created";
   private static final String UNCHANGED = "unchanged";
+  private static final String GENERATED_SECRET =
+      "The generated signing secret is not shown. To verify signatures, give your own in 'secrets'.";
 
   /// Calls a node, over HTTP or within the node itself.
   public interface Calls {
@@ -138,7 +141,9 @@ public final class Plan {
   private static String describe(Reply error) {
     String permission = error.getDetailsOrDefault("permission", "");
     return error.getMessage()
-        + (permission.isEmpty() ? "" : "; this needs the permission " + permission);
+        + (permission.isEmpty()
+            ? ""
+            : "; this needs the permission " + permission + " for the queue's name and namespace");
   }
 
   private String place(Definition definition) {
@@ -146,16 +151,34 @@ public final class Plan {
   }
 
   /// Reports what [#apply] would do.
-  void preview(Consumer<Step> steps) {
+  void preview(Consumer<Step> steps, Consumer<String> warnings) {
+    plannedWarnings().forEach(warnings);
     for (int i = 0; i < definitions.size(); i++) {
       report(definitions.get(i), changes.get(i), steps);
     }
   }
 
-  /// Makes the put calls, and reports each step when it is done.
+  private Set<String> plannedWarnings() {
+    Set<String> warnings = new LinkedHashSet<>();
+    for (int i = 0; i < definitions.size(); i++) {
+      Definition definition = definitions.get(i);
+      PlannedChange change = changes.get(i);
+      change.getWarningsList().forEach(warning -> warnings.add(place(definition) + warning));
+      if (definition.put().hasPush()
+          && definition.put().getPush().getSecretsCount() == 0
+          && change.getResult().equals(CREATED)) {
+        warnings.add(place(definition) + GENERATED_SECRET);
+      }
+    }
+    return warnings;
+  }
+
+  /// Reports the warnings, then makes the put calls, and reports each step when it is done.
   ///
   /// @throws CommandFailure if a call fails. The earlier changes remain
   public void apply(Consumer<Step> steps, Consumer<String> warnings) {
+    Set<String> planned = plannedWarnings();
+    planned.forEach(warnings);
     Map<String, QueuesPutRequest> queues = new HashMap<>();
     for (int i = 0; i < definitions.size(); i++) {
       Definition definition = definitions.get(i);
@@ -164,7 +187,11 @@ public final class Plan {
       // After an interrupted put, a subscription is stored but some partitions may not use it yet.
       if (!changes.get(i).getResult().equals(UNCHANGED) || put.hasSubscription()) {
         try {
-          put(put, queue).forEach(warning -> warnings.accept(place(definition) + warning));
+          // A put has other warnings after a concurrent change, or if a 0.4.0 node made the plan.
+          put(put, queue).stream()
+              .map(warning -> place(definition) + warning)
+              .filter(warning -> !planned.contains(warning))
+              .forEach(warnings);
         } catch (RefusedException e) {
           throw e.failure(place(definition));
         }
@@ -189,10 +216,7 @@ public final class Plan {
       // push.put sets its own defaults for retries, but the file's values take precedence.
       calls.call(Call.QUEUES_PUT, queue);
     }
-    return stored.getSecret().isEmpty()
-        ? List.of()
-        : List.of(
-            "The generated signing secret is not shown. To verify signatures, give your own in 'secrets'.");
+    return stored.getSecret().isEmpty() ? List.of() : List.of(GENERATED_SECRET);
   }
 
   private void report(Definition definition, PlannedChange change, Consumer<Step> steps) {

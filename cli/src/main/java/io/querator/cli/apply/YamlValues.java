@@ -1,6 +1,7 @@
 package io.querator.cli.apply;
 
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.yaml.Placeholders;
 import io.querator.cli.yaml.YamlText;
 import io.querator.client.Nearest;
 import java.util.ArrayList;
@@ -12,23 +13,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
-import org.snakeyaml.engine.v2.nodes.Tag;
 
 /// Reads mappings, lists and texts from YAML nodes. It resolves merge keys and environment
 /// variables, and reports what is wrong instead of returning it.
 ///
 /// The parser's own merging is not used, because it has no bound and hides duplicate keys.
 final class YamlValues {
-  private static final Pattern VARIABLE =
-      Pattern.compile("\\$\\$\\{|\\$\\{(?:(\\w++)(?::-([^{}]*+))?\\})?");
+
   private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
   private static final int MERGE_DEPTH_MAX = 20;
 
@@ -41,7 +38,7 @@ final class YamlValues {
   record Entry(String key, int line, Node value) {}
 
   private final YamlText text;
-  private final Map<String, String> environment;
+  private final Placeholders placeholders;
   private final Mistakes mistakes;
 
   /// Generated JSON can have thousands of mistakes in one long line, which is scanned only once.
@@ -51,7 +48,7 @@ final class YamlValues {
 
   YamlValues(YamlText text, Map<String, String> environment, Mistakes mistakes) {
     this.text = text;
-    this.environment = environment;
+    placeholders = new Placeholders(environment);
     this.mistakes = mistakes;
   }
 
@@ -130,16 +127,12 @@ final class YamlValues {
 
   /// Returns a value as it is spelled, so `no` and `1.10` stay texts. Empty after a mistake.
   Optional<String> text(Entry entry) {
-    return isEmpty(entry.value()) && isUntagged(entry.value())
+    return isEmpty(entry.value()) && !YamlText.hasCustomTag(entry.value())
         ? refuse(
             entry,
             entry.key()
                 + " has no value; give one, write \"\" for an empty text, or remove the line")
         : scalar(entry);
-  }
-
-  private static boolean isUntagged(Node node) {
-    return node.getTag().getValue().startsWith(Tag.PREFIX);
   }
 
   private Optional<String> scalar(Entry entry) {
@@ -151,7 +144,7 @@ final class YamlValues {
               .formatted(entry.key(), YamlText.describe(entry.value())));
     }
     count(entry, scalar.getValue().length());
-    if (!isUntagged(scalar)) {
+    if (YamlText.hasCustomTag(scalar)) {
       return refuse(
           entry,
           "YAML tags are not supported; write ${NAME} for a variable, or put the value in quotes");
@@ -163,22 +156,18 @@ final class YamlValues {
   }
 
   private Optional<String> expand(Entry entry, String written) {
-    StringBuilder result = new StringBuilder();
-    Matcher variable = VARIABLE.matcher(written);
-    while (variable.find()) {
-      String name = variable.group(1);
-      if (variable.group().equals("${")) {
-        return refuse(entry, "expected ${NAME} or ${NAME:-default}; write $${ for a literal ${");
-      }
-      String set = name == null ? "${" : environment.getOrDefault(name, "");
-      String value = set.isEmpty() ? variable.group(2) : set;
-      if (value == null) {
-        return refuse(entry, "the environment variable " + name + " is not set, or is empty");
-      }
-      count(entry, value.length());
-      variable.appendReplacement(result, Matcher.quoteReplacement(value));
+    placeholders
+        .foreignForm(written)
+        .ifPresent(form ->
+            warn(
+                entry,
+                "%s has a placeholder like %s, which is used as it is written. For an environment variable, write ${NAME}."
+                    .formatted(entry.key(), form)));
+    try {
+      return Optional.of(placeholders.expand(written, length -> count(entry, length)));
+    } catch (IllegalArgumentException e) {
+      return refuse(entry, String.valueOf(e.getMessage()));
     }
-    return Optional.of(variable.appendTail(result).toString());
   }
 
   private void count(Entry entry, int size) {
@@ -200,6 +189,10 @@ final class YamlValues {
 
   void report(Entry entry, String problem) {
     mistakes.add(entry.line(), problem + adviceByLine.computeIfAbsent(entry.line(), text::advice));
+  }
+
+  void warn(Entry entry, String warning) {
+    mistakes.warn(entry.line(), warning);
   }
 
   void reportUnknown(Entry entry, Collection<String> known) {

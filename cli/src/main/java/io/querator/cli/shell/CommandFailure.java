@@ -7,6 +7,7 @@ import io.querator.cli.ExitStatus;
 import io.querator.cli.text.UsageException;
 import io.querator.cli.trial.TrialException;
 import io.querator.client.Call;
+import io.querator.client.Limits;
 import io.querator.client.Outcome;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
@@ -111,6 +112,7 @@ public final class CommandFailure extends RuntimeException {
     }
     if (status == ExitStatus.KEY) {
       return getMessage()
+          + namespaceAdvice()
           + "; the key comes from QUERATOR_API_KEY or the context, see querator context --help";
     }
     String message = String.valueOf(getMessage());
@@ -131,5 +133,18 @@ public final class CommandFailure extends RuntimeException {
     ObjectNode named = error.putObject("details");
     new TreeMap<>(details).forEach(named::put);
     return Json.object().set("error", error);
+  }
+
+  private String namespaceAdvice() {
+    String namespace = details.get("namespace");
+    if (namespace == null) {
+      return "";
+    }
+    return "; the key may not create this queue in the namespace '"
+        + namespace
+        + "'"
+        + (namespace.equals(Limits.SYSTEM_NAMESPACE)
+            ? ", which is the default, so give the queue a namespace if the key is for another one"
+            : "");
   }
 }

@@ -9,6 +9,8 @@ final class Slips {
 
   private static final Pattern NEEDS_QUOTES = Pattern.compile("[:\\[,-]\\s*+(@|\\*(?!\\w))");
 
+  private static final Pattern UNQUOTED_TEMPLATE = Pattern.compile("^[^'\"]*(\\{\\{|\\{%|<%)");
+
   private Slips() {}
 
   /// Returns a hint to append to a YAML error message, or an empty string.
@@ -36,6 +38,9 @@ final class Slips {
     }
     if (content.startsWith("```")) {
       return "belongs to the page that the text was copied from: remove it";
+    }
+    if (UNQUOTED_TEMPLATE.matcher(content).find()) {
+      return "has a placeholder of a template: render the template first";
     }
     if (content.chars().anyMatch(c -> TYPOGRAPHIC_QUOTES.indexOf(c) >= 0)) {
       return "holds typographic quotes: type ' or \" instead, or none";

@@ -6,6 +6,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -16,6 +17,7 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.Schema;
 
 /// The text of a YAML file. It is parsed only into nodes, so that every value keeps its line and
@@ -91,6 +93,8 @@ public final class YamlText {
     LoadSettings settings =
         LoadSettings.builder()
             .setUseMarks(true)
+            // `{{ name }}` is such a key. The parser would refuse it without naming its line.
+            .setAllowNonScalarKeys(true)
             .setSchema(schema)
             .setMaxAliasesForCollections(aliasesMax)
             .setCodePointLimit(Integer.MAX_VALUE)
@@ -138,6 +142,22 @@ public final class YamlText {
   /// Whether a value is in typographic quotes, which YAML reads as a part of the value.
   public static boolean hasTypographicQuotes(ScalarNode scalar) {
     return scalar.isPlain() && Slips.isQuoted(scalar.getValue());
+  }
+
+  /// Reads a boolean as YAML 1.1 or 1.2 spells it.
+  ///
+  /// @throws IllegalArgumentException if the text is not a boolean
+  public static boolean parseBoolean(String text) {
+    return switch (text.strip().toLowerCase(Locale.ROOT)) {
+      case "true", "yes", "on" -> true;
+      case "false", "no", "off" -> false;
+      default -> throw new IllegalArgumentException("must be true or false, not '" + text + "'");
+    };
+  }
+
+  /// Whether a node has a tag that is meant for another tool, such as `!env` or `!vault`.
+  public static boolean hasCustomTag(Node node) {
+    return !node.getTag().getValue().startsWith(Tag.PREFIX);
   }
 
   /// Names the kind of a node for an error message.

@@ -79,6 +79,17 @@ final class DefinitionsFileTest {
         "max_attempts: 1,000|whole number",
         "keep: 2h|given twice, first in line 3",
         "dead_queue:|has no value",
+        "subscriptions: [{to: b, kinds: }]|write [] for all kinds",
+        "flow:|flow has no value",
+        "flow: {tenants: ~}|tenants has no value",
+        "tags:|tags has no value",
+        "push: {url: a, headers: }|headers has no value",
+        "push: {url: a, secrets: }|secrets has no value",
+        "schedules: {s: {every: 1h, item: }}|item has no value",
+        "reference: {{ name }}|render the template",
+        "reference: {{ name }}-a|render the template",
+        "{{ name }}: 1|render the template",
+        "{% if a %}|render the template",
         "reference: “a”|typographic quotes",
         "`\treference: a`|tab",
         "reference: ${UNSET}|UNSET is not set",
@@ -96,6 +107,30 @@ final class DefinitionsFileTest {
   void namesTheLineOfAMistake(String line, String problem) {
     assertThatThrownBy(() -> read("queues:\n  a:\n    keep: 1h\n    " + line + "\n"))
         .hasMessageContainingAll("1 mistake", "\nf:4: ", problem);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "reference: Bearer $TOKEN|1",
+        "reference: $(TOKEN)|1",
+        "reference: a {{ name }}|1",
+        "subscriptions: {to: b, kinds: paid sent}|1",
+        "subscriptions: {to: b, kinds: [\"a b\", c]}|0",
+        "subscriptions: {to: b, kinds: []}|0",
+        "subscriptions:|0",
+        "reference: $5 $ref ${TOKEN} $${TOKEN}|0"
+      })
+  void warnsOnlyAboutLikelyMistakes(String line, int count) {
+    byte[] text = ("queues:\n  a:\n    " + line).getBytes(UTF_8);
+
+    DefinitionsFile file =
+        DefinitionsFile.read("f", () -> new ByteArrayInputStream(text), Map.of("TOKEN", "$OTHER"));
+
+    assertThat(file.warnings())
+        .hasSize(count)
+        .allMatch(warning -> warning.startsWith("f:3: ") && !warning.contains("TOKEN"));
   }
 
   @Test

@@ -274,4 +274,66 @@ final class ApplyIT {
     assertThatThrownBy(() -> start("--apply=" + file).close())
         .hasMessageContaining(file + ":3: queue a: max attempts");
   }
+
+  @Test
+  void showsEveryWarningInADryRun() {
+    String before =
+        "queues: {mail: {keep: 1h}, hooks: }\ntopics: {events: {subscriptions: [{to: mail, kinds: paid}, {to: hooks}]}}";
+    String after =
+        """
+        topics:
+          events:
+            subscriptions:
+              - to: mail
+                kinds: paid, sent
+              - {to: hooks, since: 2099-01-01T00:00:00Z}
+        queues:
+          mail:
+            subscriptions: {to: new}
+          new:
+            keep: 1h
+            subscriptions: {to: mail}
+            schedules: {s: {every: 24h, time_zone: Europe/Berlin}}
+          hooks:
+            push:
+              url: ${HOOK}
+              headers: {Authorization: Bearer $TOKEN}
+        """;
+    try (TestServer node = start("--push-allow=127.0.0.1/32")) {
+      User user = admin(node);
+      assertThat(apply(user, before).with(0).err()).isEmpty();
+
+      Ended plan = apply(user, after, "--dry-run").with(0);
+
+      assertThat(plan.out()).contains("kinds: [paid] -> [\"paid, sent\"]");
+      assertThat(plan.err())
+          .contains(
+              "stdin:5: kinds has one entry",
+              "has the kind 'paid, sent'",
+              "stdin:6: subscription events/hooks: ",
+              "has replaced",
+              "part of a loop",
+              "has no effect",
+              "secret is not shown",
+              "stdin:17: Authorization has a placeholder like $NAME");
+      assertThat(apply(user, after, "--dry-run", "-o", "json").json().path("warnings"))
+          .hasSameSizeAs(plan.err().lines().toList());
+      assertThat(apply(user, after).with(0).err()).isEqualTo(plan.err());
+    }
+  }
+
+  @Test
+  void namesTheNamespaceInWhichAKeyLacksThePermission() {
+    String request = "{\"namespace_scope\":\"small\",\"permissions\":[\"queue.create\"]}";
+    User team =
+        admin.with(
+            "QUERATOR_API_KEY",
+            admin.ok("api apikeys.create", request).json().path("key").asText());
+
+    assertRefused(team, "queues:\n  ours:", 4, "the namespace '_system', which is the default");
+    assertRefused(team, "queues:\n  ours: {namespace: smal}", 4, "the namespace 'smal'");
+    assertThat(team.pipe(new byte[0], "queues put ours").with(4).err())
+        .contains("the namespace '_system'");
+    apply(team, "queues: {ours: {namespace: small}}", "--dry-run").with(0);
+  }
 }
