@@ -1,4 +1,4 @@
-# Every setting of a Querator node, with its default value.
+# Every setting of a Querator node, with its default value. Only expand-variables differs from its default.
 #
 # Copy the settings that you want to change into querator.yaml; all others keep their defaults. A node reads the file
 # given by --config, or else by the variable QUERATOR_CONFIG, or else ./querator.yaml if that exists.
@@ -16,6 +16,10 @@
 # KiB, MiB and GiB (powers of 1024). All ranges are inclusive.
 #
 # `./querator --check-config` prints the settings that a node would use, without starting the node.
+
+# Whether `${NAME}` and `${NAME:-default}` in the values of the settings file stand for environment variables. If this is
+# off, as it is by default, such a value is used as it is written, with a warning.
+expand-variables: true
 
 # The name of this node. It must be unique in the cluster and stay the same across restarts. 1 to 64 letters, digits,
 # dots, underscores and hyphens. Defaults to the host name.
@@ -222,7 +226,7 @@ push:
   # Networks that this node never sends to, even if `allow` covers them, separated by commas. List your internal networks
   # that have public addresses, such as the pods of an IPv6 cluster.
   deny:
-  # An HTTP proxy for all requests: `http://HOST:PORT` or `http://USER:PASSWORD@HOST:PORT`.
+  # An HTTP proxy for the requests: `http://HOST:PORT` or `http://USER:PASSWORD@HOST:PORT`.
   proxy:
   # Whether the proxy gets host names, instead of addresses that this node has resolved and checked. The proxy must then
   # block your internal networks itself.

@@ -513,4 +513,8 @@ public final class Node implements AutoCloseable {
       throw new IllegalStateException("interrupted while stopping", e);
     }
   }
+
+  Findings findings() {
+    return findings;
+  }
 }

@@ -15,6 +15,7 @@ import io.querator.node.config.NodeSettings;
 import io.querator.node.config.Rendering;
 import io.querator.node.config.SettingsReader;
 import io.querator.node.log.Logging;
+import io.querator.service.stats.Finding;
 import io.querator.storage.outbox.OutboxName;
 import java.io.IOException;
 import java.net.URI;
@@ -60,15 +61,20 @@ final class ServerCommand {
     return ExitStatus.OK;
   }
 
+  private static void warn(String warning) {
+    System.err.println("querator: warning: " + warning);
+  }
+
   private static int check(SettingsReader.Read read) {
+    read.warnings().forEach(ServerCommand::warn);
     if (!read.unknownVariables().isEmpty()) {
-      System.err.println(
-          "querator: warning: environment variables that stand for no setting: "
+      warn(
+          "environment variables that stand for no setting: "
               + String.join(", ", read.unknownVariables()));
     }
     if (read.settings().apply() != null) {
       try {
-        var _ = new StartupDefinitions(read.settings().apply());
+        new StartupDefinitions(read.settings().apply()).warnings().forEach(ServerCommand::warn);
       } catch (StartException e) {
         System.err.println("querator: " + e.getMessage());
         return ExitStatus.USAGE;
@@ -88,6 +94,8 @@ final class ServerCommand {
     JavaFault.warn();
     StopSignals signals = StopSignals.install();
     Node node = new Node(settings);
+    List<Finding> findings = read.warnings().stream().map(ServerCommand::finding).toList();
+    node.findings().add(() -> findings);
     CompletableFuture<Void> started = new CompletableFuture<>();
     if (settings.cluster().seeds() != null) {
       Executor later = CompletableFuture.delayedExecutor(COLD_SECONDS, TimeUnit.SECONDS);
@@ -101,6 +109,10 @@ final class ServerCommand {
       }
       VirtualThreads.addCarriersDuringOverload(node::memoryWaits);
       announce(settings, node);
+      if (settings.log().format() == LogFormat.TEXT) {
+        // The log has these too, but by now they have scrolled out of sight.
+        read.warnings().forEach(ServerCommand::warn);
+      }
       CacheTraining training = CacheTraining.startIfWanted();
       signals.asked().get();
       boolean closed = close(node);
@@ -111,6 +123,13 @@ final class ServerCommand {
       tell(requireNonNull(e.getCause()), settings.log().format());
       return ExitStatus.FAILED;
     }
+  }
+
+  private static Finding finding(String warning) {
+    return Finding.warning(
+        "setting_placeholder",
+        warning + ".",
+        "Correct the setting and restart the node. If it is a secret, rotate it, because a placeholder is easy to guess.");
   }
 
   private static void start(Node node, CompletableFuture<Void> started) {

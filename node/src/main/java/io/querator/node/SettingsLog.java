@@ -28,6 +28,8 @@ final class SettingsLog {
                 group(key),
                 (_, line) -> (line == null ? log.atInfo() : line).addKeyValue(key, value)));
     groups.values().forEach(group -> group.log("settings"));
+    read.warnings()
+        .forEach(warning -> log.atWarn().addKeyValue("warning", warning).log("check the settings"));
     if (!read.unknownVariables().isEmpty()) {
       log.atWarn()
           .addKeyValue("names", String.join(", ", read.unknownVariables()))

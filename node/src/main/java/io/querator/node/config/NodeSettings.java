@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// All settings of a node. [#DEFAULT] holds the defaults.
 ///
+/// @param expandVariables whether `${NAME}` in the settings file stands for an environment variable
 /// @param name the node's name, which is stored with the partitions that it opens: 1 to 64 letters,
 ///   digits, `.`, `_` or `-`. Defaults to the host name
 /// @param listen where clients connect to
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param shutdownTimeout how long shutdown waits for requests in flight
 /// @param storages one or more
 public record NodeSettings(
+    boolean expandVariables,
     @Nullable String name,
     HostPort listen,
     Path data,
@@ -49,6 +51,7 @@ public record NodeSettings(
 
   public static final NodeSettings DEFAULT =
       new NodeSettings(
+          false,
           null,
           new HostPort("localhost", 2319),
           Path.of("./data"),

@@ -2,7 +2,7 @@ package io.querator.node.config;
 
 import static java.util.Objects.requireNonNull;
 
-/// An error in the settings, and where it was found.
+/// An error in the settings or a warning about them, and where it was found.
 ///
 /// @param text one sentence without a full stop
 record Problem(Origin origin, String text) {

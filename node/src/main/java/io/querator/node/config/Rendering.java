@@ -1,5 +1,6 @@
 package io.querator.node.config;
 
+import io.querator.cli.yaml.Placeholders;
 import io.querator.node.config.Setting.Group;
 import io.querator.node.config.Setting.Many;
 import io.querator.node.config.Setting.Members;
@@ -25,7 +26,7 @@ public final class Rendering {
   public static String yaml(NodeSettings settings) {
     StringBuilder yaml = new StringBuilder();
     write(Schema.NODE.root(), settings, "", yaml);
-    return yaml.toString();
+    return settings.expandVariables() ? Placeholders.escape(yaml.toString()) : yaml.toString();
   }
 
   private static void collect(

@@ -1,6 +1,7 @@
 package io.querator.node.config;
 
 import io.querator.cli.text.PathText;
+import io.querator.cli.yaml.Placeholders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,12 @@ public final class SettingsReader {
   /// @param file that settings were read from, if any
   /// @param unknownVariables environment variables that have the prefix but match no setting, each
   ///   followed by a suggested correction if there is one
-  public record Read(NodeSettings settings, @Nullable Path file, List<String> unknownVariables) {}
+  /// @param warnings about values that are valid but probably not meant, without quoting them
+  public record Read(
+      NodeSettings settings,
+      @Nullable Path file,
+      List<String> unknownVariables,
+      List<String> warnings) {}
 
   /// Reads settings. The file is that of `--config`, else that of `QUERATOR_CONFIG`, else
   /// `querator.yaml` in the working directory if there is one.
@@ -30,20 +36,26 @@ public final class SettingsReader {
   /// @throws InvalidSettingsException with everything that is wrong
   public static Read read(CommandLine commandLine, Map<String, String> environment) {
     List<Problem> problems = new ArrayList<>();
+    List<Problem> warnings = new ArrayList<>();
     Path file = file(commandLine, environment, problems);
     Given.Layer inFile =
-        file == null ? Given.Layer.EMPTY : YamlFile.read(file, Schema.NODE, problems);
+        file == null ? Given.Layer.EMPTY : YamlFile.read(file, Schema.NODE, problems, warnings);
     Variables variables = Variables.read(environment, Schema.NODE);
     Map<String, Given> values = new HashMap<>(inFile.values());
     values.putAll(variables.given().values());
     values.putAll(commandLine.values().values());
+    Map<String, Given> expanded =
+        new Expansion(new Placeholders(environment), problems, warnings).apply(values);
     NodeSettings settings =
-        new Binder(new Given.Layer(values, inFile.lists()), problems)
+        new Binder(new Given.Layer(expanded, inFile.lists()), problems)
             .bind(NodeSettings.class, Schema.NODE.root(), "", NodeSettings.DEFAULT);
     if (!problems.isEmpty()) {
+      // A placeholder is often the reason why a value is invalid.
+      problems.addAll(warnings);
       throw new InvalidSettingsException(problems);
     }
-    return new Read(settings, file, variables.unknown());
+    return new Read(
+        settings, file, variables.unknown(), warnings.stream().map(Problem::toString).toList());
   }
 
   private static @Nullable Path file(

@@ -3,6 +3,7 @@ package io.querator.node.config;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.cli.text.PathText;
+import io.querator.cli.yaml.YamlText;
 import io.querator.client.GoDuration;
 import io.querator.storage.setting.ByteSize;
 import java.lang.reflect.Type;
@@ -25,7 +26,7 @@ record ValueKind(Function<String, Object> parse, Function<Object, String> format
           Map.entry(String.class, of(text -> text)),
           Map.entry(int.class, of(ValueKind::parseInt)),
           Map.entry(double.class, new ValueKind(ValueKind::parseDouble, ValueKind::formatDouble)),
-          Map.entry(boolean.class, of(ValueKind::parseBoolean)),
+          Map.entry(boolean.class, of(YamlText::parseBoolean)),
           Map.entry(
               Duration.class,
               new ValueKind(
@@ -86,7 +87,7 @@ record ValueKind(Function<String, Object> parse, Function<Object, String> format
 
   private static Object parseDouble(String text) {
     try {
-      return Double.valueOf(text);
+      return Double.valueOf(text.replace("_", ""));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("'" + text + "' is not a number", e);
     }
@@ -95,14 +96,6 @@ record ValueKind(Function<String, Object> parse, Function<Object, String> format
   private static String formatDouble(Object value) {
     double number = (Double) value;
     return number == Math.rint(number) ? Long.toString((long) number) : Double.toString(number);
-  }
-
-  private static Object parseBoolean(String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw new IllegalArgumentException("must be true or false, not '" + text + "'");
-    };
   }
 
   private static Object parseDuration(String text) {

@@ -30,22 +30,26 @@ final class YamlFile {
   private final YamlText text;
   private final Schema schema;
   private final List<Problem> problems;
+  private final List<Problem> warnings;
   private final Map<String, Given> values = new HashMap<>();
   private final Map<String, Integer> lists = new HashMap<>();
 
-  private YamlFile(String name, YamlText text, Schema schema, List<Problem> problems) {
+  private YamlFile(
+      String name, YamlText text, Schema schema, List<Problem> problems, List<Problem> warnings) {
     this.name = name;
     this.text = text;
     this.schema = schema;
     this.problems = problems;
+    this.warnings = warnings;
   }
 
   /// @param problems collects the errors of individual keys
   /// @throws InvalidSettingsException if the file is unreadable or is not valid YAML
-  static Given.Layer read(Path file, Schema schema, List<Problem> problems) {
+  static Given.Layer read(
+      Path file, Schema schema, List<Problem> problems, List<Problem> warnings) {
     try {
       YamlText text = YamlText.read(() -> Files.newInputStream(file), MEBIBYTES_MAX);
-      YamlFile yaml = new YamlFile(file.toString(), text, schema, problems);
+      YamlFile yaml = new YamlFile(file.toString(), text, schema, problems, warnings);
       yaml.document().ifPresent(root -> yaml.readMembers(root, ""));
       return new Given.Layer(yaml.values, yaml.lists);
     } catch (YamlText.InvalidException e) {
@@ -81,10 +85,14 @@ final class YamlFile {
     Set<String> seen = new HashSet<>();
     for (NodeTuple tuple : mapping.getValue()) {
       String given = tuple.getKeyNode() instanceof ScalarNode scalar ? scalar.getValue() : "";
-      String key = prefix + given;
+      String key = prefix + given.replace('_', '-');
+      if (key.startsWith("x-")) {
+        // Such a key only holds anchors.
+        continue;
+      }
       if (!schema.isValue(key) && !schema.isGroup(key)) {
-        report(tuple.getKeyNode(), "unknown key '" + key + "'" + meant(key));
-      } else if (!seen.add(given)) {
+        report(tuple.getKeyNode(), "unknown key '" + prefix + given + "'" + meant(key));
+      } else if (!seen.add(key)) {
         report(tuple.getKeyNode(), "the key '" + key + "' is given twice");
       } else {
         read(tuple.getValueNode(), key);
@@ -113,6 +121,14 @@ final class YamlFile {
     if (YamlText.hasTypographicQuotes(scalar)) {
       report(node, "the value of '%s' is in quotes that YAML does not know".formatted(key));
       return;
+    }
+    // The parser itself gives a tag to `${NAME}`.
+    if (YamlText.hasCustomTag(node) && !scalar.getValue().startsWith("${")) {
+      warnings.add(
+          new Problem(
+              origin(node.getStartMark()),
+              key
+                  + " has a YAML tag, which is ignored, so the text after it is the value; remove the tag, or put the whole value in quotes"));
     }
     Given before = values.put(key, new Given(scalar.getValue(), origin(node.getStartMark())));
     if (before != null) {

@@ -173,6 +173,24 @@ class SettingsReaderTest {
   }
 
   @Test
+  void readsTheSameDialectAsApply() {
+    String file =
+        """
+        x-shared: &shared {prepared_statements: Off, lanes: 2}
+        storages:
+          - <<: *shared
+            lanes: 3
+        dashboard: {hide-payloads: yes}
+        """;
+
+    assertThat(read(file, Map.of()))
+        .isEqualTo(
+            read(
+                "storages: [{prepared-statements: false, lanes: 3}]\ndashboard.hide-payloads: true",
+                Map.of()));
+  }
+
+  @Test
   void namesBothPlacesOfAKeyThatIsGivenTwice() {
     Path file = write("log: {level: debug}\nlog.level: info\n");
 
@@ -354,8 +372,8 @@ class SettingsReaderTest {
         "storages: [{affinity: 0}] | :1:23: storages: one storage at least must have an affinity"
             + " above 0",
         "storages: [{url: memory}, {name: b}] | :1:18: storages: 'memory' is for tests with one node: leave out cluster.seeds and all other storages",
-        "storages: [{prepared-statements: on}] | :1:34: storages.0.prepared-statements: must be"
-            + " true or false, not 'on'",
+        "storages: [{prepared-statements: ok}] | :1:34: storages.0.prepared-statements: must be"
+            + " true or false, not 'ok'",
         "storages: [{url: 'oracle://secret'}] | :1:18: storages.0.url: expected 'embedded' or a URL"
             + " that begins with postgres://, postgresql://, jdbc:postgresql://, mysql://,"
             + " mariadb://, mongodb://, mongodb+srv://",

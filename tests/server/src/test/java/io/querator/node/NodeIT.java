@@ -326,6 +326,19 @@ class NodeIT {
   }
 
   @Test
+  void warnsEverywhereAboutASecretThatIsAPlaceholder() throws IOException, InterruptedException {
+    Path file =
+        Files.writeString(
+            directory.resolve("placeholder.yaml"), "cluster.secret: ${CLUSTER_SECRET}");
+    String warning = "placeholder.yaml:1:17: cluster.secret has a placeholder like ${NAME}";
+
+    assertThat(run("--config=" + file, "--check-config").output()).contains(warning);
+    NodeProcess node = start("--config=" + file, "--storage=memory").awaitReady();
+
+    assertThat(node.output()).contains(warning).doesNotContain("CLUSTER_SECRET");
+  }
+
+  @Test
   void knowsItsSubCommands() throws IOException, InterruptedException {
     assertThat(run("server", "--version").output()).startsWith("querator ");
     assertThat(run("--help").output()).contains("usage: querator [command] [flags]", "server ");
