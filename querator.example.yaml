@@ -231,6 +231,9 @@ push:
   # Whether the proxy gets host names, instead of addresses that this node has resolved and checked. The proxy must then
   # block your internal networks itself.
   proxy-resolves: false
+  # The receivers that this node calls without the proxy, separated by commas. A name such as `corp.example` includes its
+  # subdomains. A network such as `10.2.0.0/16` matches only URLs with an IP address. `allow` and `deny` still apply.
+  no-proxy:
   # A PEM file with CA certificates that are trusted for receivers, in addition to those that Java trusts.
   tls-authority:
   # The maximum number of requests that run at a time on this node. Range: 1 to 100,000.

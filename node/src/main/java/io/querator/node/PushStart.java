@@ -1,6 +1,7 @@
 package io.querator.node;
 
 import io.querator.api.push.AllowedAddresses;
+import io.querator.api.push.DirectHosts;
 import io.querator.client.http.HttpProxy;
 import io.querator.connectors.webhook.ExtraAuthority;
 import io.querator.connectors.webhook.Pushers;
@@ -30,6 +31,7 @@ final class PushStart {
           push.proxy() == null
               ? null
               : HttpProxy.parse(push.proxy().reveal(), push.proxyResolves()),
+          DirectHosts.parse(push.noProxy()),
           push.tlsAuthority() == null ? null : ExtraAuthority.context(push.tlsAuthority()),
           push.requestsMax(),
           push.memoryBytes(heapBytes),

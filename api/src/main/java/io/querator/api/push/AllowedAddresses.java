@@ -115,7 +115,7 @@ public final class AllowedAddresses {
         addresses.stream().map(address -> Network.of(embedded(address.getAddress()))).toList());
   }
 
-  private static Network network(String word, String expected) {
+  static Network network(String word, String expected) {
     try {
       return Network.parse(word);
     } catch (IllegalArgumentException e) {

@@ -9,8 +9,11 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A forward proxy that speaks HTTP. [#toString] hides its credentials.
 ///
@@ -19,6 +22,15 @@ import java.util.regex.Pattern;
 ///   to an address from the sender's own [Resolver]
 public record HttpProxy(Origin origin, String authorization, boolean resolvesNames) {
   private static final Pattern URL = Pattern.compile("(?i)http://(?:(.*)@)?([^@/?#]+)/?");
+
+  /// The headers in which proxies explain a refusal: that of RFC 9209, Smokescreen's and Squid's.
+  private static final List<String> REASON_HEADERS =
+      List.of("proxy-status", "x-smokescreen-error", "x-squid-error");
+
+  private static final int REASON_LENGTH_MAX = 1_000;
+
+  /// A refusal may have no length, and the proxy may still keep the connection open.
+  private static final int REASON_TIMEOUT_MILLIS = 1_000;
 
   /// @throws IllegalArgumentException with a message that does not quote the URL
   public static HttpProxy parse(String url, boolean resolvesNames) {
@@ -58,15 +70,43 @@ public record HttpProxy(Origin origin, String authorization, boolean resolvesNam
   }
 
   /// Turns a connection to the proxy into a tunnel (RFC 9110 section 9.3.6).
+  ///
+  /// @throws ConnectException with the proxy's reason, which may quote the credentials
   void tunnel(Socket socket, String host, int port) throws IOException {
     String target = host + ":" + port;
     String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + headerLine();
     socket.getOutputStream().write((request + "\r\n\r\n").getBytes(ISO_8859_1));
-    int status = new ResponseReader(socket.getInputStream()).readStatus();
-    if (status / 100 != 2) {
-      String advice = status == 407 ? "; check its user name and password" : "";
-      throw new ConnectException("HTTP " + status + " for CONNECT " + target + advice);
+    ResponseReader reader = new ResponseReader(socket.getInputStream());
+    ResponseReader.Head head = reader.readHead();
+    if (head.status() / 100 != 2) {
+      socket.setSoTimeout(REASON_TIMEOUT_MILLIS);
+      String body = new String(reader.readBeginning(head, REASON_LENGTH_MAX), UTF_8);
+      throw new ConnectException(
+          "HTTP " + head.status() + " for CONNECT " + target + explain(head, body));
     }
+  }
+
+  private static String explain(ResponseReader.Head head, String body) {
+    String phrase = head.statusLine().substring("HTTP/1.1 407".length());
+    Stream<String> headers =
+        REASON_HEADERS.stream().map(name -> head.headers().getOrDefault(name, ""));
+    String reason =
+        Stream.of(Stream.of(phrase), headers, Stream.of(body))
+            .flatMap(texts -> texts)
+            .map(text -> text.replaceAll("\\p{Cc}+", " ").strip())
+            .filter(text -> !text.isEmpty())
+            .distinct()
+            .collect(Collectors.joining(": "));
+    // Some proxies also use 407 for a forbidden destination.
+    boolean asksForLogin =
+        head.status() == 407
+            && (head.headers().containsKey("proxy-authenticate")
+                || reason.isEmpty()
+                || reason.equalsIgnoreCase("Proxy Authentication Required"));
+    return (asksForLogin ? "; check its user name and password" : "")
+        + (reason.isEmpty()
+            ? ""
+            : "; it said: " + reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
   }
 
   @Override

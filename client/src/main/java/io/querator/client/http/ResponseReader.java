@@ -8,6 +8,7 @@ import java.net.ProtocolException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class ResponseReader {
   private boolean reusable;
   private long bytesRead;
 
-  private record Head(String statusLine, int status, Map<String, String> headers) {}
+  record Head(String statusLine, int status, Map<String, String> headers) {}
 
   ResponseReader(InputStream in) {
     this.in = in;
@@ -52,7 +53,10 @@ final class ResponseReader {
   ///   header or trailer
   Response read(int headBytesMax, long bodyBytesMax) throws IOException {
     reusable = false;
-    Head head = head(headBytesMax);
+    return body(head(headBytesMax), bodyBytesMax);
+  }
+
+  private Response body(Head head, long bodyBytesMax) throws IOException {
     int status = head.status();
     Map<String, String> headers = head.headers();
     boolean keepAlive =
@@ -78,9 +82,18 @@ final class ResponseReader {
     return new Response(status, headers, body.toByteArray(), !whole);
   }
 
-  /// Reads the response to a `CONNECT`, which has no body if it is a success.
-  int readStatus() throws IOException {
-    return head(BUFFER_BYTES).status();
+  /// Reads the head of the response to a `CONNECT`, which has no body if it is a success.
+  Head readHead() throws IOException {
+    return head(BUFFER_BYTES);
+  }
+
+  /// Returns as much of the body after [#readHead] as arrives before a failure or a timeout.
+  byte[] readBeginning(Head head, int bytesMax) {
+    try {
+      return body(head, bytesMax).body();
+    } catch (IOException e) {
+      return Objects.requireNonNull(unfinished()).body();
+    }
   }
 
   /// Skips the interim responses.

@@ -3,6 +3,7 @@ package io.querator.connectors.webhook;
 import io.querator.api.Api;
 import io.querator.api.Caller;
 import io.querator.api.push.AllowedAddresses;
+import io.querator.api.push.DirectHosts;
 import io.querator.api.push.LocalPush;
 import io.querator.api.push.PushTask;
 import io.querator.api.push.PushedQueue;
@@ -49,6 +50,7 @@ public final class Pushers implements AutoCloseable {
       String version,
       AllowedAddresses allowed,
       @Nullable HttpProxy proxy,
+      DirectHosts directHosts,
       @Nullable SSLContext tls,
       int requestsMax,
       long memoryBytes,
@@ -60,7 +62,13 @@ public final class Pushers implements AutoCloseable {
     this.observer = observer;
     this.clock = clock;
     receivers =
-        new Receivers(settings.allowed(), settings.tls(), Resolver.SYSTEM, settings.proxy(), clock);
+        new Receivers(
+            settings.allowed(),
+            settings.tls(),
+            Resolver.SYSTEM,
+            settings.proxy(),
+            settings.directHosts(),
+            clock);
     slots = new RequestSlots(settings.requestsMax());
     pool = MemoryPool.withReserve("push", settings.memoryBytes(), settings.reserveBytes());
   }

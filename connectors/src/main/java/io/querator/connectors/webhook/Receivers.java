@@ -3,6 +3,7 @@ package io.querator.connectors.webhook;
 import static java.util.Objects.requireNonNullElse;
 
 import io.querator.api.push.AllowedAddresses;
+import io.querator.api.push.DirectHosts;
 import io.querator.client.GoDuration;
 import io.querator.client.http.Exchange;
 import io.querator.client.http.HttpProxy;
@@ -35,10 +36,31 @@ final class Receivers implements AutoCloseable {
   private final AllowedAddresses allowed;
   private final boolean proxyResolves;
   private final InstantSource clock;
-  private final HttpSender anyAllowed;
+  private final DirectHosts directHosts;
+  private final List<String> proxyCredentials;
+  private final Senders direct;
 
-  /// Has its own connections, so that it never reuses one to a listed network.
-  private final HttpSender publicOnly;
+  /// The same as `direct` if there is no proxy.
+  private final Senders proxied;
+
+  /// @param publicOnly has its own connections, so that it never reuses one to a listed network
+  private record Senders(HttpSender anyAllowed, HttpSender publicOnly) {
+    Senders(
+        AllowedAddresses allowed,
+        @Nullable SSLContext tls,
+        Resolver names,
+        @Nullable HttpProxy proxy) {
+      this(
+          HttpSender.forUntrustedServers(CONNECT_TIMEOUT, tls, only(allowed, names), proxy),
+          HttpSender.forUntrustedServers(
+              CONNECT_TIMEOUT, tls, only(allowed.publicOnly(), names), proxy));
+    }
+
+    void close() {
+      anyAllowed.close();
+      publicOnly.close();
+    }
+  }
 
   /// What has become of a request.
   sealed interface Result {
@@ -65,14 +87,15 @@ final class Receivers implements AutoCloseable {
       @Nullable SSLContext tls,
       Resolver names,
       @Nullable HttpProxy proxy,
+      DirectHosts directHosts,
       InstantSource clock) {
     this.allowed = allowed;
     proxyResolves = proxy != null && proxy.resolvesNames();
     this.clock = clock;
-    anyAllowed = HttpSender.forUntrustedServers(CONNECT_TIMEOUT, tls, only(allowed, names), proxy);
-    publicOnly =
-        HttpSender.forUntrustedServers(
-            CONNECT_TIMEOUT, tls, only(allowed.publicOnly(), names), proxy);
+    this.directHosts = directHosts;
+    proxyCredentials = proxy == null ? List.of() : Redaction.credentials(proxy);
+    direct = new Senders(allowed, tls, names, null);
+    proxied = proxy == null ? direct : new Senders(allowed, tls, names, proxy);
   }
 
   private static Resolver only(AllowedAddresses allowed, Resolver names) {
@@ -91,10 +114,13 @@ final class Receivers implements AutoCloseable {
         && (onlyPublic ? allowed.publicOnly() : allowed).refusesHost(request.origin().host())) {
       return REFUSED;
     }
+    Senders senders = directHosts.contains(request.origin().host()) ? direct : proxied;
     try {
       Response response =
-          (onlyPublic ? publicOnly : anyAllowed).send(request, new Exchange(timeout));
-      return new Result.Answered(WebhookAnswer.of(response, clock.instant()));
+          (onlyPublic ? senders.publicOnly() : senders.anyAllowed())
+              .send(request, new Exchange(timeout));
+      return new Result.Answered(
+          Redaction.hide(proxyCredentials, WebhookAnswer.of(response, clock.instant())));
     } catch (TimeoutException e) {
       return new Result.Unanswered("timeout", "no answer within " + GoDuration.format(timeout));
     } catch (IOException e) {
@@ -102,13 +128,14 @@ final class Receivers implements AutoCloseable {
         return REFUSED;
       }
       String cause = requireNonNullElse(e.getMessage(), e.getClass().getSimpleName());
-      return new Result.Unanswered("connection", "no connection: " + cause);
+      return new Result.Unanswered(
+          "connection", "no connection: " + Redaction.hide(proxyCredentials, cause));
     }
   }
 
   @Override
   public void close() {
-    anyAllowed.close();
-    publicOnly.close();
+    direct.close();
+    proxied.close();
   }
 }

@@ -1,10 +1,15 @@
 package io.querator.connectors.webhook;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.querator.api.push.PushRoutes.Destination;
+import io.querator.client.http.HttpProxy;
 import io.querator.client.push.PushUrl;
 import io.querator.client.push.WebhookAnswer;
 import io.querator.storage.catalog.PushTarget;
+import java.net.URLEncoder;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -31,6 +36,28 @@ final class Redaction {
     ofQueue = List.copyOf(values);
   }
 
+  /// Returns the texts to hide for a proxy, which may quote its credentials decoded or as they were
+  /// sent.
+  static List<String> credentials(HttpProxy proxy) {
+    String header = proxy.authorization();
+    String token = header.substring(header.indexOf(' ') + 1);
+    String pair = new String(Base64.getDecoder().decode(token), UTF_8);
+    // Without a password, the user name is an API key.
+    String secret =
+        pair.endsWith(":")
+            ? pair.substring(0, pair.length() - 1)
+            : pair.substring(pair.indexOf(':') + 1);
+    return toHide(List.of(header, token.replace("=", ""), pair, secret));
+  }
+
+  /// Returns a value as it is, and as it appears in a link and in JSON.
+  private static Stream<String> spellings(String value) {
+    return value.startsWith("/")
+        ? Stream.of(value)
+        : Stream.of(
+            value, URLEncoder.encode(value, UTF_8).replace("+", "%20"), value.replace("/", "\\/"));
+  }
+
   /// The longest come first, because a value may contain a shorter one.
   private static List<String> toHide(List<String> values) {
     return values.stream()
@@ -38,6 +65,7 @@ final class Redaction {
         .flatMap(value -> Stream.of(value, value.substring(value.indexOf(' ') + 1)))
         .map(String::strip)
         .filter(value -> value.length() >= CHARS_MIN)
+        .flatMap(Redaction::spellings)
         .distinct()
         .sorted(Comparator.comparingInt(String::length).reversed())
         .toList();
@@ -74,14 +102,21 @@ final class Redaction {
       values.add(url.path());
       values.addAll(confidentialParts(url.origin() + url.target()));
     }
-    List<String> hidden = toHide(values);
-    String body = answer.body();
+    return hide(toHide(values), answer);
+  }
+
+  static WebhookAnswer hide(List<String> hidden, WebhookAnswer answer) {
+    return new WebhookAnswer(answer.status(), hide(hidden, answer.body()), answer.retryAfter());
+  }
+
+  static String hide(List<String> hidden, String text) {
+    String body = text;
     for (String value : hidden) {
       body = body.replace(value, value.startsWith("/") ? "/" + MARK : MARK);
     }
     for (String value : hidden) {
       body = withoutBeginningOf(value, body);
     }
-    return new WebhookAnswer(answer.status(), body, answer.retryAfter());
+    return body;
   }
 }

@@ -1,6 +1,7 @@
 package io.querator.node.config;
 
 import io.querator.api.push.AllowedAddresses;
+import io.querator.api.push.DirectHosts;
 import io.querator.client.http.HttpProxy;
 import io.querator.storage.setting.ByteSize;
 import io.querator.storage.setting.Range;
@@ -13,17 +14,19 @@ public record PushSettings(
     @Nullable String deny,
     @Nullable Secret proxy,
     boolean proxyResolves,
+    @Nullable String noProxy,
     @Nullable Path tlsAuthority,
     @Range(min = "1", max = "100_000") int requestsMax,
     @Range(min = "1MiB", max = "1TiB") @Nullable ByteSize memory) {
   private static final long RESERVE_BYTES_MAX = 64 << 20;
 
   static final PushSettings DEFAULT =
-      new PushSettings("public", null, null, false, null, 2_000, null);
+      new PushSettings("public", null, null, false, null, null, 2_000, null);
 
   public PushSettings {
     check("allow", () -> AllowedAddresses.parse(allow));
     check("deny", () -> AllowedAddresses.NONE.denying(deny));
+    check("noProxy", () -> DirectHosts.parse(noProxy));
     if (proxy != null) {
       check("proxy", () -> HttpProxy.parse(proxy.reveal(), proxyResolves));
     } else if (proxyResolves) {

@@ -20,7 +20,7 @@ class PushSettingsTest {
   @Test
   void takesNoReserveOutOfAGivenSize() {
     PushSettings given =
-        new PushSettings("public", null, null, false, null, 1, ByteSize.parse("8MiB"));
+        new PushSettings("public", null, null, false, null, null, 1, ByteSize.parse("8MiB"));
 
     assertThat(given.memoryBytes(HEAP)).isEqualTo(8 << 20);
     assertThat(given.reserveBytes(HEAP)).isEqualTo(16 << 20);
@@ -36,7 +36,7 @@ class PushSettingsTest {
       })
   void refusesAnInvalidProxyWithoutQuotingIt(String url) {
     assertThatThrownBy(
-            () -> new PushSettings("public", null, new Secret(url), false, null, 1, null))
+            () -> new PushSettings("public", null, new Secret(url), false, null, null, 1, null))
         .hasMessageContaining("must be http://HOST:PORT")
         .hasMessageNotContaining("hunter2");
   }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.querator.api.push.AllowedAddresses;
+import io.querator.api.push.DirectHosts;
 import io.querator.cli.trial.TrialCertificates;
 import io.querator.client.TlsContent;
 import io.querator.client.http.HttpProxy;
@@ -25,6 +26,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -68,12 +70,18 @@ final class ReceiversIT {
   }
 
   private Receivers receivers(@Nullable SSLContext tls, @Nullable HttpProxy proxy) {
+    return receivers(tls, proxy, DirectHosts.NONE);
+  }
+
+  private Receivers receivers(
+      @Nullable SSLContext tls, @Nullable HttpProxy proxy, DirectHosts direct) {
     Receivers receivers =
         new Receivers(
             AllowedAddresses.parse("127.0.0.1"),
             tls,
             _ -> List.of(requireNonNull(address.get())),
             proxy,
+            direct,
             InstantSource.system());
     opened.add(receivers);
     return receivers;
@@ -323,6 +331,70 @@ final class ReceiversIT {
       assertThat(right.send(request, false, LONG).toString())
           .contains("no connection", "other.test");
       assertThat(requests).isEmpty();
+    }
+  }
+
+  /// In each refusal, `~` is a line break. The proxy keeps the connection open.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "407 Request rejected by proxy~Content-Length: 14~~host is denied",
+        "407 Proxy Authentication Required~X-Smokescreen-Error: host is denied~Content-Length: 0~~",
+        "403 Forbidden~~host is denied"
+      })
+  void showsWhyAProxyRefusesADestination(String refusal) throws Exception {
+    String url = "http://127.0.0.1:" + serve(always("HTTP/1.1 " + refusal.replace("~", "\r\n")));
+
+    Result result = receivers(null, HttpProxy.parse(url, false)).send(to(url), false, LONG);
+
+    assertThat(result.toString())
+        .contains("proxy: HTTP 40", "host is denied")
+        .doesNotContain("password");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void hidesTheCredentialsThatAProxyQuotes(boolean resolves) throws Exception {
+    int port =
+        serve(out -> {
+          String head = requests.getLast();
+          String page =
+              head
+                  + URLEncoder.encode(head, ISO_8859_1)
+                  + head.replace("/", "\\/")
+                  + " no user:s3cret??>>";
+          always("HTTP/1.1 502 Bad Gateway\r\nContent-Length: " + page.length() + "\r\n\r\n" + page)
+              .respond(out);
+        });
+    HttpProxy proxy = HttpProxy.parse("http://user:s3cret%3F%3F%3E%3E@127.0.0.1:" + port, resolves);
+
+    Result result = receivers(null, proxy).send(to("http://127.0.0.1:" + port), false, LONG);
+
+    assertThat(requests.getFirst()).contains("Basic dXNlcjpzM2NyZXQ/Pz4+");
+    assertThat(result.toString())
+        .contains("Proxy-Authorization: [hidden]")
+        .doesNotContain("dXNlcj", "s3cret");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void callsListedHostsWithoutTheProxyAndStillChecksTheirAddresses(boolean resolves)
+      throws Exception {
+    int port = serve(always("HTTP/1.1 200 OK\r\nConnection: close\r\n" + EMPTY));
+    try (TestProxy proxy = new TestProxy(port)) {
+      Receivers receivers =
+          receivers(null, HttpProxy.parse(proxy.url(), resolves), DirectHosts.parse("corp.test"));
+      Request internal = to("http://hooks.corp.test:" + port);
+
+      assertThat(receivers.send(internal, false, LONG).label()).isEqualTo("2xx");
+      assertThat(receivers.send(internal, true, LONG).label()).isEqualTo("refused");
+      assertThat(proxy.requests()).isEmpty();
+      assertThat(requests).singleElement().asString().doesNotContain("Proxy-");
+
+      assertThat(receivers.send(to("http://other.test:" + port), false, LONG).label())
+          .isEqualTo("2xx");
+      assertThat(proxy.requests()).hasSize(1);
     }
   }
 }
