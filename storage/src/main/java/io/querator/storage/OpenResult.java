@@ -82,4 +82,8 @@ public sealed interface OpenResult {
 
   /// The store does not know the partition.
   record Missing(PartitionKey key) implements OpenResult {}
+
+  /// This partition alone cannot be opened now. Only a call for several partitions has this result.
+  /// A call for one partition throws `cause` instead.
+  record Failed(PartitionKey key, StorageException cause) implements OpenResult {}
 }

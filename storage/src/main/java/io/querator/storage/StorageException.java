@@ -19,12 +19,21 @@ public sealed class StorageException extends RuntimeException {
     }
   }
 
-  /// A newer epoch owns the partition.
+  /// A newer epoch owns the partition, or the partition does not exist.
   public static final class Fenced extends StorageException {
     private static final long serialVersionUID = 1L;
 
     public Fenced(String message) {
       super(message, null);
+    }
+
+    /// @param table names a partition's table, as in "the table q_…"
+    public static Fenced missing(String table) {
+      return new Fenced(
+          table
+              + " does not exist. If it was renamed, rename it back. If it was dropped, restore it"
+              + " from a backup, or let workers empty the queue's other partitions, and then delete"
+              + " the queue with --force and create it again.");
     }
   }
 

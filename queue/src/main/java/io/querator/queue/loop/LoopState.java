@@ -159,6 +159,7 @@ final class LoopState {
         }
         loadReopened();
       }
+      case OpenResult.Failed failed -> fail(failed.cause());
       case OpenResult.Stale _ -> close(Reason.MOVED);
       case OpenResult.Missing _ -> {
         if (current.hasServerChanged()) {

@@ -293,6 +293,8 @@ public final class PartitionOpener {
         case Opened opened -> begin(storage, one, by, opened);
         case OpenResult.Stale _ ->
             assignment().fenced(one, by, storage, "a newer claim than ours holds the partition");
+        case OpenResult.Failed(var key, var cause) ->
+            failed(storage, Map.of(key, one), by, attempt, cause);
         case OpenResult.Missing _ -> unknown.put(result.key(), one);
       }
     }

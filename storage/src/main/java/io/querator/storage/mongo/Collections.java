@@ -80,6 +80,12 @@ public record Collections(
                 Documents.index(Indexes.ascending("hash"), "hash")));
   }
 
+  /// Whether a partition's log has record 0, which is never deleted. A collection without it does
+  /// not exist, or was created by an insert that arrived after a drop.
+  boolean hasFirstRecord(PartitionKey key) {
+    return items(key).first(Query.of(Filters.eq("_id", Ids.log(0)))) != null;
+  }
+
   /// Whether the collection of a partition, which must exist, has its indexes.
   boolean hasIndexes(PartitionKey key) {
     return items(key).hasIndex(Indexes.ascending("due_at", "_id"), Filters.eq("due_at", 0L));

@@ -286,7 +286,16 @@ public final class MongoPartitionStore implements PartitionStore {
                   requests,
                   key -> {
                     Epoch seen = requireNonNull(highestSeen.get(key));
-                    return new Attempt(key, takeOver.open(key, seen, claim, false, now));
+                    try {
+                      return new Attempt(
+                          key,
+                          unlessMissing(key, () -> takeOver.open(key, seen, claim, false, now)));
+                    } catch (StorageException e) {
+                      if (highestSeen.size() == 1) {
+                        throw e;
+                      }
+                      return new Attempt(key, new TakeOver.Result.Failed(e));
+                    }
                   });
           Instant opened = connections.time();
           return attempts.stream().map(attempt -> attempt.result(claim, opened, server)).toList();
@@ -303,15 +312,47 @@ public final class MongoPartitionStore implements PartitionStore {
           String server = server();
           storeGeneration(claim.generation());
           TakeOver.Result result =
-              takeOver.open(last.key(), last.epoch(), claim, true, connections.timeMicros());
+              unlessMissing(
+                  last.key(),
+                  () ->
+                      takeOver.open(
+                          last.key(), last.epoch(), claim, true, connections.timeMicros()));
           return new Attempt(last.key(), result).result(claim, connections.time(), server);
         });
+  }
+
+  /// Runs a takeover.
+  ///
+  /// @throws StorageException.Fenced if the partition should exist, but its collection does not
+  private TakeOver.Result unlessMissing(PartitionKey key, Supplier<TakeOver.Result> open) {
+    if (!restores.isStillMissing(key)) {
+      try {
+        TakeOver.Result result = open.get();
+        if (!(result instanceof TakeOver.Result.Missing) || !restores.checkMissing(key)) {
+          return result;
+        }
+      } catch (StorageException.Corrupt e) {
+        if (!restores.checkMissing(key)) {
+          throw e;
+        }
+      }
+    }
+    if (partitions.isRegistered(key)) {
+      throw missing(key);
+    }
+    return new TakeOver.Result.Missing();
+  }
+
+  private StorageException missing(PartitionKey key) {
+    return StorageException.Fenced.missing(
+        "the collection " + settings.usedDatabase() + "." + Ids.collection(key));
   }
 
   private record Attempt(PartitionKey key, TakeOver.Result result) {
     OpenResult result(Claim claim, Instant now, String server) {
       return switch (result) {
         case TakeOver.Result.Missing _ -> new OpenResult.Missing(key);
+        case TakeOver.Result.Failed(var cause) -> new OpenResult.Failed(key, cause);
         case TakeOver.Result.Stale _ -> new OpenResult.Stale(key);
         case TakeOver.Result.Taken(var holding, var historyLost) ->
             new Opened(
@@ -413,6 +454,9 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   private View view(Opened opened) {
+    if (restores.isStillMissing(opened.key())) {
+      throw missing(opened.key());
+    }
     OpenEpoch holding = holdings.current(opened);
     return holding == null ? stored(opened.key()) : holding.view();
   }
@@ -548,6 +592,9 @@ public final class MongoPartitionStore implements PartitionStore {
   }
 
   private Standing standing(PartitionKey key, Epoch epoch) {
+    if (restores.isMissing(key) && partitions.isRegistered(key)) {
+      return Standing.HELD; // No other node can open it either.
+    }
     OpenEpoch holding = holdings.get(key);
     long written = holding == null ? -1 : holding.last();
     LogRecord last;

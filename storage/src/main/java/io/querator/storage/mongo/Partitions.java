@@ -46,7 +46,7 @@ final class Partitions {
   }
 
   void drop(PartitionKey key, long now) {
-    if (takeOver.condemn(key, now)) {
+    if (collections.hasFirstRecord(key) && takeOver.condemn(key, now)) {
       deleteAll(collections.items(key));
     }
     collections
@@ -75,6 +75,13 @@ final class Partitions {
     return keys(entries);
   }
 
+  /// Whether the partition was created and has not been dropped.
+  boolean isRegistered(PartitionKey key) {
+    return !keys(Filters.and(
+            Filters.eq("_id", key.toString()), Filters.exists("dropped_at", false)))
+        .isEmpty();
+  }
+
   private Set<PartitionKey> keys(Bson entries) {
     Set<PartitionKey> keys = new HashSet<>();
     collections
@@ -99,9 +106,7 @@ final class Partitions {
     Set<PartitionKey> known = keys(Filters.empty());
     for (String name : collectionNames) {
       PartitionKey key = Ids.partition(name);
-      if (key != null
-          && !known.contains(key)
-          && new PartitionLog(collections.items(key)).get(0) == null) {
+      if (key != null && !known.contains(key) && !collections.hasFirstRecord(key)) {
         collections.drop(name);
         log.atInfo().addKeyValue("collection", name).log("dropped an orphaned collection");
       }

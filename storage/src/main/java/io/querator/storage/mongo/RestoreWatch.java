@@ -1,5 +1,7 @@
 package io.querator.storage.mongo;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.storage.PartitionKey;
 import io.querator.storage.mongo.connection.Connections;
 import io.querator.storage.mongo.connection.History;
@@ -10,6 +12,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +27,8 @@ import org.slf4j.LoggerFactory;
 /// `mongorestore` fills it would have its items deleted as debris, because their log records come
 /// later. `mongorestore` builds indexes only after it has loaded all collections, so the first
 /// index on a new collection shows that the data is complete.
+///
+/// If only a partition's collection is gone, and nothing is loading it, only that partition stops.
 final class RestoreWatch {
   private static final Logger log = LoggerFactory.getLogger(RestoreWatch.class);
 
@@ -37,6 +43,9 @@ final class RestoreWatch {
   private final Collections unguarded;
   private final History history;
   private final OpenEpochs holdings;
+
+  /// The partitions whose collections were found missing, until they are opened again.
+  private final Set<PartitionKey> missing = ConcurrentHashMap.newKeySet();
 
   // Guarded by this
   private final Map<String, BsonValue> uuids = new HashMap<>();
@@ -92,6 +101,26 @@ final class RestoreWatch {
     history.requireComplete();
   }
 
+  boolean isMissing(PartitionKey key) {
+    return missing.contains(key);
+  }
+
+  /// Checks now whether a partition's collection is missing, and remembers it if so.
+  boolean checkMissing(PartitionKey key) {
+    if (!unguarded.hasFirstRecord(key)) {
+      missing.add(key);
+    }
+    return isMissing(key);
+  }
+
+  /// Whether a collection that was found missing has not come back completely.
+  boolean isStillMissing(PartitionKey key) {
+    if (isMissing(key) && unguarded.hasFirstRecord(key) && unguarded.hasIndexes(key)) {
+      missing.remove(key);
+    }
+    return isMissing(key);
+  }
+
   /// @param names the collections to check, or null for all
   private void check(@Nullable Set<String> names) {
     long version = history.version();
@@ -101,6 +130,7 @@ final class RestoreWatch {
     Map<String, BsonValue> before = known(names);
     Map<String, BsonValue> now = connections.uuids(names);
     boolean restored = suspended && names == null && hasNewIndex(before, now);
+    Set<String> dropped = suspended ? Set.of() : dropped(before, now);
     synchronized (this) {
       if (history.version() != version || history.elections() != election) {
         return;
@@ -109,7 +139,7 @@ final class RestoreWatch {
         // An election may undo the creation of a collection that no majority had confirmed.
         startOver(election, now);
       } else if (!suspended) {
-        compare(before, now, names == null);
+        compare(before, now, dropped);
       }
     }
   }
@@ -142,16 +172,37 @@ final class RestoreWatch {
     }
   }
 
-  /// A poll accepts that a partition's collection is missing: this store may have held the
-  /// partition long ago, and another node may have deleted it since.
-  private void compare(Map<String, BsonValue> before, Map<String, BsonValue> now, boolean isPoll) {
+  /// Returns the collections of this store's partitions that are gone, and are not being restored.
+  private Set<String> dropped(Map<String, BsonValue> before, Map<String, BsonValue> now) {
+    return before.keySet().stream()
+        .filter(name -> !Objects.equals(before.get(name), now.get(name)) && isHeld(name))
+        .filter(name ->
+            !now.containsKey(name)
+                || !unguarded.hasFirstRecord(requireNonNull(Ids.partition(name))))
+        .collect(Collectors.toSet());
+  }
+
+  /// A further turn would create the collection again, without the earlier items.
+  private void stopWriting(PartitionKey key) {
+    missing.add(key);
+    OpenEpoch holding = holdings.get(key);
+    if (holding != null) {
+      holding.breakOff();
+    }
+  }
+
+  /// A dropped collection keeps its old UUID here, so that its later restore is noticed.
+  private void compare(
+      Map<String, BsonValue> before, Map<String, BsonValue> now, Set<String> dropped) {
     for (Map.Entry<String, BsonValue> known : before.entrySet()) {
       String name = known.getKey();
       BsonValue uuid = now.get(name);
       if (known.getValue().equals(uuid)) {
         continue;
       }
-      if (Collections.SHARED.contains(name) || (isHeld(name) && (uuid != null || !isPoll))) {
+      if (dropped.contains(name)) {
+        stopWriting(requireNonNull(Ids.partition(name)));
+      } else if (Collections.SHARED.contains(name) || isHeld(name)) {
         log.atError()
             .addKeyValue("storage", storage)
             .addKeyValue("collection", name)
@@ -160,12 +211,11 @@ final class RestoreWatch {
                     + " After moveCollection, restart the node");
         history.suspend();
         return;
-      }
-      if (!isHeld(name)) {
+      } else {
         uuids.remove(name);
       }
     }
-    uuids.putAll(now);
+    now.forEach(uuids::putIfAbsent);
   }
 
   private boolean isHeld(String collection) {

@@ -45,6 +45,8 @@ final class TakeOver {
     record Stale() implements Result {}
 
     record Missing() implements Result {}
+
+    record Failed(StorageException cause) implements Result {}
   }
 
   private final RandomGenerator random = new SecureRandom();

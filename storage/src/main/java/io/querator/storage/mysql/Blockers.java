@@ -74,6 +74,7 @@ final class Blockers {
         int lane = sessions.lane(new PartitionKey(row.getLong(1)));
         for (int slot = 0; slot < Sessions.SLOTS; slot++) {
           locks.add(sessions.lock(lane, slot));
+          locks.add(sessions.lock(sessions.sideLane(), slot));
         }
       }
     }

@@ -3,7 +3,6 @@ package io.querator.storage.mysql;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.sql.ConnectionPool;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -18,6 +17,9 @@ final class FenceLock {
   private static final Logger log = LoggerFactory.getLogger(FenceLock.class);
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(8);
+
+  /// The limit for an update of several partitions, which all wait for one locked row.
+  private static final Duration BATCH_WAIT_MAX = Duration.ofMillis(2_500);
 
   /// Limits concurrent takeovers. Each needs a connection for its update, then one to kill
   /// blockers.
@@ -52,24 +54,19 @@ final class FenceLock {
   }
 
   private <T> T patiently(Set<PartitionKey> keys, Supplier<T> update) {
-    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    long deadline = System.nanoTime() + (keys.size() > 1 ? BATCH_WAIT_MAX : WAIT_MAX).toNanos();
     for (Blockers.Suspicion suspicion = Blockers.Suspicion.BUSY;
         ;
         suspicion = suspicion.stronger()) {
       try {
         return update.get();
       } catch (StorageException.Unavailable e) {
-        if (!isLockTimeout(e) || System.nanoTime() - deadline >= 0) {
+        if (!MysqlDialect.ERRORS.isCausedByLock(e) || System.nanoTime() - deadline >= 0) {
           throw e;
         }
       }
       endBlockers(keys, suspicion);
     }
-  }
-
-  private boolean isLockTimeout(StorageException.Unavailable failure) {
-    return failure.getCause() instanceof SQLException cause
-        && MysqlDialect.ERRORS.isLockTimeout(cause);
   }
 
   private void endBlockers(Set<PartitionKey> keys, Blockers.Suspicion suspicion) {

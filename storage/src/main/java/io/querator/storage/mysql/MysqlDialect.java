@@ -4,6 +4,7 @@ import io.querator.storage.Limits;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.sql.CountQuery;
+import io.querator.storage.sql.LockQueries;
 import io.querator.storage.sql.PartitionQueries;
 import io.querator.storage.sql.Query;
 import io.querator.storage.sql.SqlDialect;
@@ -60,6 +61,11 @@ final class MysqlDialect implements SqlDialect {
   @Override
   public CountQuery counting() {
     return counting;
+  }
+
+  @Override
+  public LockQueries locks() {
+    return new MysqlLocks(tables);
   }
 
   @Override

@@ -23,6 +23,7 @@ final class MysqlErrors implements SqlErrors {
   static final int DUPLICATE = 1062;
 
   private static final int LOCK_WAIT_TIMEOUT = 1205;
+  private static final int LOCK_NOWAIT = 3572;
   private static final int DEADLOCK = 1213;
 
   /// Group replication rolled the transaction back at COMMIT.
@@ -32,7 +33,7 @@ final class MysqlErrors implements SqlErrors {
   private static final Set<Integer> NO_RESOURCES = Set.of(1021, 1037, 1038, 1041, 1114, 1135, 3024);
 
   private static final Set<Integer> NOT_EXECUTED =
-      Set.of(LOCK_WAIT_TIMEOUT, DEADLOCK, ROLLED_BACK_BY_GROUP);
+      Set.of(LOCK_WAIT_TIMEOUT, LOCK_NOWAIT, DEADLOCK, ROLLED_BACK_BY_GROUP);
 
   private static final Set<Integer> DATA =
       Set.of(1048, 1062, 1118, 1264, 1265, 1292, 1300, 1366, 1406, 1411, 1690, 3140, 3141, 4025);
@@ -76,7 +77,7 @@ final class MysqlErrors implements SqlErrors {
 
   @Override
   public boolean isLockTimeout(SQLException error) {
-    return error.getErrorCode() == LOCK_WAIT_TIMEOUT;
+    return error.getErrorCode() == LOCK_WAIT_TIMEOUT || error.getErrorCode() == LOCK_NOWAIT;
   }
 
   @Override

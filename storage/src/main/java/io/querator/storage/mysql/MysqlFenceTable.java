@@ -8,7 +8,6 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Fence;
 import io.querator.storage.sql.FenceTable;
-import io.querator.storage.sql.Mark;
 import io.querator.storage.sql.Raised;
 import io.querator.storage.state.LowWater;
 import java.nio.ByteBuffer;
@@ -60,6 +59,14 @@ final class MysqlFenceTable implements FenceTable {
             .add(tables.fence());
     sql.add(" WHERE partition_key IN ").in(bits(keys)).add(" AND dropped_at IS NULL");
     return sql.map(connection, MysqlFenceTable::key, MysqlFenceTable::fence);
+  }
+
+  @Override
+  public Set<PartitionKey> unlocked(Set<PartitionKey> keys) {
+    SqlText sql = new SqlText().add("SELECT partition_key FROM ").add(tables.fence());
+    sql.add(" WHERE partition_key IN ").in(bits(keys)).add(" FOR UPDATE SKIP LOCKED");
+    return Set.copyOf(
+        pool.repeatable("look for locked fences", c -> sql.list(c, MysqlFenceTable::key)));
   }
 
   private static PartitionKey key(ResultSet row) throws SQLException {

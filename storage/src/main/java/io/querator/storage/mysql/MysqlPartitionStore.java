@@ -96,7 +96,7 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
     int laneSilent = laneSilentSeconds(settings.commitTimeout());
     Session session = Session.lane(laneSilent);
     List<ConnectionPool> lanes = new ArrayList<>();
-    for (int number = 0; number < settings.lanes(); number++) {
+    for (int number = 0; number <= sessions.sideLane(); number++) {
       int lane = number;
       MysqlConnector.Preparation preparation =
           connection -> {
@@ -105,10 +105,13 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
             connection.setCatalog(settings.database());
             sessions.claim(connection, lane);
           };
-      lanes.add(pools.create("lane-" + number, LANE_CONNECTIONS, laneSilent, preparation));
+      String name = lane == sessions.sideLane() ? "side" : "lane-" + lane;
+      lanes.add(pools.create(name, LANE_CONNECTIONS, laneSilent, preparation));
     }
+    ConnectionPool side = lanes.removeLast();
     return new Connections(
         lanes,
+        side,
         pools.create(
             "control", CONTROL_CONNECTIONS, CONTROL_SILENT_SECONDS, Session.CONTROL::apply),
         pools.create("count", COUNT_CONNECTIONS, COUNT_SILENT_SECONDS, Session.COUNT::apply));

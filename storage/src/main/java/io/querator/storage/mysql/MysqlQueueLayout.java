@@ -8,11 +8,14 @@ import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.Relocation;
+import io.querator.storage.sql.Query;
 import io.querator.storage.sql.SqlCatalogue;
 import io.querator.storage.sql.SqlTimes;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The table `queue` on MySQL and MariaDB. Its column `partitions` is a JSON array with one array
 /// for each partition: index, key, table name, storage, state and location, followed by the target
@@ -28,6 +31,16 @@ final class MysqlQueueLayout implements SqlCatalogue.Layout {
   @Override
   public String onConflict() {
     return "";
+  }
+
+  @Override
+  public int changeUnlessLocked(
+      Connection connection, String table, String name, String sql, @Nullable Object[] values)
+      throws SQLException {
+    // An update cannot have a lock timeout below one second.
+    Query.of("SELECT 1 FROM " + table + " WHERE name = ? FOR UPDATE NOWAIT", name)
+        .execute(connection);
+    return Query.of(sql, values).update(connection);
   }
 
   @Override

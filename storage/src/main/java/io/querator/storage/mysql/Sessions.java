@@ -37,6 +37,11 @@ record Sessions(String store, int lanes) {
     return SqlPartitionStore.lane(key, lanes);
   }
 
+  /// The number of the lane on which any partition may wait for a lock.
+  int sideLane() {
+    return lanes;
+  }
+
   /// The name of the lock of a session.
   String lock(int lane, int slot) {
     return PREFIX + store + "/" + lane + "/" + slot;

@@ -38,7 +38,10 @@ final class EpochUpdate {
           AND (f.generation IS NULL OR (f.generation, f.version) < (?, ?))
         RETURNING f.epoch, f.previous_epoch, %s, f.format, f.partition
         """
-            .formatted(FenceLock.PATIENCE, tables.fence(), PostgresServer.IDENTITY);
+            .formatted(
+                seen.size() > 1 ? FenceLock.BATCH_PATIENCE : FenceLock.PATIENCE,
+                tables.fence(),
+                PostgresServer.IDENTITY);
     var partitions = new ArrayParameter(Element.INT8, seen.size());
     var epochs = new ArrayParameter(Element.INT8, seen.size());
     seen.forEach((key, epoch) -> {

@@ -31,12 +31,10 @@ final class FenceLock {
 
   /// A CTE that sets the lock timeout and the session's name. Join it so that it is evaluated
   /// first.
-  static final String PATIENCE =
-      """
-      patience AS MATERIALIZED (
-        SELECT set_config('lock_timeout', '5s', true), set_config('application_name', ?, true)
-      )
-      """;
+  static final String PATIENCE = patience(5);
+
+  /// Replaces [#PATIENCE] in an update of several partitions, which all wait for one locked row.
+  static final String BATCH_PATIENCE = patience(2);
 
   private static final Logger log = LoggerFactory.getLogger(FenceLock.class);
 
@@ -57,6 +55,15 @@ final class FenceLock {
   ///   blocking sessions
   FenceLock(ConnectionPool pool) {
     this.pool = pool;
+  }
+
+  private static String patience(int seconds) {
+    return """
+    patience AS MATERIALIZED (
+      SELECT set_config('lock_timeout', '%ds', true), set_config('application_name', ?, true)
+    )
+    """
+        .formatted(seconds);
   }
 
   /// Runs an update that may be done twice.

@@ -46,6 +46,13 @@ final class Fences {
     return Query.of(sql, ArrayParameter.keys(keys)).map(connection, Fences::key, Fences::fence);
   }
 
+  Set<PartitionKey> unlocked(Connection connection, Set<PartitionKey> keys) throws SQLException {
+    String sql =
+        "SELECT partition FROM %s WHERE partition = ANY (?) FOR NO KEY UPDATE SKIP LOCKED"
+            .formatted(tables.fence());
+    return keys(connection, Query.of(sql, ArrayParameter.keys(keys)));
+  }
+
   private static Fence fence(ResultSet row) throws SQLException {
     return new Fence(
         new Epoch(row.getLong(2)),

@@ -1,7 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.PartitionKey;
-import io.querator.storage.sql.Mark;
+import io.querator.storage.sql.FenceTable.Mark;
 import io.querator.storage.sql.Query;
 import io.querator.storage.state.LowWater;
 import java.sql.Connection;

@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// begins an explicit transaction must apply its own settings.
 final class PoolerConnection implements InvocationHandler {
   private final Connection connection;
+  private final String settings;
 
-  private PoolerConnection(Connection connection) {
+  private PoolerConnection(Connection connection, String settings) {
+    this.settings = settings;
     this.connection = connection;
   }
 
-  static Connection wrap(Connection connection) {
-    return proxy(Connection.class, new PoolerConnection(connection));
+  /// @param settings see [Session#local]
+  static Connection wrap(Connection connection, String settings) {
+    return proxy(Connection.class, new PoolerConnection(connection, settings));
   }
 
   @Override
@@ -42,8 +45,7 @@ final class PoolerConnection implements InvocationHandler {
     if (arguments == null || arguments.length > 1 || !connection.getAutoCommit()) {
       return call(connection, method, arguments);
     }
-    PreparedStatement statement =
-        connection.prepareStatement(Session.LOCAL_SETTINGS + arguments[0]);
+    PreparedStatement statement = connection.prepareStatement(settings + arguments[0]);
     return proxy(
         PreparedStatement.class,
         (_, called, values) -> {
@@ -67,7 +69,7 @@ final class PoolerConnection implements InvocationHandler {
           if (values == null || values.length > 1 || !called.getName().startsWith("execute")) {
             return call(statement, called, values);
           }
-          statement.execute(Session.LOCAL_SETTINGS + values[0]);
+          statement.execute(settings + values[0]);
           return result(statement, called);
         });
   }

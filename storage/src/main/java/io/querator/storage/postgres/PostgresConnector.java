@@ -6,6 +6,7 @@ import io.querator.storage.url.PasswordSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.postgresql.Driver;
 
@@ -20,19 +21,23 @@ final class PostgresConnector implements Connector {
   private final PasswordSource passwordSource;
   private final int socketTimeoutMillis;
   private final boolean ownSessions;
+  private final String localSettings;
   private final Driver driver = new Driver();
 
   /// @param silentSeconds the read timeout, or 0 for none
   PostgresConnector(PostgresSettings settings, int silentSeconds) {
-    this(settings, hosts(settings), silentSeconds);
+    this(settings, hosts(settings), silentSeconds, Session.required());
   }
 
   /// @param hosts shared by all connectors of a store
-  PostgresConnector(PostgresSettings settings, Hosts hosts, int silentSeconds) {
+  /// @param session the server settings under which statements run
+  PostgresConnector(
+      PostgresSettings settings, Hosts hosts, int silentSeconds, Map<String, String> session) {
+    this.localSettings = Session.local(session);
     this.url = PostgresUrl.parse(settings.url());
     this.hosts = hosts;
-    this.properties = Session.properties(settings, silentSeconds);
     this.passwordSource = settings.passwordSource();
+    this.properties = Session.properties(settings, silentSeconds, session);
     this.socketTimeoutMillis =
         Integer.parseInt(properties.getProperty("socketTimeout", "0")) * 1_000;
     this.ownSessions = settings.preparedStatements();
@@ -49,7 +54,7 @@ final class PostgresConnector implements Connector {
   @Override
   public Connection connect() throws SQLException {
     Connection connection = hosts.connect(this::connect);
-    return ownSessions ? connection : PoolerConnection.wrap(connection);
+    return ownSessions ? connection : PoolerConnection.wrap(connection, localSettings);
   }
 
   /// Connects for a caller that configures each of its transactions itself.

@@ -22,7 +22,7 @@ final class PostgresCountQuery implements CountQuery {
       statement.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
       statement.execute(
           """
-          SELECT set_config('statement_timeout', '10min', true),
+          SELECT set_config('statement_timeout', '10min', true), set_config('lock_timeout', '2s', true),
             set_config('idle_in_transaction_session_timeout', '60s', true),
             set_config('plan_cache_mode', 'force_custom_plan', true),
             set_config('enable_seqscan', 'on', true)

@@ -3,6 +3,7 @@ package io.querator.storage.postgres;
 import io.querator.storage.Limits;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.sql.CountQuery;
+import io.querator.storage.sql.LockQueries;
 import io.querator.storage.sql.PartitionQueries;
 import io.querator.storage.sql.SqlDialect;
 import io.querator.storage.sql.SqlErrors;
@@ -50,6 +51,11 @@ final class PostgresDialect implements SqlDialect {
   @Override
   public CountQuery counting() {
     return counting;
+  }
+
+  @Override
+  public LockQueries locks() {
+    return new PostgresLocks(tables);
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Fence;
 import io.querator.storage.sql.FenceTable;
-import io.querator.storage.sql.Mark;
 import io.querator.storage.sql.Raised;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +32,11 @@ final class PostgresFenceTable implements FenceTable {
   @Override
   public Map<PartitionKey, Fence> read(Set<PartitionKey> keys) {
     return pool.repeatable("read fences", c -> fences.fences(c, keys));
+  }
+
+  @Override
+  public Set<PartitionKey> unlocked(Set<PartitionKey> keys) {
+    return pool.repeatable("look for locked fences", c -> fences.unlocked(c, keys));
   }
 
   @Override

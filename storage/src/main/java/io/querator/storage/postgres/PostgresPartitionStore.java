@@ -70,13 +70,13 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
             PostgresConnector.hosts(settings),
             new ServerWatch(settings.name(), new PostgresServer(new Tables(settings.schema()))),
             meters);
-    int laneSilent = laneSilentSeconds(settings.commitTimeout());
     List<ConnectionPool> lanes = new ArrayList<>();
     for (int number = 0; number < settings.lanes(); number++) {
-      lanes.add(pools.create("lane-" + number, LANE_CONNECTIONS, laneSilent));
+      lanes.add(pools.lane("lane-" + number));
     }
     return new Connections(
         lanes,
+        pools.lane("side"),
         pools.create("control", CONTROL_CONNECTIONS, CONTROL_SILENT_SECONDS),
         pools.create("count", COUNT_CONNECTIONS, COUNT_SILENT_SECONDS));
   }
@@ -84,14 +84,23 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   /// What the connection pools of one store share.
   private record Pools(
       PostgresSettings settings, Hosts hosts, ServerWatch watch, @Nullable MeterRegistry meters) {
+    ConnectionPool lane(String name) {
+      Duration timeout = settings.commitTimeout();
+      return create(
+          name,
+          LANE_CONNECTIONS,
+          new PostgresConnector(
+              settings, hosts, laneSilentSeconds(timeout), Session.forLanes(timeout)));
+    }
+
     ConnectionPool create(String name, int size, int silentSeconds) {
+      return create(
+          name, size, new PostgresConnector(settings, hosts, silentSeconds, Session.required()));
+    }
+
+    private ConnectionPool create(String name, int size, PostgresConnector connector) {
       return new ConnectionPool(
-          settings.name() + "-" + name,
-          size,
-          new PostgresConnector(settings, hosts, silentSeconds),
-          PostgresDialect.ERRORS,
-          watch,
-          meters);
+          settings.name() + "-" + name, size, connector, PostgresDialect.ERRORS, watch, meters);
     }
   }
 

@@ -4,13 +4,16 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.Relocation;
+import io.querator.storage.sql.Query;
 import io.querator.storage.sql.SqlCatalogue;
 import io.querator.storage.sql.SqlTimes;
 import java.sql.Array;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The table `queue` on PostgreSQL, with one array column for each field of the partitions.
 final class PostgresQueueLayout implements SqlCatalogue.Layout {
@@ -22,6 +25,15 @@ final class PostgresQueueLayout implements SqlCatalogue.Layout {
   @Override
   public String onConflict() {
     return " ON CONFLICT DO NOTHING";
+  }
+
+  @Override
+  public int changeUnlessLocked(
+      Connection connection, String table, String name, String sql, @Nullable Object[] values)
+      throws SQLException {
+    // The condition is evaluated before the row is locked.
+    return Query.of(sql + " AND set_config('lock_timeout', '20ms', true) IS NOT NULL", values)
+        .update(connection);
   }
 
   @Override

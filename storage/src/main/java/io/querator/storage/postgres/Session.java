@@ -1,6 +1,7 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.alarm.LimitedSockets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -30,14 +31,23 @@ final class Session {
   /// A custom setting whose presence shows that the startup options reached the server.
   static final String MARKER = "querator.session";
 
-  /// A complete statement that applies the required settings to the current transaction.
-  static final String LOCAL_SETTINGS =
-      required().entrySet().stream()
-          .map(setting ->
-              "set_config('%s', '%s', true)".formatted(setting.getKey(), setting.getValue()))
-          .collect(Collectors.joining(", ", "SELECT ", ";"));
-
   private Session() {}
+
+  /// Returns a complete statement that applies `settings` to the current transaction.
+  static String local(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .map(setting ->
+            "set_config('%s', '%s', true)".formatted(setting.getKey(), setting.getValue()))
+        .collect(Collectors.joining(", ", "SELECT ", ";"));
+  }
+
+  /// The required settings, and a short lock timeout, because many partitions share a lane. It is
+  /// half a second by default, and always below the statement timeout.
+  static Map<String, String> forLanes(Duration commitTimeout) {
+    Map<String, String> settings = required();
+    settings.put("lock_timeout", Math.clamp(commitTimeout.toMillis() / 20, 500, 5_000) + "ms");
+    return settings;
+  }
 
   /// The settings that make query plans independent of statistics and time out hung sessions.
   /// Values are written as `current_setting` shows them.
@@ -55,6 +65,12 @@ final class Session {
 
   /// Returns the driver's properties. `silentSeconds` is the read timeout, or 0 for none.
   static Properties properties(PostgresSettings settings, int silentSeconds) {
+    return properties(settings, silentSeconds, required());
+  }
+
+  /// @param session the server settings under which statements run
+  static Properties properties(
+      PostgresSettings settings, int silentSeconds, Map<String, String> session) {
     PostgresUrl url = PostgresUrl.parse(settings.url());
     Properties properties = new Properties();
     properties.setProperty("ApplicationName", APPLICATION);
@@ -69,7 +85,8 @@ final class Session {
     properties.setProperty("binaryTransferEnable", BINARY_ARRAYS);
     if (settings.preparedStatements()) {
       properties.setProperty("prepareThreshold", PREPARE_THRESHOLD);
-      properties.setProperty("options", url.parameters().getOrDefault("options", "") + options());
+      properties.setProperty(
+          "options", url.parameters().getOrDefault("options", "") + options(session));
     } else {
       properties.setProperty("prepareThreshold", "0");
       properties.setProperty("preparedStatementCacheQueries", "0");
@@ -97,9 +114,9 @@ final class Session {
     }
   }
 
-  private static String options() {
+  private static String options(Map<String, String> session) {
     StringBuilder options = new StringBuilder();
-    required().forEach((name, value) -> append(options, name, value));
+    session.forEach((name, value) -> append(options, name, value));
     TCP.forEach((name, value) -> append(options, name, value));
     append(options, "default_transaction_isolation", "read committed");
     append(options, MARKER, "own");

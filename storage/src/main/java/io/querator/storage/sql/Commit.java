@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,8 @@ final class Commit {
   /// A statement that the server ended after this time may be too large, so it is not sent again.
   private static final long SLOW_NANOS = Duration.ofSeconds(5).toNanos();
 
+  private static final long RETRY_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
+
   private final SqlDialect dialect;
   private final ConnectionPool pool;
   private final TakeOver takeOver;
@@ -48,7 +51,9 @@ final class Commit {
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
-  CommitResult write(Batch batch) {
+  /// @param beforeSend see [Lanes.Operation]
+  /// @throws StorageException.Unavailable if the batch was not written because of a lock
+  CommitResult write(Batch batch, Runnable beforeSend) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Connection connection = connection();
       if (connection == null) {
@@ -57,6 +62,7 @@ final class Commit {
       Optional<CommitResult> result;
       long began = System.nanoTime();
       try {
+        beforeSend.run();
         result = attempt(batch, connection);
       } finally {
         pool.giveBack(connection);
@@ -87,6 +93,9 @@ final class Commit {
       case NO_TABLE -> Optional.of(isOnItsServer(batch) ? new Fenced(false) : new Diverged(false));
       case SETUP -> throw dialect.errors().exception("cannot write a turn", e);
       case NOT_EXECUTED -> {
+        if (dialect.errors().isLockTimeout(e)) {
+          throw dialect.errors().exception("cannot write a turn", e);
+        }
         log.atWarn().addKeyValue("cause", e.getMessage()).log("the database aborted a commit");
         yield Optional.empty();
       }
@@ -149,9 +158,12 @@ final class Commit {
           case Opened raised when raised.historyLost() -> new Diverged(true);
           case Opened raised -> resolve(batch, raised);
           case OpenResult.Stale _, OpenResult.Missing _ -> new Fenced(true);
+          case OpenResult.Failed failed -> throw failed.cause();
         };
       } catch (StorageException.Unavailable e) {
         log.atDebug().setCause(e).log("cannot fence an unconfirmed commit; retrying");
+        // A fence row that is known to be locked fails without any wait.
+        LockSupport.parkNanos(RETRY_PAUSE_NANOS);
       }
     }
     return new Unavailable(true);
@@ -178,7 +190,7 @@ final class Commit {
 
   /// Writes an idempotent batch again. The number of rows that it removed is then unknown.
   private CommitResult repeat(Batch batch, Opened raised) {
-    return switch (write(batch.under(raised))) {
+    return switch (write(batch.under(raised), () -> {})) {
       case Committed committed -> new Committed(committed.epoch(), OptionalLong.empty());
       case Unavailable _ -> new Unavailable(true);
       case Fenced _ -> new Fenced(true);

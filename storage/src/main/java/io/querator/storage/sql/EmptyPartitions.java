@@ -38,9 +38,9 @@ final class EmptyPartitions {
   private static final Logger log = LoggerFactory.getLogger(EmptyPartitions.class);
 
   private final SqlDialect dialect;
-  private final Function<PartitionKey, Lane> lanes;
+  private final Lanes lanes;
 
-  EmptyPartitions(SqlDialect dialect, Function<PartitionKey, Lane> lanes) {
+  EmptyPartitions(SqlDialect dialect, Lanes lanes) {
     this.dialect = dialect;
     this.lanes = lanes;
   }
@@ -63,17 +63,17 @@ final class EmptyPartitions {
     Map<Lane, List<Opened>> byLane = new HashMap<>();
     for (OpenResult result : results) {
       if (result instanceof Opened opened) {
-        byLane.computeIfAbsent(lanes.apply(opened.key()), _ -> new ArrayList<>()).add(opened);
+        byLane.computeIfAbsent(lanes.of(opened.key()), _ -> new ArrayList<>()).add(opened);
       }
     }
     Set<PartitionKey> empty = new HashSet<>();
     byLane.forEach((lane, opened) -> {
       for (List<Opened> some : parts(opened, SIZED_AT_ONCE)) {
-        empty.addAll(told(lane, c -> dialect.surelyEmpty(c, keys(some))));
+        empty.addAll(check(lane, some, usable -> c -> dialect.surelyEmpty(c, keys(usable))));
       }
       opened.removeIf(one -> empty.contains(one.key()));
       for (List<Opened> some : parts(opened, ASKED_AT_ONCE)) {
-        empty.addAll(told(lane, c -> among(c, some)));
+        empty.addAll(check(lane, some, usable -> c -> among(c, usable)));
       }
     });
     return empty;
@@ -91,11 +91,21 @@ final class EmptyPartitions {
     return opened.stream().map(Opened::key).collect(Collectors.toSet());
   }
 
-  /// Returns no partitions if the check fails. They remain open, and are loaded one by one.
-  private static Set<PartitionKey> told(Lane lane, ConnectionPool.Work<Set<PartitionKey>> work) {
+  /// Skips the tables that are known to be locked. Returns no partitions if the check fails. They
+  /// remain open, and are loaded one by one.
+  private Set<PartitionKey> check(
+      Lane lane,
+      List<Opened> opened,
+      Function<List<Opened>, ConnectionPool.Work<Set<PartitionKey>>> query) {
+    List<Opened> usable = opened.stream().filter(one -> !lanes.isSuspect(one.key())).toList();
     try {
-      return lane.read("look for empty partitions", work);
+      return usable.isEmpty()
+          ? Set.of()
+          : lane.read("look for empty partitions", query.apply(usable));
     } catch (StorageException e) {
+      if (dialect.errors().isCausedByLock(e)) {
+        lanes.findLockedTables();
+      }
       log.atInfo().setCause(e).log("cannot check for empty partitions; loading each partition");
       return Set.of();
     }

@@ -4,6 +4,8 @@ import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.state.LowWater;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,14 +15,21 @@ import java.util.Set;
 /// Each update of epochs is its own transaction. It waits for turns that have locked the row, and
 /// terminates a session that holds the lock for more than a second.
 public interface FenceTable {
+  /// The highest low-water mark of a partition, and when it was read by the database's clock.
+  record Mark(Instant databaseTime, LowWater lowWater) {}
+
   /// Returns the fences of those partitions that exist and are not being dropped.
   Map<PartitionKey, Fence> read(Set<PartitionKey> keys);
+
+  /// Returns the partitions whose fence rows nobody has locked. Does not wait for row locks.
+  Set<PartitionKey> unlocked(Set<PartitionKey> keys);
 
   /// Returns the highest low-water mark of each partition.
   Map<PartitionKey, Mark> marks(Set<PartitionKey> keys);
 
   /// Takes over the partitions that are unowned or owned by an older claim. This is not retried,
-  /// because a second attempt would find its own claim and be rejected as stale.
+  /// because a second attempt would find its own claim and be rejected as stale. With several
+  /// partitions it gives up on a lock sooner, because all of them are waiting.
   ///
   /// @param seen for each partition, an epoch that the new one must exceed
   Map<PartitionKey, Raised> take(Map<PartitionKey, Epoch> seen, Claim claim);

@@ -1,21 +1,27 @@
 package io.querator.storage.sql;
 
 import io.querator.storage.Micros;
+import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.encoding.LaterSettings;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps queue definitions in a table with one row per queue. Safe for use by many threads.
 public final class SqlCatalogue implements Catalogue {
@@ -33,6 +39,14 @@ public final class SqlCatalogue implements Catalogue {
 
     /// Appended to the insert. It may turn a duplicate name into no change instead of an error.
     String onConflict();
+
+    /// Runs an update or a delete of one queue. If its row is locked, this fails with a lock
+    /// timeout almost at once.
+    ///
+    /// @param sql ends with a WHERE clause
+    int changeUnlessLocked(
+        Connection connection, String table, String name, String sql, @Nullable Object[] values)
+        throws SQLException;
   }
 
   /// The columns that all databases have, in the order of [#values] and [#read].
@@ -52,6 +66,10 @@ public final class SqlCatalogue implements Catalogue {
           "previous_partitions",
           "repartitioned_at",
           "extra");
+
+  private static final Duration LOCK_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
+  private static final Logger log = LoggerFactory.getLogger(SqlCatalogue.class);
 
   private final ConnectionPool pool;
   private final String table;
@@ -116,13 +134,37 @@ public final class SqlCatalogue implements Catalogue {
     String sql = "UPDATE %s SET %s WHERE name = ? AND version = ?".formatted(table, assignments);
     List<@Nullable Object> values = values(queue);
     values.addAll(List.of(queue.name(), queue.version() - 1));
-    return pool.once("replace a queue", Query.of(sql, values.toArray())::update) == 1;
+    return change("replace a queue", queue.name(), sql, values.toArray());
   }
 
   @Override
   public boolean delete(String name, long version) {
     String sql = "DELETE FROM %s WHERE name = ? AND version = ?".formatted(table);
-    return pool.once("delete a queue", Query.of(sql, name, version)::update) == 1;
+    return change("delete a queue", name, sql, name, version);
+  }
+
+  /// Waits for a locked row without a connection, because takeovers and heartbeats use the same
+  /// pool.
+  private boolean change(String what, String name, String sql, @Nullable Object... values) {
+    long deadline = System.nanoTime() + LOCK_PATIENCE.toNanos();
+    while (true) {
+      try {
+        return pool.once(what, c -> layout.changeUnlessLocked(c, table, name, sql, values)) == 1;
+      } catch (StorageException.Unavailable e) {
+        if (!pool.errors().isCausedByLock(e)) {
+          throw e;
+        }
+        if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
+          log.atWarn()
+              .addKeyValue("queue", name)
+              .addKeyValue("table", table)
+              .log(
+                  "another database session has locked the definition of a queue; end its transaction");
+          throw e;
+        }
+      }
+      LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+    }
   }
 
   private List<@Nullable Object> values(QueueRecord queue) {

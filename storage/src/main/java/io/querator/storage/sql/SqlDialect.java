@@ -18,6 +18,8 @@ public interface SqlDialect {
 
   CountQuery counting();
 
+  LockQueries locks();
+
   PartitionQueries partition(PartitionKey key);
 
   /// The name of the table that holds a partition's items.

@@ -31,6 +31,11 @@ public interface SqlErrors {
   /// Whether a statement waited too long for a lock.
   boolean isLockTimeout(SQLException error);
 
+  /// Whether `failure` is the [#exception] for a lock timeout.
+  default boolean isCausedByLock(RuntimeException failure) {
+    return failure.getCause() instanceof SQLException cause && isLockTimeout(cause);
+  }
+
   /// Whether the server rejected the login, which an immediate retry will not fix.
   boolean isRefusedLogin(SQLException error);
 

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,10 +49,14 @@ public abstract class SqlPartitionStore implements PartitionStore {
   /// The connection pools, which the store owns and closes.
   ///
   /// @param lanes pools of [#LANE_CONNECTIONS], each for a share of the partitions
+  /// @param side a further lane, on which locked partitions wait
   /// @param control the pool for takeovers, the catalogue and other metadata
   /// @param counts a pool of [#COUNT_CONNECTIONS], used only for counts
   public record Connections(
-      List<ConnectionPool> lanes, ConnectionPool control, ConnectionPool counts) {
+      List<ConnectionPool> lanes,
+      ConnectionPool side,
+      ConnectionPool control,
+      ConnectionPool counts) {
     public Connections {
       lanes = List.copyOf(lanes);
     }
@@ -71,7 +76,7 @@ public abstract class SqlPartitionStore implements PartitionStore {
 
   private final SqlDialect dialect;
   private final FenceTable fences;
-  private final List<Lane> lanes;
+  private final Lanes lanes;
   private final ConnectionPool control;
   private final CountConnections counts;
   private final Duration commitTimeout;
@@ -79,16 +84,19 @@ public abstract class SqlPartitionStore implements PartitionStore {
   private final EmptyPartitions empties;
   private final CleanupFailures cleanups = new CleanupFailures(InstantSource.system());
 
+  /// Dropping a locked table waits for seconds, which must not occupy all control connections.
+  private final Semaphore drops = new Semaphore(CONTROL_CONNECTIONS / 2, true);
+
   protected SqlPartitionStore(
       SqlDialect dialect, FenceTable fences, Connections connections, Duration commitTimeout) {
     this.dialect = dialect;
     this.fences = fences;
-    this.lanes = connections.lanes().stream().map(Lane::new).toList();
+    this.lanes = new Lanes(dialect, connections, commitTimeout.dividedBy(2));
     this.control = connections.control();
     this.counts = new CountConnections(connections.counts(), COUNT_CONNECTIONS);
     this.commitTimeout = commitTimeout;
-    this.takeOver = new TakeOver(fences, control.watch());
-    this.empties = new EmptyPartitions(dialect, this::lane);
+    this.takeOver = new TakeOver(fences, control.watch(), new LockedFences(fences, dialect, lanes));
+    this.empties = new EmptyPartitions(dialect, lanes);
   }
 
   /// Returns the read timeout of lane connections. It is half of the commit timeout, which leaves
@@ -104,7 +112,7 @@ public abstract class SqlPartitionStore implements PartitionStore {
         .name("warm-up-" + name)
         .start(() -> {
           control.warmUp();
-          lanes.forEach(lane -> lane.pool().warmUp());
+          lanes.warmUp();
         });
   }
 
@@ -115,14 +123,16 @@ public abstract class SqlPartitionStore implements PartitionStore {
 
   @Override
   public void create(PartitionKey key) {
-    lane(key)
-        .pool()
-        .repeatable(
-            "create partition " + key,
-            c -> {
-              dialect.create(c, key);
-              return true;
-            });
+    lanes.write(
+        key,
+        (lane, _) ->
+            lane.pool()
+                .repeatable(
+                    "create partition " + key,
+                    c -> {
+                      dialect.create(c, key);
+                      return true;
+                    }));
   }
 
   @Override
@@ -145,13 +155,19 @@ public abstract class SqlPartitionStore implements PartitionStore {
                 return dialect.dropSome(c, key);
               });
     }
-    control.repeatable(
-        what,
-        c -> {
-          requireServer(c, server);
-          dialect.drop(c, key);
-          return true;
-        });
+    drops.acquireUninterruptibly();
+    try {
+      control.repeatable(
+          what,
+          c -> {
+            requireServer(c, server);
+            dialect.drop(c, key);
+            return true;
+          });
+    } finally {
+      drops.release();
+    }
+    lanes.forget(key);
   }
 
   private void requireServer(Connection connection, String expected) throws SQLException {
@@ -178,6 +194,10 @@ public abstract class SqlPartitionStore implements PartitionStore {
 
   @Override
   public OpenResult reopen(Opened last) {
+    // A partition whose table is unusable would otherwise use up an epoch with each attempt.
+    if (lanes.isSuspect(last.key()) && takeOver.isHeld(last)) {
+      lanes.requireTable(last.key());
+    }
     return takeOver.reopen(last);
   }
 
@@ -185,13 +205,29 @@ public abstract class SqlPartitionStore implements PartitionStore {
   public List<CommitResult> commit(List<Batch> batches) {
     List<CommitResult> results = new ArrayList<>(batches.size());
     for (Batch batch : batches) {
-      Lane lane = lane(batch.partition().key());
-      results.add(
-          lane.commit(
-              batch.workBytes(),
-              () -> new Commit(dialect, lane.pool(), takeOver, commitTimeout).write(batch)));
+      results.add(commit(batch));
     }
     return results;
+  }
+
+  private CommitResult commit(Batch batch) {
+    PartitionKey key = batch.partition().key();
+    try {
+      return lanes.write(
+          key,
+          (lane, beforeSend) ->
+              lane.commit(
+                  batch.workBytes(),
+                  () ->
+                      new Commit(dialect, lane.pool(), takeOver, commitTimeout)
+                          .write(batch, beforeSend)));
+    } catch (StorageException.Unavailable e) {
+      log.atWarn()
+          .addKeyValue("partition", key)
+          .addKeyValue("cause", e.getMessage())
+          .log("a lock prevents a commit");
+      return new CommitResult.Unavailable(false);
+    }
   }
 
   @Override
@@ -286,11 +322,15 @@ public abstract class SqlPartitionStore implements PartitionStore {
 
   @Override
   public void pruneKeys(Opened opened, int beforeMinute) {
-    ConnectionPool pool = lane(opened.key()).pool();
     try {
       cleanups.run(
           opened.key(),
-          () -> pool.repeatable("prune keys", c -> rows(opened).prune(c, beforeMinute)));
+          () ->
+              lanes.write(
+                  opened.key(),
+                  (lane, _) ->
+                      lane.pool()
+                          .repeatable("prune keys", c -> rows(opened).prune(c, beforeMinute))));
     } catch (StorageException e) {
       log.atWarn().addKeyValue("partition", opened.key()).setCause(e).log("key cleanup failed");
     }
@@ -336,21 +376,17 @@ public abstract class SqlPartitionStore implements PartitionStore {
 
   @Override
   public void close() {
-    lanes.forEach(Lane::close);
+    lanes.close();
     counts.close();
     control.close();
   }
 
   private <T> T read(Opened opened, String what, ConnectionPool.Work<T> work) {
-    return lane(opened.key()).read(what + " of partition " + opened.key(), work);
+    return lanes.read(opened.key(), what + " of partition " + opened.key(), work);
   }
 
   private PartitionQueries rows(Opened opened) {
     return dialect.partition(opened.key());
-  }
-
-  private Lane lane(PartitionKey key) {
-    return lanes.get(lane(key, lanes.size()));
   }
 
   /// Returns the index of a partition's lane, which is always the same for a given number of lanes.

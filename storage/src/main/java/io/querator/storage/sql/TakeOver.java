@@ -8,6 +8,7 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.OpenResult.Stale;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
+import io.querator.storage.sql.FenceTable.Mark;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,13 +29,20 @@ final class TakeOver {
 
   private final FenceTable fences;
   private final ServerWatch watch;
+  private final LockedFences locks;
 
-  TakeOver(FenceTable fences, ServerWatch watch) {
+  TakeOver(FenceTable fences, ServerWatch watch, LockedFences locks) {
+    this.locks = locks;
     this.fences = fences;
     this.watch = watch;
   }
 
   List<OpenResult> open(Map<PartitionKey, Epoch> highestSeen, Claim claim) {
+    if (highestSeen.size() == 1) {
+      return locks.update(
+          highestSeen.keySet().iterator().next(),
+          () -> results(highestSeen, claim, fences.take(highestSeen, claim)));
+    }
     List<OpenResult> results = new ArrayList<>(highestSeen.size());
     Map<PartitionKey, Epoch> chunk = new LinkedHashMap<>();
     highestSeen.forEach((key, seen) -> {
@@ -50,8 +58,26 @@ final class TakeOver {
     return results;
   }
 
+  /// If some fence rows stay locked, takes over the other partitions without them.
   private List<OpenResult> openChunk(Map<PartitionKey, Epoch> seen, Claim claim) {
-    Map<PartitionKey, Raised> raised = fences.take(seen, claim);
+    Map<PartitionKey, Epoch> unlocked = new LinkedHashMap<>(seen);
+    List<OpenResult> results = new ArrayList<>();
+    Map<PartitionKey, Raised> raised;
+    try {
+      raised = fences.take(seen, claim);
+    } catch (StorageException.Unavailable e) {
+      for (PartitionKey key : locks.causing(e, seen.keySet())) {
+        unlocked.remove(key);
+        results.add(new OpenResult.Failed(key, e));
+      }
+      raised = unlocked.isEmpty() ? Map.of() : fences.take(unlocked, claim);
+    }
+    results.addAll(results(unlocked, claim, raised));
+    return results;
+  }
+
+  private List<OpenResult> results(
+      Map<PartitionKey, Epoch> seen, Claim claim, Map<PartitionKey, Raised> raised) {
     raised.values().forEach(one -> watch.saw(one.server()));
     Map<PartitionKey, Mark> found = fences.marks(raised.keySet());
     Map<PartitionKey, Fence> stored =
@@ -76,7 +102,7 @@ final class TakeOver {
       if (stored == null || !stored.mayBeHeldBy(last.claim())) {
         return refused(last.key(), stored);
       }
-      Optional<Raised> raised = fences.raise(last, stored.epoch());
+      Optional<Raised> raised = locks.update(last.key(), () -> fences.raise(last, stored.epoch()));
       if (raised.isPresent()) {
         watch.saw(raised.get().server());
         Map<PartitionKey, Mark> found = fences.marks(Set.of(last.key()));
@@ -85,6 +111,12 @@ final class TakeOver {
     }
     throw new StorageException.Unavailable(
         "the epoch of partition " + last.key() + " is raised by somebody else all the time", null);
+  }
+
+  /// Whether the partition exists, and no newer claim has taken it over.
+  boolean isHeld(Opened last) {
+    Fence stored = fences.read(Set.of(last.key())).get(last.key());
+    return stored != null && stored.mayBeHeldBy(last.claim());
   }
 
   private static OpenResult refused(PartitionKey key, @Nullable Fence stored) {
@@ -122,6 +154,11 @@ final class TakeOver {
 
   /// Marks a partition as dropped, which fences its owner permanently.
   void condemn(PartitionKey key) {
-    fences.condemn(key);
+    locks.update(
+        key,
+        () -> {
+          fences.condemn(key);
+          return true;
+        });
   }
 }

@@ -19,6 +19,7 @@ import io.querator.storage.CommitResult.Committed;
 import io.querator.storage.CommitResult.Diverged;
 import io.querator.storage.CommitResult.Unavailable;
 import io.querator.storage.Epoch;
+import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
@@ -226,11 +227,14 @@ final class MongoHistoryIT {
 
       raw.drop(Ids.collection(KEY));
       committed(store, batch(second).items(item(second, 1)));
-      awaitUnusable(store, "is being restored");
+      assertThatThrownBy(() -> store.reopen(second)).hasMessageContaining("does not exist");
+      assertThat(commit(store, batch(second).items(item(second, 2))))
+          .isEqualTo(new Unavailable(false));
       raw.items(KEY).insert(backup);
+      awaitUnusable(store, "is being restored");
 
       assertThat(commit(store, batch(second).items(item(second, 2))))
-          .isEqualTo(new Diverged(false));
+          .isEqualTo(new Unavailable(false));
       assertThatThrownBy(() -> store.reopen(second)).hasMessageContaining("is being restored");
       assertThatThrownBy(store.catalogue()::queues).hasMessageContaining("is being restored");
       raw.create(KEY);
@@ -239,6 +243,37 @@ final class MongoHistoryIT {
       runBackground();
       assertThat(stored(store, third)).containsExactly(at(first, 1), at(second, 1));
       assertThat(stored(store, (Opened) store.reopen(third))).hasSize(2);
+    }
+  }
+
+  @Test
+  void servesOtherPartitionsWhileACollectionIsDropped() {
+    MongoSettings settings = TestMongo.settings();
+    try (MongoPartitionStore store = MongoPartitionStore.open(settings, null);
+        MongoPartitionStore next = MongoPartitionStore.open(settings, null)) {
+      Opened dropped = withOneItem(store, KEY);
+      Opened other = withOneItem(store, IDLE);
+
+      TestMongo.raw(settings, KEY).drop();
+      committed(store, batch(dropped).items(item(dropped, 2))); // before the store has noticed
+
+      soon()
+          .untilAsserted(() -> {
+            var _ = store.databaseTime();
+            assertThatThrownBy(() -> stored(store, dropped))
+                .hasMessageContaining(Ids.collection(KEY) + " does not exist");
+          });
+      committed(store, batch(other).items(item(other, 2)));
+      assertThat(next.open(Map.of(KEY, Epoch.NONE, IDLE, Epoch.NONE), claim(2)))
+          .satisfiesExactlyInAnyOrder(
+              result -> assertThat(result).isInstanceOf(Opened.class),
+              result ->
+                  assertThat(result)
+                      .isInstanceOf(OpenResult.Failed.class)
+                      .asString()
+                      .contains("does not exist"));
+      next.drop(KEY);
+      assertThat(store.reopen(dropped)).isEqualTo(new OpenResult.Missing(KEY));
     }
   }
 

@@ -8,7 +8,6 @@ import io.querator.storage.TestPgBouncer.Mode;
 import io.querator.storage.TestPostgres;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -29,7 +28,7 @@ final class PgBouncerFencingIT extends FencingContract {
   @Override
   protected PartitionStore open(String url) {
     return PostgresPartitionStore.open(
-        TestStores.settings(database, url, Duration.ofSeconds(10)), null);
+        TestStores.settings(database, url, TestStores.COMMIT_TIMEOUT), null);
   }
 
   @Override

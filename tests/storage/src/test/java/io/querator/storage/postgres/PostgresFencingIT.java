@@ -17,7 +17,6 @@ import io.querator.storage.Rival;
 import io.querator.storage.Samples;
 import io.querator.storage.TestPostgres;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,7 @@ final class PostgresFencingIT extends FencingContract {
   @Override
   protected PartitionStore open(String url) {
     return PostgresPartitionStore.open(
-        TestStores.settings(database, url, Duration.ofSeconds(10)), null);
+        TestStores.settings(database, url, TestStores.COMMIT_TIMEOUT), null);
   }
 
   @Override

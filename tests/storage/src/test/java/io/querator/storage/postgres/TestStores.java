@@ -7,7 +7,7 @@ import java.time.Duration;
 final class TestStores {
   /// A write gets half of this time, but at most 10 s. The product's default would leave too little
   /// time for a large item on a busy machine. Tests of timeouts pass their own value.
-  private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(2);
+  static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(2);
 
   private TestStores() {}
 

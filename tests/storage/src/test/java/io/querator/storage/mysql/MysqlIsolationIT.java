@@ -1,0 +1,11 @@
+package io.querator.storage.mysql;
+
+import io.querator.storage.TestMysql.Kind;
+import org.junit.jupiter.api.Tag;
+
+@Tag("long")
+final class MysqlIsolationIT extends MysqlIsolationSuite {
+  MysqlIsolationIT() {
+    super(Kind.MYSQL);
+  }
+}
