@@ -8,6 +8,7 @@ import io.querator.queue.loop.PartitionLoop;
 import io.querator.queue.loop.Submission;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
@@ -88,7 +89,7 @@ public class TurnBenchmark {
     PartitionContext context =
         new PartitionContext(
             clock,
-            new DatabaseClocks(clock, Duration.ZERO),
+            new DatabaseClocks(new NodeClock(clock), Duration.ZERO),
             PartitionLimits.DEFAULT,
             new LeaseBudget(100_000),
             new MemoryBudget(1 << 28),

@@ -233,7 +233,7 @@ const OF_STORAGES = {
     state: 'warn',
     title: `The clock of ${nodes} is off`,
     text: `It is ${span(Math.abs(seconds))} ${seconds > 0 ? 'ahead of' : 'behind'} that of the storage ${storage}, so scheduled items may come early or late.`,
-    advice: 'Check NTP on both machines. Restart a node after its clock was set.',
+    advice: 'Check NTP on both machines. Correct the wrong clock before you restart a node.',
   }),
 };
 

@@ -41,6 +41,7 @@ import io.querator.node.peer.PeerClient;
 import io.querator.node.peer.QueuePeers;
 import io.querator.node.peer.QueueServer;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
@@ -95,7 +96,7 @@ final class ClusterConnection implements AutoCloseable {
   /// @throws StartException if it cannot listen, or the secret cannot be read
   ClusterConnection(
       NodeSettings settings,
-      InstantSource clock,
+      NodeClock clock,
       NodeState state,
       HttpServer clients,
       @Nullable Certificates certificates,

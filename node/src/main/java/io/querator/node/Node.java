@@ -35,13 +35,12 @@ import io.querator.node.page.DashboardPage;
 import io.querator.node.page.OpenApi;
 import io.querator.node.trace.Tracing;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.AdmissionRules;
 import io.querator.service.NodeService;
 import io.querator.service.Queues;
-import io.querator.service.SteadyClock;
 import io.querator.service.stats.Findings;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -74,7 +73,7 @@ public final class Node implements AutoCloseable {
   private static final int OK = 200;
 
   private final NodeSettings settings;
-  private final InstantSource clock = new SteadyClock(WallClock.system());
+  private final NodeClock clock = WallClock.nodeClock();
   private final NodeState state = new NodeState();
   private final NodeMetrics metrics = new NodeMetrics(NodeVersion.text());
   private final HealthReporter health;
@@ -108,12 +107,14 @@ public final class Node implements AutoCloseable {
 
   public Node(NodeSettings settings) {
     this.settings = settings;
-    keys = new KeyAuthenticator(() -> access, AccessStart.rules(settings.access(), clock), clock);
+    keys =
+        new KeyAuthenticator(
+            () -> access, AccessStart.rules(settings.access(), clock), clock.calendar());
     servingCheck = new ServingCheck(state, keys);
     sqs = new SqsWiring(settings, servingCheck);
     audit =
         new AuditLog(metrics.access()::refused, settings.access().mode() == AccessMode.OPEN, clock);
-    health = new HealthReporter(NodeVersion.text(), state, settings.health(), clock);
+    health = new HealthReporter(NodeVersion.text(), state, settings.health(), clock.calendar());
     findings.add(() -> ClusterSecret.findings(settings.cluster()));
     AccessStart.note(settings).ifPresent(health::note);
     if (settings.keepsNothing()) {
@@ -204,7 +205,7 @@ public final class Node implements AutoCloseable {
   }
 
   private Core createCore(HttpServer server, Databases databases, ClusterConnection connection) {
-    AccessData allowed = connection.access(databases.accessLog(), clock);
+    AccessData allowed = connection.access(databases.accessLog(), clock.calendar());
     access = allowed;
     resources.push(allowed::close);
     Queues queues = new Queues();
@@ -296,7 +297,7 @@ public final class Node implements AutoCloseable {
     try {
       return Tracing.start(
           settings.traces(),
-          new Tracing.Source(Services.owner(settings), NodeVersion.text(), clock));
+          new Tracing.Source(Services.owner(settings), NodeVersion.text(), clock.calendar()));
     } catch (IllegalArgumentException e) {
       throw new StartException("cannot send spans: " + e.getMessage(), e);
     }
@@ -415,7 +416,7 @@ public final class Node implements AutoCloseable {
   }
 
   private void observe(NodeService opened) {
-    metrics.observe(new QueueReadings(opened.queues()), settings.metrics(), clock);
+    metrics.observe(new QueueReadings(opened.queues()), settings.metrics(), clock.calendar());
     metrics.gauge("queue_leases", "Items under a lease on this node.", opened::leasedItems);
     metrics.gauge("queue_leases_max", "How many there may be.", settings.queue()::leasesMax);
     metrics.gauge(

@@ -2,13 +2,13 @@ package io.querator.node;
 
 import io.querator.node.config.NodeSettings;
 import io.querator.queue.TurnObserver;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.NodeService.Setup;
 import io.querator.service.Storage;
 import io.querator.service.ownership.Membership;
 import io.querator.storage.catalog.Catalogue;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.InstantSource;
 import java.util.List;
 
 /// Derives the service's setup from the node's settings.
@@ -21,7 +21,7 @@ final class Services {
   static Setup setup(
       NodeSettings settings,
       Databases databases,
-      InstantSource clock,
+      NodeClock clock,
       TurnObserver turns,
       Membership membership) {
     List<Storage> storages =

@@ -351,7 +351,7 @@ public final class Partition {
     if (until == Long.MAX_VALUE) {
       mailbox.await(Long.MAX_VALUE);
     } else {
-      long micros = until == Long.MIN_VALUE ? 0 : until - Micros.of(context.clock().instant());
+      long micros = until == Long.MIN_VALUE ? 0 : until - loop.now();
       mailbox.await(Math.clamp(micros, 0, WAIT_MAX_MICROS) * NANOS_PER_MICRO);
     }
   }

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 
 /// The services and budgets that the partitions of a node share.
 ///
-/// @param clock a monotonic clock, by which all deadlines are measured
+/// @param clock a monotonic clock, by which the deadlines of requests are measured
 /// @param background runs the reads that happen outside of turns; the caller must bound it
 /// @param random a thread-safe generator for turn tokens and retry delays
 /// @param full whether the storage is too full for new items, in which case other commands still

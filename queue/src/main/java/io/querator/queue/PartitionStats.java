@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param priority the highest priority that has waiting items
 /// @param nextPlacedAt like `headPlacedAt`, for the item that is next by priority
 /// @param flow null if the partition has had neither subqueues nor limits
-/// @param clockOffset the database's clock, which these times use, minus this node's clock
+/// @param clockOffset the database's clock, which these times use, minus this node's calendar time
 public record PartitionStats(
     Status status,
     long epoch,
@@ -103,7 +103,7 @@ public record PartitionStats(
     return exact ? total - leased : Math.max(ready, total - leased);
   }
 
-  /// Returns [#headPlacedAt], converted to this node's clock.
+  /// Returns [#headPlacedAt], converted to this node's calendar time.
   public long headSince() {
     return headPlacedAt == Long.MAX_VALUE ? Long.MAX_VALUE : headPlacedAt - clockOffset;
   }

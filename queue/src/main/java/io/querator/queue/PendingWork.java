@@ -7,7 +7,7 @@ import java.time.Duration;
 /// that waits only for a pause is not pending.
 ///
 /// @param name the subscription, or the queue that a transfer has failed to reach, or empty
-/// @param since microseconds since 1970, by this node's clock
+/// @param since microseconds since 1970, by this node's calendar time
 public record PendingWork(Kind kind, String name, long since) {
   /// Work counts as stalled after this time without progress. It is longer than a failover, and
   /// short enough for an alert to fire within a minute.

@@ -2,6 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.time.NodeClock;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class DatabaseClocksTest {
   private final ManualClock second = new ManualClock();
   private final MemoryPartitionStore store = new MemoryPartitionStore(first);
   private final MemoryPartitionStore other = new MemoryPartitionStore(second);
-  private final DatabaseClocks clocks = new DatabaseClocks(ours, KEPT);
+  private final DatabaseClocks clocks = new DatabaseClocks(new NodeClock(ours), KEPT);
 
   @Test
   void measuresEachStorageByItself() {

@@ -15,6 +15,7 @@ import io.querator.queue.loop.PartitionLoop;
 import io.querator.queue.loop.Submission;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTarget;
@@ -211,7 +212,7 @@ final class History {
     context =
         new PartitionContext(
             clock,
-            new DatabaseClocks(clock, Duration.ZERO),
+            new DatabaseClocks(new NodeClock(clock), Duration.ZERO),
             limits,
             leases,
             memory,

@@ -12,6 +12,7 @@ import io.querator.queue.loop.Submission;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
 import io.querator.queue.memory.Trail;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.queue.waiting.LeaseAnswer;
@@ -113,7 +114,16 @@ public final class LoopHarness {
   public Mailbox mailbox;
   public PartitionLoop loop;
 
-  private final MemoryPartitionStore store = new MemoryPartitionStore(clock);
+  /// How far the system clock and the database's clock are ahead of [#clock].
+  public Duration systemLead = Duration.ZERO;
+
+  public Duration databaseLead = Duration.ZERO;
+
+  public final NodeClock nodeClock = new NodeClock(clock, () -> clock.instant().plus(systemLead));
+
+  private final MemoryPartitionStore store =
+      new MemoryPartitionStore(() -> clock.instant().plus(databaseLead));
+  private PartitionStore storeOfLoop = store;
   private final PartitionContext context;
   private QueueSettings settings;
 
@@ -134,7 +144,7 @@ public final class LoopHarness {
     context =
         new PartitionContext(
             clock,
-            new DatabaseClocks(clock, Duration.ZERO),
+            new DatabaseClocks(nodeClock, Duration.ZERO),
             limits,
             leases,
             memory,
@@ -221,9 +231,9 @@ public final class LoopHarness {
 
   private PartitionLoop opened() {
     Opened opened = take();
+    storeOfLoop = aroundStore.apply(refusing());
     PartitionLoop loop =
-        new PartitionLoop(
-            3, KEY, aroundStore.apply(refusing()), opened, settings, room, mailbox, context);
+        new PartitionLoop(3, KEY, storeOfLoop, opened, settings, room, mailbox, context);
     loop.open();
     return loop;
   }
@@ -267,6 +277,11 @@ public final class LoopHarness {
       }
       loop.step();
     } while (!background.isEmpty() || loop.nextStep() == Long.MIN_VALUE);
+  }
+
+  /// Compares the clocks, as the node's heartbeat does.
+  public void heartbeat() {
+    nodeClock.follow(context.databaseClocks().read(storeOfLoop));
   }
 
   public void advance(Duration by) {

@@ -13,6 +13,7 @@ import io.querator.queue.flow.FlowStats;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
 import io.querator.queue.memory.Trail;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.catalog.CatalogueFollower;
 import io.querator.service.catalog.DefinitionResult;
@@ -47,6 +48,7 @@ import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
 import io.querator.service.routing.Peers.Answer;
+import io.querator.service.stats.ClockWatch;
 import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.Findings;
 import io.querator.service.stats.RecentWork;
@@ -93,7 +95,7 @@ public final class NodeService implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(NodeService.class);
 
-  private final InstantSource clock;
+  private final NodeClock clock;
   private final ServiceThread thread = new ServiceThread();
   private final Queues queues;
   private final AdmissionRules admission;
@@ -116,6 +118,7 @@ public final class NodeService implements AutoCloseable {
   private final TransferCalls transfers;
   private final PartitionOpener opener;
   private final MissingPartitions missing;
+  private final ClockWatch clocks;
   private final StorageHeartbeats heartbeats;
   private final HistoryLosses losses;
   private final SlowStorages slow = new SlowStorages();
@@ -134,7 +137,6 @@ public final class NodeService implements AutoCloseable {
   ///
   /// @param storages the configured databases, which are closed together with the service
   /// @param catalogue the queue definitions, which are stored in the first storage
-  /// @param clock the clock that deadlines refer to, such as a [SteadyClock]
   /// @param observer receives the measurements of every partition's turns
   /// @param lateWrites how long a catalogue change with an unknown outcome may take to appear in
   ///   the database
@@ -142,7 +144,7 @@ public final class NodeService implements AutoCloseable {
       ServiceSettings settings,
       List<Storage> storages,
       Catalogue catalogue,
-      InstantSource clock,
+      NodeClock clock,
       TurnObserver observer,
       Duration lateWrites,
       Membership membership) {
@@ -164,7 +166,10 @@ public final class NodeService implements AutoCloseable {
     clients = new WaitingClients(clock, this::yieldsOn);
     hints = new ReadyHints(queues, peers);
     missing = new MissingPartitions(storages, thread);
-    heartbeats = new StorageHeartbeats(thread, storages, clock);
+    DatabaseClocks databaseClocks = new DatabaseClocks(clock, DATABASE_CLOCK_KEPT);
+    clocks = new ClockWatch(databaseClocks, setup.storages().getFirst());
+    findings.add(clocks::findings);
+    heartbeats = new StorageHeartbeats(thread, storages, clocks);
     stats = new ClusterStats(peers, clock, heartbeats::unavailable);
     losses = new HistoryLosses(clock);
     items = new ItemReader(clock, pools.deliveries());
@@ -176,13 +181,13 @@ public final class NodeService implements AutoCloseable {
     transfers =
         new TransferCalls(directory, admission, router, clock, droppedItems, batches::check);
     runs = new QueueRuns(queues, admission);
-    context = createContext(setup);
+    context = createContext(setup, databaseClocks);
     int loadsMax = setup.settings().loadsMax();
     opener = new PartitionOpener(thread, storages, missing, losses, context, loadsMax);
     assignment = createAssignment(setup.membership());
     warmUp = new WarmUp(node, storages, context.unobserved());
 
-    StoredPartitions stored = new StoredPartitions(thread, storages, catalogue, clock);
+    StoredPartitions stored = new StoredPartitions(thread, storages, catalogue, clock.calendar());
     follower = createFollower(setup, stored);
     definitions = createDefinitions(setup, stored);
     PartitionRecords records = new PartitionRecords(catalogue, setup.storages().getFirst());
@@ -200,10 +205,10 @@ public final class NodeService implements AutoCloseable {
     assignment.join(member);
   }
 
-  private PartitionContext createContext(Setup setup) {
+  private PartitionContext createContext(Setup setup, DatabaseClocks databaseClocks) {
     return new PartitionContext(
         clock,
-        new DatabaseClocks(clock, DATABASE_CLOCK_KEPT),
+        databaseClocks,
         setup.settings().partition(),
         new LeaseBudget(setup.settings().leasesMax()),
         new MemoryBudget(setup.settings().windowBytes()),
@@ -236,7 +241,8 @@ public final class NodeService implements AutoCloseable {
     QueueUpdater updater =
         new QueueUpdater(thread, queues, assignment, peers, clients, hints, clock, waitersMax);
     RevertedDefinitions reverted =
-        new RevertedDefinitions(catalogue, setup.storages().getFirst().name(), losses, clock);
+        new RevertedDefinitions(
+            catalogue, setup.storages().getFirst().name(), losses, clock.calendar());
     return new CatalogueFollower(
         thread, catalogue, queues, updater, stored, clock, peers, setup.lateWrites(), reverted);
   }
@@ -270,8 +276,9 @@ public final class NodeService implements AutoCloseable {
     schedule(redrives);
     schedule(joins);
     missing.begin();
-    heartbeats.begin(
-        new DatabaseFailovers(thread, storages, queues, follower, clock)::serverChanged);
+    DatabaseFailovers failovers = new DatabaseFailovers(thread, storages, queues, follower, clock);
+    clocks.onJump(failovers::clockJumped);
+    heartbeats.begin(failovers::serverChanged);
     thread.runAfter(RecentWork.STEP, this::countWork);
     loaded.thenRun(this::warmUp);
     return loaded;
@@ -455,7 +462,13 @@ public final class NodeService implements AutoCloseable {
     return peers;
   }
 
-  public InstantSource clock() {
+  /// Returns the clock for times that are stored, shown to users or given by them.
+  public InstantSource calendar() {
+    return clock.calendar();
+  }
+
+  /// Returns the monotonic clock, to which the deadlines of requests refer.
+  public NodeClock clock() {
     return clock;
   }
 

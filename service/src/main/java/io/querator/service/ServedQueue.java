@@ -13,6 +13,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.budget.Account;
 import io.querator.queue.flow.limit.LimitScope;
 import io.querator.queue.inspect.LeaseHolder;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom;
@@ -43,7 +44,6 @@ import io.querator.storage.catalog.PartitionRecord;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ import org.jspecify.annotations.Nullable;
 /// methods, but only the [ServiceThread] changes the definition and the set of slots. A queue that
 /// is deleted and created again gets a new instance.
 public final class ServedQueue {
-  private final InstantSource clock;
+  private final NodeClock clock;
   private final LeaseCalls leases;
   private final ProduceCalls produces;
   private final AffinityCalls affinityKeys;
@@ -124,11 +124,7 @@ public final class ServedQueue {
   /// @param waitersMax how many lease requests may wait on this node
   /// @param keyedAt the latest time at which the partitions may have received an idempotency key
   public ServedQueue(
-      QueueRecord record,
-      InstantSource clock,
-      OtherNodes otherNodes,
-      int waitersMax,
-      Instant keyedAt) {
+      QueueRecord record, NodeClock clock, OtherNodes otherNodes, int waitersMax, Instant keyedAt) {
     this.clock = clock;
     List<PartitionSlot> slots =
         record.partitions().stream()
@@ -139,13 +135,13 @@ public final class ServedQueue {
     view = View.of(record, settingsOf(record), slots);
     selector =
         new PartitionSelector(
-            () -> Micros.of(clock.instant()) - view.settings().flow().patienceMicros(),
+            () -> Micros.of(clock.calendar().instant()) - view.settings().flow().patienceMicros(),
             new TenantSelector(() -> ThreadLocalRandom.current().nextLong()));
     leases = new LeaseCalls(() -> view.slots(), selector, clock, waitersMax, otherNodes);
     PartitionRouter router = new PartitionRouter(otherNodes.peers(), clock);
     produces = new ProduceCalls(() -> view, selector, clock, router);
     affinityKeys = new AffinityCalls(this::view, produces, router);
-    partitions = new PartitionsReader(leases.room(), clock);
+    partitions = new PartitionsReader(leases.room(), clock.calendar());
   }
 
   private void changed() {
@@ -422,7 +418,7 @@ public final class ServedQueue {
   /// Samples the counters of this node's partitions. Called once per
   /// [io.querator.service.stats.RecentWork#STEP].
   public void countWork(SlowStorages slow) {
-    work.count(view.slots(), slow, Micros.of(clock.instant()));
+    work.count(view.slots(), slow, Micros.of(clock.calendar().instant()));
   }
 
   /// Returns whether `other` defines this queue, rather than another queue with the same name. The

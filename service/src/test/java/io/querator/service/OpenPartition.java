@@ -8,6 +8,7 @@ import io.querator.queue.QueueSettings;
 import io.querator.queue.TurnObserver;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.WaitingRoom;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
@@ -47,7 +48,7 @@ public final class OpenPartition {
     Queues none = new Queues();
     return new PartitionContext(
         clock,
-        new DatabaseClocks(clock, Duration.ZERO),
+        new DatabaseClocks(new NodeClock(clock), Duration.ZERO),
         PartitionLimits.DEFAULT,
         new LeaseBudget(10),
         new MemoryBudget(1 << 20),

@@ -5,10 +5,12 @@ import io.querator.queue.Command;
 import io.querator.queue.Command.NewItem;
 import io.querator.queue.Command.Produce;
 import io.querator.queue.Command.RequestKey;
+import io.querator.queue.DatabaseClocks;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Produced;
 import io.querator.queue.TurnObserver;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.NodeService.Setup;
@@ -16,6 +18,7 @@ import io.querator.service.catalog.DefinitionResult;
 import io.querator.service.lease.LeaseResult;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Placed;
+import io.querator.service.stats.ClockWatch;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.QueueDefinition;
@@ -83,12 +86,17 @@ public final class TestService implements AutoCloseable {
                 settings,
                 storages,
                 catalogue,
-                clock,
+                clock instanceof NodeClock given ? given : new NodeClock(clock),
                 TurnObserver.NONE,
                 Duration.ofMillis(100),
                 LoneNode.membership(release.featureLevel())),
             new Queues(),
             new AdmissionRules(_ -> null));
+  }
+
+  public static ClockWatch clockWatch(Storages storages, InstantSource clock) {
+    return new ClockWatch(
+        new DatabaseClocks(new NodeClock(clock), Duration.ZERO), storages.all().getFirst());
   }
 
   public static Storage memory(String name, double affinity) {

@@ -107,7 +107,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
   }
 
   private Redrive redrive(QueueRedriveRequest request, RequestContext context) {
-    Instant now = Micros.instant(Micros.of(service.clock().instant()));
+    Instant now = Micros.instant(Micros.of(service.calendar().instant()));
     Selection selection = RedriveSelections.of(request, now);
     checkNotNegative("max", request.getMax());
     checkNotNegative("rate", request.getRate());

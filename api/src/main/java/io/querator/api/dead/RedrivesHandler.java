@@ -61,6 +61,6 @@ public record RedrivesHandler(NodeService service, QueueLookup queues, Deadlines
     return redrive == null || !redrive.isRunning()
         ? before
         : before.withRedrive(
-            redrive.with(redrive.progress().ended(service.clock().instant(), true)));
+            redrive.with(redrive.progress().ended(service.calendar().instant(), true)));
   }
 }

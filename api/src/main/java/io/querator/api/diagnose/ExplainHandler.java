@@ -128,7 +128,7 @@ public record ExplainHandler(
         shown,
         stats,
         new UnservedPartitions(service.member()),
-        Micros.of(service.clock().instant()));
+        Micros.of(service.calendar().instant()));
   }
 
   private static QueueExplainResponse.Builder answer(ServedQueue queue, String answer) {
@@ -159,7 +159,7 @@ public record ExplainHandler(
     read(request, context).ifPresent(answer::setItem);
     parts.write(answer, context);
     CommandAdvice.write(answer);
-    JobReasons.ofRedrive(answer.getItem().getItem(), Micros.of(service.clock().instant()))
+    JobReasons.ofRedrive(answer.getItem().getItem(), Micros.of(service.calendar().instant()))
         .ifPresent(answer::addReasons);
     return answer.build();
   }
@@ -217,7 +217,7 @@ public record ExplainHandler(
         stats,
         queue.record().definition().pause(),
         stats.leased() == 0 ? List.of() : service.stats().holders(queue),
-        Micros.of(service.clock().instant()),
+        Micros.of(service.calendar().instant()),
         new UnservedPartitions(service.member()).of(queue, stats));
   }
 }

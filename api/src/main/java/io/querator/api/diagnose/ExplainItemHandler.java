@@ -66,7 +66,7 @@ final class ExplainItemHandler implements CallHandler<QueueExplainRequest, Queue
     ItemId id = ItemSearches.id(request.getId());
     QueueDefinition definition = queue.record().definition();
     long deadline = deadlines.of(context, TIMEOUT);
-    long now = Micros.of(service.clock().instant());
+    long now = Micros.of(service.calendar().instant());
     Optional<ListedItem> tracked = tracked(queue, slot, id, deadline);
     Optional<QueueReason> chained = tracked.flatMap(item -> JobReasons.of(item, now));
     if (chained.isPresent()) {

@@ -48,7 +48,7 @@ record OverviewHandler(
                 served,
                 stats.queues(),
                 new UnservedPartitions(service.member()),
-                Micros.of(service.clock().instant()))
+                Micros.of(service.calendar().instant()))
             .withResting(pushes.resting(served, context));
     List<QueueOverview.Builder> all = served.stream().map(lines::line).toList();
     List<QueueOverview.Builder> matching =

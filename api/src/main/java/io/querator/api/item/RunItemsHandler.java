@@ -110,6 +110,6 @@ final class RunItemsHandler
     }
     Timestamp time = request.hasEnqueueAt() ? request.getEnqueueAt() : null;
     return new Command.Reschedule(
-        ids, ProduceHandler.enqueueAt(request.getDelay(), time, deadlines.clock()));
+        ids, ProduceHandler.enqueueAt(request.getDelay(), time, deadlines.calendar()));
   }
 }

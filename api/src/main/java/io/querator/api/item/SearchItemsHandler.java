@@ -65,7 +65,7 @@ final class SearchItemsHandler
   public StorageItemsSearchResponse handle(
       StorageItemsSearchRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
-    ItemQuery query = ItemQuery.of(request, deadlines.clock().instant());
+    ItemQuery query = ItemQuery.of(request, deadlines.calendar().instant());
     SearchCursor from = SearchCursor.of(request.getFrom());
     QueueStats stats = clusterStats.of(queue);
     Set<Integer> empty =
@@ -102,7 +102,7 @@ final class SearchItemsHandler
         return answer.setNext(place);
       }
       StorageItemsSearchRequest part =
-          query.at(deadlines.clock().instant()).setFrom(place).setLimit(wanted).build();
+          query.at(deadlines.calendar().instant()).setFrom(place).setLimit(wanted).build();
       StorageItemsSearchResponse found = partition.on(queue, slot, part, context);
       budget.spend(found.getSearched());
       budget.keep(found.getSerializedSize());
@@ -129,7 +129,7 @@ final class SearchItemsHandler
         answer.setIncomplete(true);
         break;
       }
-      StorageItemsSearchRequest part = query.at(deadlines.clock().instant()).build();
+      StorageItemsSearchRequest part = query.at(deadlines.calendar().instant()).build();
       StorageItemsSearchResponse found = partition.on(queue, slot, part, context);
       most = query.first(Stream.concat(most.stream(), found.getItemsList().stream()).toList());
       answer
@@ -172,7 +172,7 @@ final class SearchItemsHandler
       PartitionSlot slot,
       StorageItemsSearchRequest request,
       RequestContext context) {
-    ItemQuery query = ItemQuery.of(request, deadlines.clock().instant());
+    ItemQuery query = ItemQuery.of(request, deadlines.calendar().instant());
     if (query.isSorted()) {
       return sortIn(queue, slot, query, context);
     }

@@ -143,7 +143,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
         QueueItem item = waitOnce(queue, request, timeout, context);
         context
             .access()
-            .recheck(queue.record().namespace(), queue.name(), deadlines.clock().instant());
+            .recheck(queue.record().namespace(), queue.name(), deadlines.calendar().instant());
         boolean mayArrive = isGone(item) && !request.getAlias().isEmpty();
         if ((isAnswer(item, request) && !mayArrive)
             || left.get()

@@ -91,7 +91,7 @@ public final class OutboxCalls implements OutboxTargets {
       PushRoutes.check(served.record().definition(), List.of(item));
       AliasFields.check(item.getAlias(), served);
     }
-    Instant now = service.clock().instant();
+    Instant now = service.calendar().instant();
     InstantSource insertedAt = InstantSource.fixed(createdAt.isAfter(now) ? now : createdAt);
     Command.NewItem checked = ProduceHandler.newItem(item, HEADERS, insertedAt);
     if (!item.getAlias().isEmpty()) {
@@ -131,7 +131,7 @@ public final class OutboxCalls implements OutboxTargets {
     if (queue == null) {
       return List.of();
     }
-    Instant now = service.clock().instant();
+    Instant now = service.calendar().instant();
     Command.Produce all =
         new Command.Produce(items.stream().map(one -> one.item).toList(), Micros.of(now), null);
     int partition = queue.partitionForNew();

@@ -87,7 +87,7 @@ public final class Draft {
 
   /// The record has only partition 0, whose key identifies the target of a subscription.
   private QueueRecord newRecord(String name, String namespace, QueueDefinition definition) {
-    Instant now = service.clock().instant();
+    Instant now = service.calendar().instant();
     PartitionRecord first =
         new PartitionRecord(0, new PartitionKey(newQueues), "", PartitionRecord.State.ACTIVE);
     return new QueueRecord(name, 0, namespace, now, now, definition, List.of(first), 1, now);

@@ -41,7 +41,7 @@ public record PushWatch(NodeService service, LocalPush local) implements OwnerTa
             local.statuses().apply(queue.name()).orElse(PushStatus.getDefaultInstance());
         boolean isPending =
             !queue.settings().paused() && isPending(status, service.stats().ofOwners(queue));
-        slot.reportPush(timer.observe(isPending, "", Micros.of(service.clock().instant())));
+        slot.reportPush(timer.observe(isPending, "", Micros.of(service.calendar().instant())));
         return Optional.of(RecentWork.STEP);
       }
 

@@ -36,7 +36,7 @@ record ClearHandler(QueueLookup queues, PartitionCall<QueueClearRequest, Reply> 
                   slot.index(),
                   filter == null
                       ? queue.call(slot, command, deadline)
-                      : new FilteredClear(queue, filter, command, deadlines.clock(), deadline)
+                      : new FilteredClear(queue, filter, command, deadlines.calendar(), deadline)
                           .execute(slot));
               return Refusals.DONE;
             }));

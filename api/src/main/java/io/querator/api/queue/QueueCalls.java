@@ -35,7 +35,8 @@ public final class QueueCalls {
     ClearHandler clear = ClearHandler.of(queues, deadlines, routes);
     ReloadHandler reload = ReloadHandler.of(service, queues, deadlines, routes);
     StatsHandler stats =
-        new StatsHandler(queues, service.clock(), routes.onNodes(Call.QUEUE_STATS, NODE_TIMEOUT));
+        new StatsHandler(
+            queues, service.calendar(), routes.onNodes(Call.QUEUE_STATS, NODE_TIMEOUT));
     ListPartitionsHandler partitions =
         new ListPartitionsHandler(queues, routes.onNodes(Call.PARTITIONS_LIST, NODE_TIMEOUT));
 

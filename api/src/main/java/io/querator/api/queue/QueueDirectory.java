@@ -138,7 +138,7 @@ public final class QueueDirectory {
 
   /// The time by this node's clock, which also sets lease deadlines, in microseconds since 1970.
   public long nowMicros() {
-    return Micros.of(service.clock().instant());
+    return Micros.of(service.calendar().instant());
   }
 
   /// Returns the number of the partition that issued an item id, or empty if `id` is malformed or

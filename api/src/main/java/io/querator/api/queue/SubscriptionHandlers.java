@@ -87,7 +87,7 @@ final class SubscriptionHandlers {
     ServedQueue target = queues.target("to", request.getTo(), context.access(), true);
     Subscription wanted =
         SubscriptionFields.of(
-            request, target.record(), random.nextLong(), service.clock().instant());
+            request, target.record(), random.nextLong(), service.calendar().instant());
     recordOldEnd(queue, wanted, request, context);
     AtomicBoolean applied = new AtomicBoolean();
     AtomicReference<@Nullable Subscription> old = new AtomicReference<>();
@@ -111,7 +111,7 @@ final class SubscriptionHandlers {
       applyEverywhere(queue, request, context);
     }
     SubscriptionWarnings warnings =
-        new SubscriptionWarnings(service.queues(), queue, service.clock().instant());
+        new SubscriptionWarnings(service.queues(), queue, service.calendar().instant());
     return reply.toBuilder().addAllWarnings(warnings.ofPut(old.get(), wanted)).build();
   }
 
@@ -121,7 +121,7 @@ final class SubscriptionHandlers {
     QueueRecord queue = draft.existing(request.getQueueName(), access);
     checkHasTarget(request);
     QueueRecord target = draft.target("to", request.getTo(), access);
-    Subscription wanted = SubscriptionFields.of(request, target, 0, service.clock().instant());
+    Subscription wanted = SubscriptionFields.of(request, target, 0, service.calendar().instant());
     KeepRule keeping = queue.definition().keeping();
     KeepFields.checkKeeps(queue.name(), keeping);
     Map<String, Subscription> all = new HashMap<>();
@@ -136,7 +136,7 @@ final class SubscriptionHandlers {
             queue.namespace(),
             queue.definition().withKeeping(keeping.with(List.copyOf(all.values()))));
     SubscriptionWarnings warnings =
-        new SubscriptionWarnings(draft::find, after, service.clock().instant());
+        new SubscriptionWarnings(draft::find, after, service.calendar().instant());
     return compare(queue.name(), old, requireNonNull(all.get(wanted.name()))).toBuilder()
         .addAllWarnings(warnings.ofPut(old, wanted))
         .build();
@@ -286,7 +286,7 @@ final class SubscriptionHandlers {
         Refusals.value(
             slot.index(), queue.call(slot, new Command.Cursors(), deadlines.byDefault(context)));
     PartitionStats stats = slot.stats();
-    long now = Micros.of(service.clock().instant()) + (stats == null ? 0 : stats.clockOffset());
+    long now = Micros.of(service.calendar().instant()) + (stats == null ? 0 : stats.clockOffset());
     return SubscriptionsListResponse.newBuilder()
         .addAllItems(
             cursors.stream().map(cursor -> SubscriptionFields.ofCursor(cursor, now)).toList())

@@ -84,7 +84,7 @@ public record Placements(NodeService service) {
         queue.partitions().stream().filter(PartitionSlot::isActive).toList();
     NextKey next =
         sharing
-            ? NextKey.favoured(active, service.clock().instant(), UUID::randomUUID)
+            ? NextKey.favoured(active, service.calendar().instant(), UUID::randomUUID)
             : NextKey.any(active, UUID::randomUUID);
     String owner = alone ? "" : owner(members, next.slot());
     context.offerNextKey((next.key() + " " + next.slot().index() + " " + owner).strip());

@@ -84,7 +84,8 @@ public record ScheduleHandlers(
 
   ScheduleDefinition checked(Schedule request, QueueRecord queue, CallAccess access) {
     access.check(Permission.QUEUE_PRODUCE, queue.namespace(), queue.name());
-    ScheduleDefinition definition = ScheduleChecks.definition(request, deadlines.clock().instant());
+    ScheduleDefinition definition =
+        ScheduleChecks.definition(request, deadlines.calendar().instant());
     PushRoutes.check(queue.definition(), List.of(request.getItem()));
     AliasFields.check(request.getItem().getAlias(), queue);
     return definition;

@@ -123,7 +123,7 @@ final class SchedulePlanner implements Planner<Schedule> {
     currentQueue = queue;
     schedules.clear();
     if (handlers.queues().seek(queue, false) != null) {
-      Instant now = handlers.deadlines().clock().instant();
+      Instant now = handlers.deadlines().calendar().instant();
       list.apply(SchedulesListRequest.newBuilder().setQueueName(queue).build())
           .getItemsList()
           .forEach(one -> schedules.put(one.getName(), ScheduleChecks.definition(one, now)));

@@ -92,10 +92,12 @@ public record LeaseHandler(
     }
   }
 
-  /// Returns when the caller's API key expires, in microseconds since 1970.
-  private static long expiry(RequestContext context) {
+  /// Returns when the caller's API key expires, as a deadline in monotonic time.
+  private long expiry(RequestContext context) {
     ApiKey key = context.caller().enforced() ? context.caller().rights().key() : null;
-    return key == null || key.expiresAt() == null ? Long.MAX_VALUE : Micros.of(key.expiresAt());
+    return key == null || key.expiresAt() == null
+        ? Long.MAX_VALUE
+        : Micros.of(key.expiresAt()) - deadlines.clock().jumpedMicros();
   }
 
   private QueueLeaseResponse answer(

@@ -5,9 +5,9 @@ import io.querator.api.RequestContext;
 import io.querator.api.quota.NamespaceQuota;
 import io.querator.api.quota.QuotaKind;
 import io.querator.api.quota.Quotas;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.ServedQueue;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// requests. Thread-safe.
 public final class LeaseWatch {
   private final Quotas quotas;
-  private final InstantSource clock;
+  private final NodeClock clock;
   private final Set<Waiting> all = ConcurrentHashMap.newKeySet();
 
-  public LeaseWatch(AccessData access, Quotas quotas, InstantSource clock) {
+  public LeaseWatch(AccessData access, Quotas quotas, NodeClock clock) {
     this.quotas = quotas;
     this.clock = clock;
     access.onChange(() -> all.forEach(Waiting::check));
@@ -43,6 +43,7 @@ public final class LeaseWatch {
   final class Waiting implements AutoCloseable {
     private final ServedQueue queue;
     private final RequestContext context;
+    private final long jumpedMicros = clock.jumpedMicros();
     private volatile @Nullable Runnable end;
     private volatile boolean ended;
 
@@ -87,21 +88,22 @@ public final class LeaseWatch {
     }
 
     private boolean mayLease() {
-      Instant now = clock.instant();
+      Instant now = clock.calendar().instant();
       return context.access().mayStillLease(queue.record().namespace(), queue.name(), now);
     }
 
     /// Returns whether the request was ended because its caller lost the permission. It must then
     /// not receive any items.
     boolean isEnded() {
-      return ended;
+      // The wait is limited to the lifetime of the key, which a jump of the clock shortens.
+      return ended || (clock.jumpedMicros() != jumpedMicros && !mayLease());
     }
 
     /// @throws io.querator.api.ReplyException if the caller may no longer lease, or if the request
     ///   exceeded the quota of waiting requests
     void recheck() {
       String namespace = queue.record().namespace();
-      context.access().recheckLease(namespace, queue.name(), clock.instant());
+      context.access().recheckLease(namespace, queue.name(), clock.calendar().instant());
       NamespaceQuota limit = tooMany ? quotas.of(namespace) : null;
       if (limit != null) {
         throw Quotas.exceeded(namespace, limit, QuotaKind.WAITING);

@@ -175,7 +175,7 @@ public final class ProduceHandler implements CallHandler<QueueProduceRequest, Re
   private List<NewItem> items(QueueProduceRequest request, ItemHeaders headers) {
     List<NewItem> items = new ArrayList<>(request.getItemsCount());
     for (QueueProduceItem item : request.getItemsList()) {
-      items.add(newItem(item, headers, deadlines.clock()));
+      items.add(newItem(item, headers, deadlines.calendar()));
     }
     return items;
   }

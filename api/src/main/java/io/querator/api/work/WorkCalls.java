@@ -64,15 +64,17 @@ public final class WorkCalls {
       Quotas quotas) {
     QueueLookup queues = new QueueLookup(service);
     Deadlines deadlines = new Deadlines(service.clock());
-    InstantSource clock = service.clock();
+    InstantSource calendar = service.calendar();
     RefusedIds refusedIds = new RefusedIds(service.items());
-    RetryItems retryItems = new RetryItems(clock);
-    LeaseMessages messages = new LeaseMessages(clock, () -> service.clusterSupports(Release.V0_4));
+    RetryItems retryItems = new RetryItems(calendar);
+    LeaseMessages messages =
+        new LeaseMessages(calendar, () -> service.clusterSupports(Release.V0_4));
     ProduceHandler produce =
         new ProduceHandler(queues, deadlines, routes, quotas, service.admission());
     LeaseHandler lease =
-        new LeaseHandler(queues, deadlines, messages, new LeaseWatch(access, quotas, clock));
-    FollowUps followUps = new FollowUps(queues, service.admission(), clock);
+        new LeaseHandler(
+            queues, deadlines, messages, new LeaseWatch(access, quotas, service.clock()));
+    FollowUps followUps = new FollowUps(queues, service.admission(), calendar);
     NextHandler next =
         new NextHandler(queues, deadlines, routes, refusedIds, retryItems, lease, followUps);
 

@@ -41,7 +41,7 @@ final class StorageNotices {
           new Notice(
               Severity.WARNING,
               "The clock of " + offClocks + " is off",
-              "Check NTP on both machines. Restart a node after its clock was set.");
+              "Check NTP on both machines. Correct the wrong clock before you restart a node.");
       case "outbox_away" ->
           new Notice(
               Severity.CRITICAL,

@@ -129,7 +129,7 @@ final class DrainThread implements Runnable {
     counts.waitingQueues().ifPresent(drainer.holds()::retain);
     counted =
         counts
-            .message(drainer.holds().all(), context.clock().instant())
+            .message(drainer.holds().all(), Instant.now())
             .mergeFrom(
                 stalled.observe(rows, drainer.holds().all(), produced(), context.clock().instant()))
             .setRefusedQuery(table.refusedQuery())

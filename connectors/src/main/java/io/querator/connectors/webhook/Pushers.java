@@ -68,7 +68,7 @@ public final class Pushers implements AutoCloseable {
             Resolver.SYSTEM,
             settings.proxy(),
             settings.directHosts(),
-            clock);
+            InstantSource.system());
     slots = new RequestSlots(settings.requestsMax());
     pool = MemoryPool.withReserve("push", settings.memoryBytes(), settings.reserveBytes());
   }

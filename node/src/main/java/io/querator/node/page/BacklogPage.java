@@ -52,7 +52,7 @@ public record BacklogPage(Supplier<@Nullable NodeService> service, Authenticator
       // Fail instead of reporting zero, so that an autoscaler keeps its current workers.
       throw Refusals.notExecuted(incomplete.getFirst(), Reason.FAILING);
     }
-    long now = Micros.of(serving.clock().instant());
+    long now = Micros.of(serving.calendar().instant());
     QueueBacklog backlog = message(stats, incomplete, now);
     return request.wantsProtobuf()
         ? new Content(OK, "application/protobuf", backlog.toByteArray())

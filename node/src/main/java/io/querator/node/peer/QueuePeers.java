@@ -25,6 +25,7 @@ import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.flow.FlowStats;
 import io.querator.queue.inspect.LeaseHolder;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
@@ -46,7 +47,6 @@ import io.querator.storage.Parallel;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.Subqueue;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
   private final QueueLink link;
   private final MemoryPool pool;
   private final Function<String, @Nullable ServedQueue> queues;
-  private final InstantSource clock;
+  private final NodeClock clock;
   private final Supplier<OwnershipView> view;
   private final Interests interests;
   private final WaitingCallMessages waitingCalls;
@@ -113,7 +113,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
       NodeId own,
       PeerLink link,
       MemoryPool pool,
-      InstantSource clock,
+      NodeClock clock,
       Supplier<OwnershipView> view,
       Function<String, @Nullable ServedQueue> queues,
       Learner learner) {
@@ -406,7 +406,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
         troubles.keySet().retainAll(others()); // Forget nodes that have left.
       }
       List<Wire.QueueStats> known = answer.getQueuesList();
-      long now = Micros.of(clock.instant());
+      long now = Micros.of(clock.calendar().instant());
       return Optional.of(known.stream().map(one -> StatsCodec.stats(one, now)).toList());
     } catch (PeerException e) {
       log.atDebug().addKeyValue("node", other).setCause(e).log("failed to fetch queue statistics");
@@ -442,7 +442,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
     try {
       List<Wire.Holder> holders =
           link.ask(other, QueueSubject.HOLDERS, message, HOLDERS_TIMEOUT).getHoldersList();
-      long now = Micros.of(clock.instant());
+      long now = Micros.of(clock.calendar().instant());
       return holders.stream().map(holder -> StatsCodec.holder(holder, now)).toList();
     } catch (PeerException e) {
       log.atDebug().addKeyValue("node", other).setCause(e).log("failed to fetch lease holders");

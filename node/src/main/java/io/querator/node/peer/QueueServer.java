@@ -289,7 +289,7 @@ public final class QueueServer {
 
   private Wire.StatsAnswer stats(Wire.StatsRequest message) {
     Wire.StatsAnswer.Builder answer = Wire.StatsAnswer.newBuilder();
-    long now = in(Duration.ZERO);
+    long now = Micros.of(service.calendar().instant());
     known(message.getQueue()).forEach(one -> answer.addQueues(StatsCodec.message(one, now)));
     service.troubles().forEach(one -> answer.addTroubles(ActivityCodec.message(one)));
     return answer.build();
@@ -309,7 +309,7 @@ public final class QueueServer {
     ServedQueue queue = service.queues().find(message.getQueue());
     if (queue != null) {
       List<LeaseHolder> holders = queue.holders(Math.min(asker.deadline(), in(HOLDERS_TIMEOUT)));
-      long now = in(Duration.ZERO);
+      long now = Micros.of(service.calendar().instant());
       holders.forEach(holder -> answer.addHolders(StatsCodec.message(holder, now)));
     }
     return answer.build();

@@ -13,6 +13,7 @@ import io.querator.client.message.QueueFailuresRequest;
 import io.querator.cluster.NodeId;
 import io.querator.cluster.Release;
 import io.querator.queue.TurnObserver;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.AdmissionRules;
 import io.querator.service.LoneNode;
 import io.querator.service.NodeService;
@@ -75,7 +76,7 @@ class MixedClusterFailuresTest {
             ServiceSettings.DEFAULT,
             List.of(TestNode.memory("default")),
             new MemoryCatalogue(),
-            new SteadyClock(InstantSource.system()),
+            new NodeClock(new SteadyClock(InstantSource.system())),
             TurnObserver.NONE,
             Setup.LATE_WRITES,
             new Membership(lone.node(), lone.incarnation(), peers, lone.join())),

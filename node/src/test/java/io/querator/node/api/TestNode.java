@@ -30,6 +30,7 @@ import io.querator.node.peer.HttpForwarding;
 import io.querator.node.peer.PeerClient;
 import io.querator.queue.TurnObserver;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.AdmissionRules;
 import io.querator.service.LoneNode;
 import io.querator.service.NodeService;
@@ -124,7 +125,7 @@ final class TestNode implements AutoCloseable {
       KeyRules rules,
       CallFilter filter,
       Release oldest) {
-    InstantSource clock = new SteadyClock(InstantSource.system());
+    NodeClock clock = new NodeClock(new SteadyClock(InstantSource.system()));
     Queues queues = new Queues();
     quotas = new Quotas(access, queues, clock, Map::of);
     service =

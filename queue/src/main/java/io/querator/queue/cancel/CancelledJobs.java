@@ -84,7 +84,7 @@ final class CancelledJobs {
     List<KeyEntry> page = moves.rows().keysAfter(after, PAGE_KEYS);
     int expired = 0;
     for (KeyEntry row : page.stream().filter(CancelledJobRecord::is).toList()) {
-      long expiry = CancelledJobRecord.expiryOf(row) - moves.memory.clockOffset;
+      long expiry = moves.memory.deletableAt(CancelledJobRecord.expiryOf(row));
       if (expiry <= moves.now) {
         moves.changes.removeKey(row.hash());
         expired++;

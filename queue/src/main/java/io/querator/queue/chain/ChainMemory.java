@@ -167,7 +167,7 @@ public final class ChainMemory {
     if (isOutdated(settings)) {
       return next;
     }
-    next = Math.min(next, keptSweep.nextStep(this, settings));
+    next = Math.min(next, keptSweep.nextStep(memory, settings));
     return Math.min(next, subscriptions.nextStep(memory, settings));
   }
 

@@ -37,20 +37,23 @@ final class KeptSweep {
     oldestEndedAt = time;
   }
 
-  long nextStep(ChainMemory chains, QueueSettings settings) {
-    return chains.kept == 0
+  long nextStep(PartitionMemory memory, QueueSettings settings) {
+    return memory.chains.kept == 0
         ? Long.MAX_VALUE
-        : Math.max(notBefore, oldestEndedAt + Micros.of(settings.keeping().keep()));
+        : Math.max(
+            notBefore,
+            memory.clock.hold().postpone(oldestEndedAt + Micros.of(settings.keeping().keep())));
   }
 
   /// Deletes one page of rows if that is due. Blocks in that case.
   void step(ItemMoves moves, ChainReader reader) {
     PartitionMemory memory = moves.memory;
     ChainMemory chains = memory.chains;
-    if (moves.now < nextStep(chains, moves.settings)) {
+    if (moves.now < nextStep(memory, moves.settings)) {
       return;
     }
-    long endedBy = moves.now + memory.clockOffset - Micros.of(moves.settings.keeping().keep());
+    long expiredBy = memory.clock.hold().expiredBy(moves.now);
+    long endedBy = expiredBy + memory.clockOffset - Micros.of(moves.settings.keeping().keep());
     PositionRange range =
         new PositionRange(Position.notReady(chains.keptFrom), Position.notReady(chains.lastKept));
     int max = Math.min(pageRows, memory.limits.chunkItems());

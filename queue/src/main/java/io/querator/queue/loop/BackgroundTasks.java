@@ -190,7 +190,8 @@ final class BackgroundTasks {
         PriorityBacklog backlog = expiry.next(memory.backlogs);
         PositionRange range = expiry.range(backlog);
         BacklogRows rows = new BacklogRows(store, opened, backlog.dueAt);
-        run(work, memory, () -> ExpiryScans.scan(rows, range, chunk, settings.pauses(), now));
+        long expiredBy = memory.clock.hold().expiredBy(now);
+        run(work, memory, () -> ExpiryScans.scan(rows, range, chunk, settings.pauses(), expiredBy));
       }
       case SCAN_GARBAGE -> {
         PositionRange range = garbage.getFirst();

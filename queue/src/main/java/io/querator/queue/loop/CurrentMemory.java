@@ -7,9 +7,9 @@ import io.querator.queue.memory.MemoryLoader;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.memory.PositionAllocator;
 import io.querator.queue.memory.UndeliveredLeases;
+import io.querator.queue.time.LoopClock;
 import io.querator.queue.waiting.Consumers;
 import io.querator.storage.Epoch;
-import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class CurrentMemory {
   private static final int MICROS_PER_MILLI = 1_000;
 
+  final LoopClock clock;
+
   private final PartitionKey key;
   private final DeadlineStore store;
   private final PartitionContext context;
@@ -37,7 +39,6 @@ final class CurrentMemory {
   private @Nullable PartitionMemory memory;
   private volatile OptionalLong seal = OptionalLong.empty();
   private long generation;
-  private long clockOffset;
 
   CurrentMemory(
       PartitionKey key,
@@ -52,6 +53,7 @@ final class CurrentMemory {
     this.opened = opened;
     this.context = context;
     this.consumers = consumers;
+    clock = new LoopClock(context.databaseClocks(), store.shared());
     positions = new PositionAllocator(opened.epoch());
   }
 
@@ -92,6 +94,11 @@ final class CurrentMemory {
     return !store.server().equals(opened.server());
   }
 
+  /// Whether the database has failed over or the clock has jumped since the memory was loaded.
+  boolean needsReload() {
+    return hasServerChanged() || clock.needsReload();
+  }
+
   /// Adopts an epoch that the store has raised. The next load uses it.
   void raise(Epoch epoch) {
     opened = opened.at(epoch);
@@ -125,8 +132,7 @@ final class CurrentMemory {
   /// @throws StorageException if the storage is unavailable, in which case there is no memory
   boolean loadFromScratch(QueueSettings settings) {
     discard();
-    // The database time in `opened` may be too old to compute the offset from.
-    clockOffset = context.databaseClocks().offset(store.shared());
+    clock.synchronize(opened.databaseTime(), positions.last());
     return load(settings, null);
   }
 
@@ -144,14 +150,17 @@ final class CurrentMemory {
             positions,
             undelivered,
             ++generation,
-            counts != null && counts.isExact() ? counts : new ItemCounts(now() / MICROS_PER_MILLI),
-            clockOffset,
+            counts != null && counts.isExact()
+                ? counts
+                : new ItemCounts(clock.now() / MICROS_PER_MILLI),
+            clock,
             context,
             consumers,
             wake);
-    loaded.beginLoad(settings, now());
+    loaded.beginLoad(settings, clock.now());
     try {
-      seal = new MemoryLoader(store, context.limits(), loaded, context.leases(), now()).load();
+      seal =
+          new MemoryLoader(store, context.limits(), loaded, context.leases(), clock.now()).load();
     } catch (StorageException e) {
       loaded.discard();
       throw e;
@@ -164,10 +173,6 @@ final class CurrentMemory {
     loaded.opened(opened);
     memory = loaded;
     return true;
-  }
-
-  private long now() {
-    return Micros.of(context.clock().instant());
   }
 
   void discard() {

@@ -50,8 +50,7 @@ final class KeyLookup {
       }
     }
     // An SQL database searches each minute for each hash, and unique keys have no minute.
-    int fromMinute =
-        hashes.isEmpty() ? KeyEntry.KEPT : memory.keyMinute(now) - TurnPrefetch.KEY_MINUTES;
+    int fromMinute = hashes.isEmpty() ? KeyEntry.KEPT : memory.firstKeyMinute(now);
     for (KeyHash hash : unique) {
       if (filters.mayHave(hash)) {
         hashes.add(hash);

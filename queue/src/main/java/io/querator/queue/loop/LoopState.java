@@ -7,7 +7,6 @@ import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
@@ -94,7 +93,7 @@ final class LoopState {
   }
 
   private PendingWork observeProgress(PartitionMemory memory) {
-    long now = Micros.of(context.clock().instant());
+    long now = now();
     return memory
         .lanes
         .observe(context.transfers(), now)
@@ -257,6 +256,6 @@ final class LoopState {
   }
 
   private long now() {
-    return Micros.of(context.clock().instant());
+    return current.clock.now();
   }
 }

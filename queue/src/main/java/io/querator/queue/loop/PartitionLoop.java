@@ -12,6 +12,7 @@ import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.time.LoopClock;
 import io.querator.queue.turn.LeaseAssigner;
 import io.querator.queue.turn.Turn;
 import io.querator.queue.turn.TurnBudget;
@@ -106,9 +107,7 @@ public final class PartitionLoop {
     current = new CurrentMemory(key, store, opened, context, room.consumers(), mailbox::signal);
     budget = new TurnBudget(context);
     maintenance = new PartitionMaintenance(sharedStore, context, mailbox);
-    turns =
-        new TurnBuilder(
-            store, context.limits(), room, maintenance, () -> Micros.of(context.clock().instant()));
+    turns = new TurnBuilder(store, context.limits(), room, maintenance, current.clock::now);
     publisher = new StatsPublisher(key, room, mailbox);
     state = new LoopState(key, store, settings, current, mailbox, maintenance, publisher, context);
   }
@@ -212,7 +211,8 @@ public final class PartitionLoop {
     if (current.hasUndelivered()
         || removesDead
         || memory.leaseMemory.isGranted()
-        || current.hasServerChanged()) {
+        || !memory.outdatedLeases.isEmpty()
+        || current.needsReload()) {
       return Long.MIN_VALUE;
     }
     long next = Math.min(memory.backlogs.expiresNotBefore(), memory.delayed.firstDue());
@@ -232,13 +232,14 @@ public final class PartitionLoop {
   /// Runs one turn. If the partition is not serving, rejects the commands instead, and reopens a
   /// failing partition when that is due.
   public void step() {
-    if (state.isServing() && current.hasServerChanged()) {
-      reloadFromNewServer();
+    if (state.isServing() && current.needsReload()) {
+      reload();
     }
     Mailbox.Mail mail = mailbox.take();
     long now = now();
     List<Submission<?>> commands = mail.commands();
-    commands.removeIf(command -> !command.take() || command.refuseIfLate(now));
+    long monotonic = monotonicNow();
+    commands.removeIf(command -> !command.take() || command.refuseIfLate(monotonic));
     switch (state.status()) {
       case SERVING -> serve(mail.messages(), commands, now);
       case FAILING -> {
@@ -252,8 +253,9 @@ public final class PartitionLoop {
   }
 
   /// Reloads the partition after the database has failed over, because memory may then describe
-  /// rows that the new server never received.
-  private void reloadFromNewServer() {
+  /// rows that the new server never received. After a jump of the clock, the reload restarts all
+  /// timers.
+  private void reload() {
     notifyListener(CommitListener::lost);
     state.reopen();
   }
@@ -329,10 +331,16 @@ public final class PartitionLoop {
   /// refuses it if it is too late.
   public void tidyUp() {
     if ((current.hasServerChanged() || state.suspectsLoss()) && !isClosed()) {
-      reloadFromNewServer(); // The next owner could not detect lost commits.
+      reload(); // The next owner could not detect lost commits.
     }
     PartitionMemory memory = current.orNull();
-    if (memory != null && (current.hasUndelivered() || !memory.endedLeases.isEmpty())) {
+    if (memory == null) {
+      return;
+    }
+    memory.followDatabaseClock();
+    if (current.hasUndelivered()
+        || !memory.endedLeases.isEmpty()
+        || !memory.outdatedLeases.isEmpty()) {
       Turn turn =
           new Turn(
               store.shared(),
@@ -346,6 +354,7 @@ public final class PartitionLoop {
               context);
       try {
         turn.cancelUndelivered();
+        turn.rewriteOutdatedLeases();
         turn.finishChains();
         turn.reserveForCommit();
       } catch (StorageException e) {
@@ -373,7 +382,13 @@ public final class PartitionLoop {
     state.close(reason);
   }
 
-  private long now() {
+  /// Returns the time to which [#nextStep] refers; see [LoopClock].
+  public long now() {
+    return current.clock.now();
+  }
+
+  /// Returns the time to which the deadlines of commands refer.
+  private long monotonicNow() {
     return Micros.of(context.clock().instant());
   }
 
@@ -624,7 +639,7 @@ public final class PartitionLoop {
   }
 
   private List<Submission<?>> stillWanted(List<Submission<?>> commands) {
-    long now = now();
+    long now = monotonicNow();
     List<Submission<?>> wanted = new ArrayList<>(commands);
     wanted.removeIf(command -> command.refuseIfLate(now));
     return wanted;

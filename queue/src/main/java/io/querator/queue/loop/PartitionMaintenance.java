@@ -60,7 +60,7 @@ public final class PartitionMaintenance {
       marksSincePrune = 0;
       prunedAt = now;
       Opened at = memory.opened();
-      int before = memory.keyMinute(now) - TurnPrefetch.KEY_MINUTES - 1;
+      int before = memory.firstKeyMinute(now) - 1;
       context.background().execute(() -> store.pruneKeys(at, before));
     }
   }

@@ -141,10 +141,11 @@ public final class MemoryLoader {
               lease.id(),
               lease.client(),
               Lease.BEFORE_MEMORY,
-              lease.deadline() - memory.clockOffset,
+              memory.clock.deadlineOf(lease),
               SqsNames.isClientId(lease.client()),
               held));
     }
+    memory.findOutdatedLeases();
     memory.undelivered.loaded(memory.leases.leases());
     if (memory.hasFlow()) {
       memory.leases.forEach(memory.flow()::leased);

@@ -12,6 +12,8 @@ import io.querator.queue.flow.affinity.LayoutRecord;
 import io.querator.queue.flow.dedup.KeyFilters;
 import io.querator.queue.flow.limit.LocalLimit;
 import io.querator.queue.loop.LowWaterRecord;
+import io.querator.queue.loop.TurnPrefetch;
+import io.querator.queue.time.LoopClock;
 import io.querator.queue.transfer.TransferLanes;
 import io.querator.queue.transfer.TransferState;
 import io.querator.queue.turn.TurnChanges;
@@ -28,6 +30,7 @@ import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.LeaseRecordKind;
 import io.querator.storage.state.LowWater;
 import io.querator.storage.state.StoredLease;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +79,11 @@ public final class PartitionMemory {
   /// The database's clock minus the loop's, in microseconds.
   public final long clockOffset;
 
+  public final LoopClock clock;
+
+  /// The leases that must be stored again, because the database's clock has jumped.
+  public final ArrayDeque<Lease> outdatedLeases = new ArrayDeque<>(0);
+
   private final PositionAllocator positions;
   private Opened opened;
   private long lastPlacedAt;
@@ -109,7 +117,7 @@ public final class PartitionMemory {
       UndeliveredLeases undelivered,
       long generation,
       ItemCounts counts,
-      long clockOffset,
+      LoopClock clock,
       PartitionContext context,
       Consumers consumers,
       Runnable wake) {
@@ -119,7 +127,8 @@ public final class PartitionMemory {
     this.undelivered = undelivered;
     this.generation = generation;
     this.counts = counts;
-    this.clockOffset = clockOffset;
+    this.clock = clock;
+    clockOffset = clock.databaseOffset();
     this.wake = wake;
     limits = context.limits();
     budget = context.memory();
@@ -132,7 +141,7 @@ public final class PartitionMemory {
     checkpoints = new CheckpointMemory(share());
     cancels = new CancelMemory(this);
     heads = new HeadCaches(this);
-    keyFilters = new KeyFilters(evictableShare(), clockOffset);
+    keyFilters = new KeyFilters(evictableShare(), clock);
     lowWater = opened.lowWater();
     PositionRange stored = new PositionRange(lowWater.ready(), positions.last());
     backlogs = new PriorityBacklogs(new PriorityBacklog(this, limits, ItemHead.READY, stored));
@@ -216,6 +225,30 @@ public final class PartitionMemory {
     return (int) TimeUnit.MICROSECONDS.toMinutes(now + clockOffset);
   }
 
+  /// Returns the first minute whose idempotency keys have not expired at `now`.
+  public int firstKeyMinute(long now) {
+    return keyMinute(clock.keyHold().expiredBy(now)) - TurnPrefetch.KEY_MINUTES;
+  }
+
+  /// Returns when something may be deleted that expires at `databaseTime`, by the loop's clock.
+  public long deletableAt(long databaseTime) {
+    return clock.hold().postpone(databaseTime - clockOffset);
+  }
+
+  /// Updates the [#outdatedLeases] if the database's clock has jumped.
+  public void followDatabaseClock() {
+    if (clock.followDatabase(positions.last())) {
+      findOutdatedLeases();
+    }
+  }
+
+  void findOutdatedLeases() {
+    outdatedLeases.clear();
+    leases.leases().stream()
+        .filter(lease -> clock.isOutdated(lease.id))
+        .forEach(outdatedLeases::add);
+  }
+
   /// Records a row that was read from the store, so that later rows get no earlier [#placedAt]
   /// time.
   public void seen(ItemHead head) {
@@ -259,6 +292,7 @@ public final class PartitionMemory {
     limit.follow(settings, flow, at);
     flowSettings = settings.flow();
     now = at;
+    followDatabaseClock();
     keyFilters.advanceTime(at);
     if (flow != null) {
       flow.beginTurn(flowSettings, at);

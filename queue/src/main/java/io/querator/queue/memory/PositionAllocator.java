@@ -34,7 +34,7 @@ public final class PositionAllocator {
   }
 
   /// Returns the highest ready position that may have been assigned.
-  long last() {
+  public long last() {
     return Position.ready(epoch, count);
   }
 

@@ -44,7 +44,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     }
     long now = moves.now + moves.memory.clockOffset;
     if (latest == null) {
-      removeOrphans(receipts, now);
+      removeOrphans(receipts, now - moves.memory.clock.hold().ignoredAt(moves.now));
     }
     TransferReceipt receipt = new TransferReceipt(command.sender(), decide(command), now);
     receipts.put(command.sender(), receipt);

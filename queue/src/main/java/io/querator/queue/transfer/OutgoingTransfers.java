@@ -133,7 +133,8 @@ public final class OutgoingTransfers {
 
   /// Gives up the expired rows of a lane whose only target is unavailable, and ends its pass.
   private void expire(TransferLane lane) {
-    List<ItemHead> expired = lane.expired(moves.now, SourceRules.BATCH_ITEMS_MAX);
+    List<ItemHead> expired =
+        lane.expired(memory.clock.hold().expiredBy(moves.now), SourceRules.BATCH_ITEMS_MAX);
     List<ItemHead> first = Heads.first(expired, moves.changes.movableBytes());
     giveUp(lane, first, DropReason.EXPIRED);
     lane.pass.stopped = true;

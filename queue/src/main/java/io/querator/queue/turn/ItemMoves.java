@@ -149,11 +149,13 @@ public final class ItemMoves {
     return defers;
   }
 
-  /// Returns when a waiting or leased item expires, extended by the pauses of its queue and tenant.
+  /// Returns when a waiting or leased item expires, extended by the pauses of its queue and tenant,
+  /// and after a jump of the clock.
   public long expiry(ItemHead head) {
     PauseHistory pauses = settings.pauses();
     boolean byTenant = !pauses.tenants().isEmpty() && head.tenant() != 0;
-    return pauses.expiry(head, byTenant ? rows().tenants().name(head) : "");
+    long expiry = pauses.expiry(head, byTenant ? rows().tenants().name(head) : "");
+    return memory.clock.hold().postpone(expiry, head.createdAt());
   }
 
   public boolean isExpired(ItemHead head) {
@@ -170,7 +172,7 @@ public final class ItemMoves {
   /// budget.
   void beginLease(Lease lease) {
     memory.leases.add(lease);
-    changes.lease(lease.stored(lease.deadline + memory.clockOffset));
+    changes.lease(lease.stored(memory.clock.storedDeadline(lease.deadline)));
   }
 
   /// Ends the lease of an item that will be deleted or moved. The lease's row can be deleted later.

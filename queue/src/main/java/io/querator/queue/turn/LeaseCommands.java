@@ -209,6 +209,20 @@ final class LeaseCommands {
     keep(lease, rest);
   }
 
+  /// Replaces as many [PartitionMemory#outdatedLeases] as fit into a turn with equal leases.
+  void rewriteOutdated() {
+    int items = 0;
+    while (!memory.outdatedLeases.isEmpty() && items < memory.limits.turnItems()) {
+      Lease lease = memory.outdatedLeases.remove();
+      List<ItemHead> held = memory.leases.held(lease);
+      if (!held.isEmpty()) {
+        end(lease);
+        addLease(lease, lease.deadline, lease.exact, held);
+        items += held.size();
+      }
+    }
+  }
+
   /// Deletes `lease`. The caller must add new leases for its remaining items.
   private void end(Lease lease) {
     memory.leases.replace(lease);

@@ -145,6 +145,12 @@ public final class Turn {
     leased.cancelUndelivered();
   }
 
+  /// Stores leases again after the database's clock has jumped. Undelivered leases must be
+  /// cancelled first, because they are known by their ids.
+  public void rewriteOutdatedLeases() {
+    leased.rewriteOutdated();
+  }
+
   /// Deletes the rows of all ended leases.
   public void deleteEndedLeases() {
     memory().endedLeases.delete(changes());
@@ -203,6 +209,7 @@ public final class Turn {
     if (memory().cron.nextStep() <= moves.now) {
       cron().runDue();
     }
+    rewriteOutdatedLeases();
   }
 
   /// See [CheckpointTurn#prepare].

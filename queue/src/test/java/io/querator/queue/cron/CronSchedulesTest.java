@@ -32,6 +32,21 @@ final class CronSchedulesTest {
   private final CronHarness queue = new CronHarness(false);
 
   @Test
+  void followsAJumpOnlyWhenBothClocksShowIt() {
+    queue.put(Overlap.ALLOW);
+
+    queue.first.databaseLead = Duration.ofHours(1);
+    queue.first.heartbeat();
+    assertThat(queue.workOff()).isEmpty();
+    queue.first.systemLead = Duration.ofHours(1);
+    queue.first.heartbeat();
+    queue.first.settle();
+    queue.first.advance(MINUTE);
+
+    assertThat(queue.workOff()).containsExactly("01:00", "01:01");
+  }
+
+  @Test
   void runsAtEachDueTimeUntilItIsDeleted() {
     queue.put(Overlap.ALLOW);
 

@@ -2,11 +2,17 @@ package io.querator.queue.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.DatabaseClocks;
 import io.querator.queue.flow.dedup.KeyFilters;
+import io.querator.queue.time.LoopClock;
+import io.querator.queue.time.NodeClock;
 import io.querator.storage.item.AffinityKey;
+import io.querator.storage.memory.MemoryPartitionStore;
 import io.querator.storage.state.AffinityPinRecord;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.KeyKind;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,7 +22,11 @@ final class KeyFiltersTest {
   private static final int BUDGET_BYTES = 256 << 10;
 
   private final MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
-  private final KeyFilters filters = new KeyFilters(new CacheShare(budget, () -> {}), 0);
+  private final LoopClock clock =
+      new LoopClock(
+          new DatabaseClocks(new NodeClock(InstantSource.system()), Duration.ZERO),
+          new MemoryPartitionStore(InstantSource.system()));
+  private final KeyFilters filters = new KeyFilters(new CacheShare(budget, () -> {}), clock);
 
   @Test
   void reportsEveryKeyAndFewOthers() {

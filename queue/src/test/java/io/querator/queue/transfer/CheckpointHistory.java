@@ -19,6 +19,7 @@ import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.loop.Submission;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Batch;
 import io.querator.storage.CommitResult;
@@ -95,7 +96,7 @@ final class CheckpointHistory {
     var context =
         new PartitionContext(
             clock,
-            new DatabaseClocks(clock, Duration.ZERO),
+            new DatabaseClocks(new NodeClock(clock), Duration.ZERO),
             LoopHarness.small(100, 100),
             new LeaseBudget(100_000),
             new MemoryBudget(1 << 28),

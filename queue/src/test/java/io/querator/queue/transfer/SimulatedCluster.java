@@ -14,6 +14,7 @@ import io.querator.queue.TurnObserver;
 import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Batch;
 import io.querator.storage.CommitResult;
@@ -84,7 +85,7 @@ final class SimulatedCluster {
     context =
         new PartitionContext(
             clock,
-            new DatabaseClocks(clock, Duration.ZERO),
+            new DatabaseClocks(new NodeClock(clock), Duration.ZERO),
             limits,
             new LeaseBudget(100_000),
             new MemoryBudget(1 << 28),

@@ -18,6 +18,7 @@ import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.memory.LeaseBudget;
 import io.querator.queue.memory.MemoryBudget;
 import io.querator.queue.memory.Trail;
+import io.querator.queue.time.NodeClock;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.Faults;
@@ -100,7 +101,7 @@ final class TransferHistory {
     context =
         new PartitionContext(
             clock,
-            new DatabaseClocks(clock, Duration.ZERO),
+            new DatabaseClocks(new NodeClock(clock), Duration.ZERO),
             limits(),
             new LeaseBudget(100_000),
             new MemoryBudget(1 << 28),

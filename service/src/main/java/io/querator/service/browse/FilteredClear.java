@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param deadline microseconds since 1970
 public record FilteredClear(
-    ServedQueue queue, ItemFilter filter, Clear clear, InstantSource clock, long deadline) {
+    ServedQueue queue, ItemFilter filter, Clear clear, InstantSource calendar, long deadline) {
   private static final Logger log = LoggerFactory.getLogger(FilteredClear.class);
 
   /// @return `Done` when all items have been removed, or `Unknown` if only some may have been
@@ -42,7 +42,7 @@ public record FilteredClear(
       return new NotExecuted<>(
           begun instanceof NotExecuted<ClearedPage>(var reason) ? reason : Reason.FAILING);
     }
-    long now = Micros.of(clock.instant());
+    long now = Micros.of(calendar.instant());
     try {
       return rounds(
           slot, partition, head -> head.placedAt() <= before.placedBy() || head.createdAt() <= now);

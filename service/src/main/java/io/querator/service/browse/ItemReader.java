@@ -16,6 +16,7 @@ import io.querator.queue.chain.ChainReader;
 import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.inspect.ItemLocation;
 import io.querator.queue.suspend.Suspension;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -31,7 +32,6 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -62,16 +62,16 @@ public final class ItemReader {
   /// A small item is read together with its head, which saves a query.
   private static final PageLimit SMALL_ITEM = new PageLimit(1, SMALL_PAGE_BYTES, SMALL_PAGE_BYTES);
 
-  private final InstantSource clock;
+  private final NodeClock clock;
   private final MemoryPool pool;
   private final @Nullable Reservation callers;
 
   /// @param clock the clock that deadlines refer to
-  public ItemReader(InstantSource clock, MemoryPool pool) {
+  public ItemReader(NodeClock clock, MemoryPool pool) {
     this(clock, pool, null);
   }
 
-  private ItemReader(InstantSource clock, MemoryPool pool, @Nullable Reservation callers) {
+  private ItemReader(NodeClock clock, MemoryPool pool, @Nullable Reservation callers) {
     this.clock = clock;
     this.pool = pool;
     this.callers = callers;
@@ -278,7 +278,7 @@ public final class ItemReader {
     }
     StoredItem item = listed.item();
     String tenant = ItemExtra.waitsWith(item.content().extra()).tenant();
-    long expiry = pauses.expiry(item.head(), tenant, Micros.of(clock.instant()));
+    long expiry = pauses.expiry(item.head(), tenant, Micros.of(clock.calendar().instant()));
     StoredItem shown = new StoredItem(item.head().withExpireAt(expiry), item.content());
     return new ListedItem(
         listed.id(), shown, listed.lease(), listed.retryAt(), listed.suspendedUntil());

@@ -1,6 +1,7 @@
 package io.querator.service.catalog;
 
 import io.querator.queue.Outcome;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.Allowance;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
@@ -22,7 +23,6 @@ import io.querator.storage.catalog.PartitionRecord.State;
 import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,7 +61,7 @@ public final class QueueDefinitions {
   private final StoredPartitions stored;
   private final Peers peers;
   private final ServiceSettings settings;
-  private final InstantSource clock;
+  private final NodeClock clock;
   private final RandomGenerator random;
   private final Allowance queuesAllowed;
   private final Allowance partitionsAllowed;
@@ -77,7 +77,7 @@ public final class QueueDefinitions {
       StoredPartitions stored,
       Peers peers,
       ServiceSettings settings,
-      InstantSource clock,
+      NodeClock clock,
       RandomGenerator random) {
     this.catalogue = catalogue;
     this.storages = storages;
@@ -191,7 +191,7 @@ public final class QueueDefinitions {
   }
 
   private Instant now() {
-    return Micros.instant(Micros.of(clock.instant()));
+    return Micros.instant(Micros.of(clock.calendar().instant()));
   }
 
   private List<PartitionRecord> newPartitions(

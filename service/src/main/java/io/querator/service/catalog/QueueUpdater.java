@@ -4,6 +4,7 @@ import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.QueuePartition;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
@@ -18,7 +19,6 @@ import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueRecord;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public record QueueUpdater(
     Peers peers,
     WaitingClients clients,
     ReadyHints hints,
-    InstantSource clock,
+    NodeClock clock,
     int waitersMax) {
   private static final Duration COMMAND_RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);

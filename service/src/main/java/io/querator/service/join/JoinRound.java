@@ -8,6 +8,7 @@ import io.querator.queue.suspend.Suspension;
 import io.querator.service.NodeService;
 import io.querator.service.browse.HeadPages;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.Micros;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemChain;
@@ -143,7 +144,7 @@ final class JoinRound {
   }
 
   private long databaseTime() {
-    return service.joins().now() + rows.partition().stats().clockOffset();
+    return Micros.of(service.calendar().instant()) + rows.partition().stats().clockOffset();
   }
 
   private long deadline() {

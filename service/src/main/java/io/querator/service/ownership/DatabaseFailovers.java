@@ -47,6 +47,11 @@ public final class DatabaseFailovers {
     thread.runInBackground(() -> wakePartitions(storage));
   }
 
+  /// Lets the idle partitions of a storage notice a jump of the clock. Returns at once.
+  public void clockJumped(Storage storage) {
+    thread.runInBackground(() -> wakePartitions(storage));
+  }
+
   /// Wakes one partition at a time, so that thousands of idle partitions do not compete with the
   /// busy ones for connections. Any command makes the loop check the server first. A partition that
   /// cannot reload keeps trying by itself, so the outcome is not needed.

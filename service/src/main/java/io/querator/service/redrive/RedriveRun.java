@@ -5,6 +5,7 @@ import io.querator.queue.Command.RedriveItem;
 import io.querator.queue.Command.Redriven;
 import io.querator.queue.Outcome;
 import io.querator.queue.Partition;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.ServedQueue;
 import io.querator.service.redrive.RedriveRecords.Update;
 import io.querator.service.routing.PartitionSlot;
@@ -15,7 +16,6 @@ import io.querator.storage.catalog.Redrive.Kept;
 import io.querator.storage.catalog.Redrive.Progress;
 import io.querator.storage.state.redrive.RefusedResumes;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ final class RedriveRun {
   private final Redrive redrive;
   private final RedriveSearch search;
   private final RedriveRecords records;
-  private final InstantSource clock;
+  private final NodeClock clock;
   private Progress progress;
 
   /// How many items are counted as moved in the catalogue but have not been sent.
@@ -55,7 +55,7 @@ final class RedriveRun {
       Redrive redrive,
       RedriveSearch search,
       RedriveRecords records,
-      InstantSource clock) {
+      NodeClock clock) {
     this.queue = queue;
     this.slot = slot;
     this.redrive = redrive;
@@ -193,6 +193,6 @@ final class RedriveRun {
         .filter(index -> index > done && left(through) > 0)
         .min(Integer::compare)
         .map(through::at)
-        .orElseGet(() -> through.ended(clock.instant(), false));
+        .orElseGet(() -> through.ended(clock.calendar().instant(), false));
   }
 }

@@ -3,6 +3,7 @@ package io.querator.service.redrive;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.Outcome;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.AdmissionRules;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
@@ -12,7 +13,6 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.Redrive;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ public record Redrives(
     AdmissionRules admission,
     ItemReader items,
     RedriveRecords records,
-    InstantSource clock)
+    NodeClock clock)
     implements OwnerTask {
   /// The time limit for a dry run in one partition.
   private static final Duration COUNTING = Duration.ofSeconds(10);
@@ -48,7 +48,8 @@ public record Redrives(
   @Override
   public Job start(ServedQueue queue, PartitionSlot slot) {
     Redrive redrive = requireNonNull(queue.record().definition().redrive());
-    RedriveFilter filter = new RedriveFilter(queues, admission, clock, queue.name(), redrive);
+    RedriveFilter filter =
+        new RedriveFilter(queues, admission, clock.calendar(), queue.name(), redrive);
     RedriveSearch search = new RedriveSearch(queue, slot, filter, items);
     RedriveRun run = new RedriveRun(queue, slot, redrive, search, records, clock);
     return () -> Optional.ofNullable(run.step());
@@ -69,7 +70,8 @@ public record Redrives(
   /// @param byCause whether to group items by the cause of their error rather than by its full text
   public Outcome<RedriveCounts> count(
       ServedQueue queue, PartitionSlot slot, Redrive redrive, boolean byCause) {
-    RedriveFilter filter = new RedriveFilter(queues, admission, clock, queue.name(), redrive);
+    RedriveFilter filter =
+        new RedriveFilter(queues, admission, clock.calendar(), queue.name(), redrive);
     RedriveCounts.Counter counter = new RedriveCounts.Counter(byCause);
     long end = Micros.of(clock.instant().plus(COUNTING));
     Outcome<Boolean> read =

@@ -6,8 +6,6 @@ import io.querator.service.Storage;
 import io.querator.service.Storages;
 import io.querator.storage.StorageException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,23 +26,17 @@ public final class StorageHeartbeats {
   /// A storage that has not answered for this long counts as unavailable.
   public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /// The tolerated clock skew. A larger skew means that NTP is not running.
-  private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
-
   private static final Logger log = LoggerFactory.getLogger(StorageHeartbeats.class);
 
   private final ServiceThread thread;
   private final Storages storages;
-  private final InstantSource clock;
+  private final ClockWatch clocks;
 
   /// One thread for each storage at most. A node whose heartbeats are late loses its partitions, so
   /// they must not wait behind clients' requests.
   private final Executor probes = ControlPlane.pool("storage-heartbeat");
 
   private final Map<String, Long> answeredAt = new ConcurrentHashMap<>();
-
-  /// How far this node's clock is ahead of each storage's clock, if the skew exceeds the tolerance.
-  private final Map<String, Duration> ahead = new ConcurrentHashMap<>();
 
   /// The error message of each storage whose last heartbeat failed.
   private final Map<String, String> failures = new ConcurrentHashMap<>();
@@ -57,10 +49,10 @@ public final class StorageHeartbeats {
   /// The storages that have been logged as unavailable, and have not recovered since.
   private final Set<String> loggedUnavailable = ConcurrentHashMap.newKeySet();
 
-  public StorageHeartbeats(ServiceThread thread, Storages storages, InstantSource clock) {
+  public StorageHeartbeats(ServiceThread thread, Storages storages, ClockWatch clocks) {
     this.thread = thread;
     this.storages = storages;
-    this.clock = clock;
+    this.clocks = clocks;
   }
 
   /// Starts the heartbeats. Before this call, all storages count as available. Afterwards, a
@@ -94,7 +86,7 @@ public final class StorageHeartbeats {
         () -> {
           try {
             servers.putIfAbsent(storage.name(), storage.store().server());
-            compareClocks(storage);
+            clocks.compare(storage);
             answered(storage);
             compareServers(storage);
           } catch (StorageException e) {
@@ -118,23 +110,6 @@ public final class StorageHeartbeats {
     return Map.copyOf(failures);
   }
 
-  /// The database may read its clock at any moment during the call. Its time is therefore compared
-  /// with both the start and the end of the call, so that a slow answer is not mistaken for clock
-  /// skew.
-  private void compareClocks(Storage storage) {
-    Instant before = clock.instant();
-    Instant databaseTime = storage.store().databaseTime();
-    Instant after = clock.instant();
-    if (databaseTime.isBefore(before.minus(CLOCK_SKEW_MAX))
-        || databaseTime.isAfter(after.plus(CLOCK_SKEW_MAX))) {
-      ahead.put(
-          storage.name(),
-          Duration.between(databaseTime, databaseTime.isBefore(before) ? before : after));
-    } else {
-      ahead.remove(storage.name());
-    }
-  }
-
   /// Returns the storages that are unavailable or have a skewed clock.
   public List<StorageTrouble> troubles() {
     List<StorageTrouble> troubles = new ArrayList<>();
@@ -144,8 +119,7 @@ public final class StorageHeartbeats {
         troubles.add(new StorageTrouble(StorageTrouble.AWAY, storage, silence));
       }
     });
-    ahead.forEach(
-        (storage, by) -> troubles.add(new StorageTrouble(StorageTrouble.CLOCK, storage, by)));
+    troubles.addAll(clocks.troubles());
     return troubles;
   }
 

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.querator.cluster.OwnershipCommand.BeginGeneration;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.queue.TurnObserver;
+import io.querator.queue.time.NodeClock;
 import io.querator.service.AdmissionRules;
 import io.querator.service.NoPeers;
 import io.querator.service.NodeService;
@@ -52,7 +53,7 @@ class ClusterStartTest {
               ServiceSettings.DEFAULT,
               storages,
               catalogue,
-              new SteadyClock(InstantSource.system()),
+              new NodeClock(new SteadyClock(InstantSource.system())),
               TurnObserver.NONE,
               Setup.LATE_WRITES,
               new Membership(SELF, leader.incarnation, new NoPeers(), leader::member)),

@@ -11,6 +11,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
 import io.querator.service.Storage;
 import io.querator.service.Storages;
+import io.querator.service.TestService;
 import io.querator.service.catalog.MissingPartitions;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.stats.StorageHeartbeats;
@@ -74,7 +75,8 @@ final class ToldNode implements AutoCloseable {
             storages,
             openings,
             missing,
-            new StorageHeartbeats(thread, storages, InstantSource.system()),
+            new StorageHeartbeats(
+                thread, storages, TestService.clockWatch(storages, InstantSource.system())),
             new Queues(),
             () -> CompletableFuture.completedFuture(true));
     openings.connect(assignment, (_, _) -> {});

@@ -64,7 +64,8 @@ class StorageTroubleTest {
     try (ServiceThread thread = new ServiceThread()) {
       Storages storages = new Storages(List.of(TestService.memory("main", 1)));
 
-      new StorageHeartbeats(thread, storages, clock).begin(_ -> {});
+      new StorageHeartbeats(thread, storages, TestService.clockWatch(storages, clock))
+          .begin(_ -> {});
 
       assertThat(sender.thenApply(Thread::isVirtual))
           .succeedsWithin(Duration.ofMinutes(1))
@@ -78,7 +79,10 @@ class StorageTroubleTest {
     try (ServiceThread thread = new ServiceThread()) {
       Storages storages = new Storages(List.of(TestService.memory("main", 1)));
       StorageHeartbeats signs =
-          new StorageHeartbeats(thread, storages, () -> Instant.now().plusSeconds(ahead.get()));
+          new StorageHeartbeats(
+              thread,
+              storages,
+              TestService.clockWatch(storages, () -> Instant.now().plusSeconds(ahead.get())));
 
       signs.begin(_ -> {});
 

@@ -3,6 +3,7 @@ package io.querator.queue.flow.dedup;
 import io.querator.queue.loop.TurnPrefetch;
 import io.querator.queue.memory.CacheShare;
 import io.querator.queue.memory.PartitionMemory;
+import io.querator.queue.time.LoopClock;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.state.KeyEntry;
@@ -39,26 +40,24 @@ public final class KeyFilters {
   private static final Logger log = LoggerFactory.getLogger(KeyFilters.class);
 
   private final CacheShare share;
-  private final long clockOffset;
+  private final LoopClock clock;
   private final TreeMap<Integer, BloomFilter> byPeriod = new TreeMap<>();
   private final Map<KeyKind, BloomFilter> complete = new EnumMap<>(KeyKind.class);
   private final Map<KeyKind, BloomFilter> rebuilding = new EnumMap<>(KeyKind.class);
   private int lookups;
   private boolean loaded;
 
-  /// @param clockOffset see [PartitionMemory#clockOffset]
-  public KeyFilters(CacheShare share, long clockOffset) {
+  public KeyFilters(CacheShare share, LoopClock clock) {
     this.share = share;
-    this.clockOffset = clockOffset;
+    this.clock = clock;
   }
 
   /// Must be called before a turn that looks keys up. Blocks once, to read one page of keys.
   public void beginLookup(PartitionStore store, PartitionMemory memory, long now) {
     if (!loaded && ++lookups >= LOAD_AT_LOOKUP) {
       loaded = true;
-      int minute = memory.keyMinute(now);
       try {
-        load(store, memory, minute);
+        load(store, memory, now);
       } catch (StorageException.Unavailable e) {
         // A long transaction can leave so many deleted keys that the read always times out. If it
         // failed the turn, the partition would reload and fail in the same way again.
@@ -66,7 +65,7 @@ public final class KeyFilters {
             .addKeyValue("partition", memory.key())
             .setCause(e)
             .log("cannot read the stored keys; each key is looked up instead");
-        ofMinute(minute).discard();
+        ofMinute(memory.keyMinute(now)).discard();
       }
     }
   }
@@ -77,7 +76,7 @@ public final class KeyFilters {
       return Long.MAX_VALUE;
     }
     long minute = (byPeriod.firstKey() + 1L) * PERIOD_MINUTES + TurnPrefetch.KEY_MINUTES;
-    return TimeUnit.MINUTES.toMicros(minute) - clockOffset;
+    return clock.keyHold().postpone(TimeUnit.MINUTES.toMicros(minute) - clock.databaseOffset());
   }
 
   /// Drops the filters of the periods that have expired.
@@ -88,8 +87,8 @@ public final class KeyFilters {
   }
 
   /// Adds the first page of the keys that have not expired.
-  private void load(PartitionStore store, PartitionMemory memory, int minute) {
-    KeyEntry start = KeyEntry.startOf(minute - TurnPrefetch.KEY_MINUTES);
+  private void load(PartitionStore store, PartitionMemory memory, long now) {
+    KeyEntry start = KeyEntry.startOf(memory.firstKeyMinute(now));
     int max = Math.min(memory.limits.refillItems(), PartitionStore.KEYS_MAX);
     List<KeyEntry> page = store.keysAfter(memory.opened(), start, max);
     if (page.size() < max) {
@@ -97,7 +96,7 @@ public final class KeyFilters {
     } else if (page.getLast().minute() != KeyEntry.KEPT) {
       // Reading millions of idempotency keys would delay the turns after a failover. Instead, all
       // keys are looked up until the unread keys have expired.
-      ofMinute(minute).discard();
+      ofMinute(memory.keyMinute(now)).discard();
     }
     add(page);
   }

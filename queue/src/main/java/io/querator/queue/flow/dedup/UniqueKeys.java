@@ -230,7 +230,7 @@ public final class UniqueKeys {
   private int prune(List<KeyEntry> keys, ItemMoves moves) {
     List<KeyEntry> ended = new ArrayList<>();
     for (KeyEntry key : keys) {
-      long periodEnd = UniqueRecord.decode(key).until() - moves.memory.clockOffset;
+      long periodEnd = moves.memory.deletableAt(UniqueRecord.decode(key).until());
       if (periodEnd > moves.now) {
         sweep.watch(periodEnd);
       } else {

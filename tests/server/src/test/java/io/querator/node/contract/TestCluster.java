@@ -133,7 +133,7 @@ final class TestCluster implements AutoCloseable {
     startOne(name, variables, flags);
   }
 
-  private void startOne(String name, Map<String, String> environment, String... flags) {
+  void startOne(String name, Map<String, String> environment, String... flags) {
     try {
       Path directory = directories.computeIfAbsent(name, TestCluster::directory);
       TestPostgres.Database on = database.database();
