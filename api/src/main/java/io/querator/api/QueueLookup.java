@@ -141,6 +141,9 @@ public record QueueLookup(NodeService service) {
       if (!service.catchUp(CATALOGUE)) {
         throw Refusals.notReady();
       }
+      if (queues().isDamaged(name)) {
+        throw Refusals.damagedDefinition(name);
+      }
       queue = queues().find(name);
     }
     return queue;

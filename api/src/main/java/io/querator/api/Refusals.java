@@ -157,6 +157,12 @@ public final class Refusals {
     return retry(RefusalCode.UNAVAILABLE, INTERNAL_ERROR);
   }
 
+  static ReplyException damagedDefinition(String queue) {
+    return retry(
+        RefusalCode.UNAVAILABLE,
+        "the stored definition of queue '" + queue + "' is damaged; run `querator doctor`");
+  }
+
   public static ReplyException storageAway(io.querator.client.Outcome outcome) {
     return ReplyException.retry(RefusalCode.UNAVAILABLE, INTERNAL_ERROR, outcome);
   }

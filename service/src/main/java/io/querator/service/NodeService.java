@@ -165,7 +165,7 @@ public final class NodeService implements AutoCloseable {
     ownerTasks = new OwnerTasks(thread, queues, clock);
     clients = new WaitingClients(clock, this::yieldsOn);
     hints = new ReadyHints(queues, peers);
-    missing = new MissingPartitions(storages, thread);
+    missing = new MissingPartitions(storages, queues, thread);
     DatabaseClocks databaseClocks = new DatabaseClocks(clock, DATABASE_CLOCK_KEPT);
     clocks = new ClockWatch(databaseClocks, setup.storages().getFirst());
     findings.add(clocks::findings);
@@ -197,7 +197,9 @@ public final class NodeService implements AutoCloseable {
             thread, storages, records, follower, opener, stored, pools.turns(), node, random);
     redrives =
         new Redrives(queues, admission, items, new RedriveRecords(catalogue, follower), clock);
-    orphanCleaner = new OrphanCleaner(storages, catalogue, stored);
+    orphanCleaner = new OrphanCleaner(storages, catalogue, stored, follower);
+    findings.add(orphanCleaner::findings);
+    findings.add(queues.damaged()::findings);
 
     opener.connect(assignment, relocations::sealed);
     member = setup.membership().join().apply(assignment);
@@ -266,7 +268,7 @@ public final class NodeService implements AutoCloseable {
   ///   The caller does not have to wait for it
   public CompletableFuture<?> start() {
     CompletableFuture<?> loaded = follower.start();
-    loaded.thenRun(() -> thread.runInBackground(orphanCleaner::drop));
+    loaded.thenRun(() -> orphanCleaner.begin(thread));
     schedule(
         new PartitionDrains(thread, definitions, follower, assignment, transfers, clock, random));
     schedule(new DividedLimits(peers, clock));

@@ -1,5 +1,6 @@
 package io.querator.service;
 
+import io.querator.service.catalog.DamagedDefinitions;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -29,6 +30,7 @@ public final class Queues {
   private final ConcurrentSkipListMap<String, ServedQueue> inOrder =
       new ConcurrentSkipListMap<>(BY_NAME);
   private final AtomicLong removals = new AtomicLong();
+  private final DamagedDefinitions damaged = new DamagedDefinitions();
   private volatile boolean loaded;
 
   public Queues() {}
@@ -42,6 +44,15 @@ public final class Queues {
   /// Returns the queue with this name, or null if there is none.
   public @Nullable ServedQueue find(String name) {
     return byName.get(name);
+  }
+
+  /// Returns the queues that exist although they are not found here.
+  public DamagedDefinitions damaged() {
+    return damaged;
+  }
+
+  public boolean isDamaged(String name) {
+    return damaged.names().contains(name);
   }
 
   /// Returns all queues, sorted by name.

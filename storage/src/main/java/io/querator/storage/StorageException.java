@@ -11,11 +11,30 @@ public sealed class StorageException extends RuntimeException {
   }
 
   /// The database is unreachable or timed out. This may be temporary.
-  public static final class Unavailable extends StorageException {
+  public static sealed class Unavailable extends StorageException {
     private static final long serialVersionUID = 1L;
 
     public Unavailable(String message, @Nullable Throwable cause) {
       super(message, cause);
+    }
+  }
+
+  /// The stored definition of one queue cannot be decoded. That queue is unavailable until an
+  /// operator corrects it.
+  public static final class DamagedDefinition extends Unavailable {
+    private static final long serialVersionUID = 1L;
+
+    /// The message does not quote a decoder's message, because a definition may contain secrets.
+    ///
+    /// @param place as in "the table querator.queue"
+    public DamagedDefinition(String queue, String place, RuntimeException cause) {
+      super(
+          "The definition of queue '%s' in %s is damaged: %s."
+              .formatted(
+                  queue,
+                  place,
+                  cause instanceof Corrupt ? cause.getMessage() : "a value is missing or invalid"),
+          null);
     }
   }
 

@@ -111,7 +111,9 @@ public final class CancelDelivery {
         succeeded &= send(requests, queues);
         isCurrent = false;
       } else if (isCurrent) {
-        return succeeded;
+        return succeeded
+            && targets.damagedQueues().stream()
+                .noneMatch(name -> queues.contains(name) || queues.contains(PartQueues.ANY));
       } else if (targets.catchUp()) {
         isCurrent = true;
       } else {

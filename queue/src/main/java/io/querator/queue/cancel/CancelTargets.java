@@ -8,6 +8,7 @@ import io.querator.storage.state.cancel.CancelScope;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// How a partition reaches the queues in which cancelled jobs have parts. Implementations are
@@ -30,6 +31,11 @@ public interface CancelTargets {
   /// Returns the names of all queues. Must not block.
   default Collection<String> queueNames() {
     return List.of();
+  }
+
+  /// Returns the queues that exist, but cannot be reached until their definitions are corrected.
+  default Set<String> damagedQueues() {
+    return Set.of();
   }
 
   /// Reads the queue definitions that have changed, and returns false if that fails. Blocks.

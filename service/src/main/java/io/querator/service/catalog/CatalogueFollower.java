@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,6 +163,7 @@ public final class CatalogueFollower {
         followOutdated(queue.name(), version);
       }
     }
+    queues.damaged().names().forEach(name -> followOutdated(name, versions.get(name)));
     for (String name : versions.keySet()) {
       if (queues.find(name) == null) {
         followOutdated(name, versions.get(name));
@@ -179,6 +182,18 @@ public final class CatalogueFollower {
             records.forEach(record -> apply(record.name(), Optional.of(record)));
           }
         });
+  }
+
+  /// Looks for definitions that were damaged without a change of their versions.
+  ///
+  /// @param readable the result of [Catalogue#queues]
+  void checkForDamage(List<QueueRecord> readable) {
+    Set<String> names = readable.stream().map(QueueRecord::name).collect(Collectors.toSet());
+    for (ServedQueue queue : queues.all()) {
+      if (!names.contains(queue.name())) {
+        var _ = changedElsewhere(queue.name());
+      }
+    }
   }
 
   /// Reloads a queue unless that is already in progress for this version. A slow read can outlast
@@ -259,16 +274,20 @@ public final class CatalogueFollower {
 
   private CompletableFuture<Followed> follow(Change change) {
     CompletableFuture<Followed> followed = new CompletableFuture<>();
-    Supplier<Optional<QueueRecord>> query =
+    Supplier<Supplier<Followed>> query =
         () -> {
           try {
-            return catalogue.queue(change.queue());
+            Optional<QueueRecord> record = catalogue.queue(change.queue());
+            return () -> apply(change, record);
+          } catch (StorageException.DamagedDefinition e) {
+            return () ->
+                new Followed(updater.suspend(change.queue(), String.valueOf(e.getMessage())));
           } catch (StorageException e) {
             followed.completeExceptionally(e);
             throw e;
           }
         };
-    read(thread::readCatalogue, query, record -> followed.complete(apply(change, record)));
+    read(thread::readCatalogue, query, update -> followed.complete(update.get()));
     return followed;
   }
 

@@ -1,6 +1,7 @@
 package io.querator.service.catalog;
 
 import io.querator.service.QueuePartition;
+import io.querator.service.Queues;
 import io.querator.service.ServiceThread;
 import io.querator.service.Storage;
 import io.querator.service.Storages;
@@ -39,8 +40,12 @@ public final class MissingPartitions {
   private static final Logger log = LoggerFactory.getLogger(MissingPartitions.class);
 
   private final Storages storages;
+  private final Queues queues;
   private final ServiceThread thread;
   private final Map<PartitionKey, Missing> missing = new ConcurrentHashMap<>();
+
+  /// The storages that lacked most of their partitions at the last check.
+  private final Set<String> mostlyMissing = ConcurrentHashMap.newKeySet();
 
   /// @param location where the catalogue says that the partition is stored
   /// @param configured whether this node has a storage with that name
@@ -54,7 +59,8 @@ public final class MissingPartitions {
     }
   }
 
-  public MissingPartitions(Storages storages, ServiceThread thread) {
+  public MissingPartitions(Storages storages, Queues queues, ServiceThread thread) {
+    this.queues = queues;
     this.storages = storages;
     this.thread = thread;
   }
@@ -87,7 +93,11 @@ public final class MissingPartitions {
 
   /// Records partitions that their storage does not contain.
   public void unknown(Collection<QueuePartition> partitions) {
+    boolean isFirst = missing.isEmpty();
     add(partitions, true);
+    if (isFirst) {
+      thread.runInBackground(this::recheck);
+    }
   }
 
   private Optional<Storage> storage(QueuePartition partition) {
@@ -131,6 +141,13 @@ public final class MissingPartitions {
     missing.remove(partition);
   }
 
+  /// Whether this node seems to lack a database, which other nodes may have. If only a few
+  /// partitions are missing from a database, they are missing for all nodes.
+  public boolean lacksDatabase() {
+    return missing.values().stream()
+        .anyMatch(one -> !one.configured() || mostlyMissing.contains(one.storage()));
+  }
+
   /// Returns the number of missing partitions.
   public int size() {
     return missing.size();
@@ -167,6 +184,11 @@ public final class MissingPartitions {
       try {
         Instant soon = storage.store().databaseTime().plus(RECHECK_INTERVAL);
         Set<PartitionKey> there = storage.store().created(soon);
+        if (lacksMost(storage, there)) {
+          mostlyMissing.add(storage.name());
+        } else {
+          mostlyMissing.remove(storage.name());
+        }
         locations.removeIf(location -> !there.contains(location.key()));
         missing.values().removeIf(one -> locations.contains(one.location()));
       } catch (StorageException e) {
@@ -176,5 +198,15 @@ public final class MissingPartitions {
             .log("partition check failed");
       }
     });
+  }
+
+  private boolean lacksMost(Storage storage, Set<PartitionKey> there) {
+    List<PartitionKey> expected =
+        queues.all().stream()
+            .flatMap(queue -> queue.record().partitions().stream())
+            .filter(partition -> partition.storage().equals(storage.name()))
+            .map(partition -> partition.location().key())
+            .toList();
+    return 2 * expected.stream().filter(there::contains).count() < expected.size();
   }
 }

@@ -70,7 +70,7 @@ public record QueueUpdater(
     ServedQueue there = queues.find(name);
     List<CompletableFuture<?>> work = new ArrayList<>();
     if (there != null && (record.isEmpty() || !there.isDefinedBy(record.get()))) {
-      work.add(end(there));
+      work.add(end(there, Reason.DELETED));
       there = null;
     }
     if (record.isPresent()) {
@@ -80,7 +80,20 @@ public record QueueUpdater(
         work.add(change(there, record.get()));
       }
     }
+    queues.damaged().remove(name);
     return work;
+  }
+
+  /// Stops serving a queue whose stored definition is damaged. All nodes must do so, or the cluster
+  /// would assign its partitions to nodes that cannot open them.
+  ///
+  /// @return completes when its partitions are closed on this node
+  CompletableFuture<?> suspend(String name, String cause) {
+    if (queues.damaged().add(name, cause, clock.instant())) {
+      var _ = peers.announce(name);
+    }
+    ServedQueue queue = queues.find(name);
+    return queue == null ? all(List.of()) : end(queue, Reason.FAILING);
   }
 
   private List<QueuePartition> begin(QueueRecord record, Instant keyedAt) {
@@ -157,10 +170,10 @@ public record QueueUpdater(
         });
   }
 
-  private CompletableFuture<?> end(ServedQueue queue) {
+  private CompletableFuture<?> end(ServedQueue queue, Reason reason) {
     queues.remove(queue);
     hints.forget(queue.name());
-    CompletableFuture<?> ended = queue.close(Reason.DELETED);
+    CompletableFuture<?> ended = queue.close(reason);
     assignment.vanished(queue.partitions());
     log.atInfo().addKeyValue("queue", queue.name()).log("queue removed");
     return ended;

@@ -13,12 +13,15 @@ import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.catalog.Relocation;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -169,8 +172,7 @@ public final class StoredPartitions {
       log.atError()
           .addKeyValue("storage", storage.name())
           .addKeyValue("partition", key)
-          .log(
-              "the database has lost the end of a move; the copy has newer items and is kept until a node restarts");
+          .log("the database has lost the end of a move; the copy has newer items and is kept");
       return false;
     }
     storage.store().drop(key);
@@ -178,14 +180,21 @@ public final class StoredPartitions {
   }
 
   private boolean isInUse(PartitionKey key) {
-    return catalogue.queues().stream()
+    Set<String> unreadable = new HashSet<>(catalogue.versions().keySet());
+    List<QueueRecord> queues = catalogue.queues();
+    queues.forEach(queue -> unreadable.remove(queue.name()));
+    if (!unreadable.isEmpty()) {
+      throw new StorageException.Unavailable(
+          "a queue whose definition cannot be read may use it", null);
+    }
+    return queues.stream()
         .flatMap(queue -> queue.partitions().stream())
         .anyMatch(partition -> partition.location().key().equals(key));
   }
 
   /// A copy is filled under generation 0, and served under a higher one. So a later claim of
   /// generation 0 can take it over only if it was never served.
-  private boolean wasServed(Storage storage, PartitionKey key) {
+  boolean wasServed(Storage storage, PartitionKey key) {
     Claim claim = new Claim("cleanup", UUID.randomUUID(), 0, Micros.of(clock.instant()));
     return storage.store().open(Map.of(key, Epoch.NONE), claim).getFirst()
         instanceof OpenResult.Stale;

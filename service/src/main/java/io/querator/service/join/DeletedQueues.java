@@ -86,9 +86,11 @@ final class DeletedQueues {
   }
 
   /// This node may not have heard of a new queue yet, so the catalogue must confirm the absence.
+  /// The anchor may also belong to any queue whose definition is damaged.
   private boolean isDeleted(long anchor, OpenJoin join) {
     return !join.targets(service.queues()).containsKey(anchor)
         && service.catchUp(CATALOGUE_TIMEOUT)
+        && service.queues().damaged().names().isEmpty()
         && !join.targets(service.queues()).containsKey(anchor);
   }
 }

@@ -340,11 +340,11 @@ public final class ClusterAssignment implements OwnershipHost {
 
   // Questions from the cluster member
 
-  /// Returns false if a storage is unavailable or partitions are missing, because another node may
-  /// be able to reach them.
+  /// Returns false if a storage is unavailable or lacks most of its partitions, because another
+  /// node may be able to reach them.
   @Override
   public boolean storageReachable() {
-    return missing.size() == 0 && !heartbeats.isAnyUnavailable();
+    return !missing.lacksDatabase() && !heartbeats.isAnyUnavailable();
   }
 
   @Override

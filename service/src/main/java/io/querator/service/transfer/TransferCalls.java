@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,7 @@ public final class TransferCalls implements TransferTargets {
   @Override
   public boolean exists(TransferSender sender) {
     return !directory.queues().isLoaded()
+        || directory.queues().isDamaged(sender.queue())
         || directory.find(sender.queue(), sender.partition()) != null;
   }
 
@@ -193,6 +195,11 @@ public final class TransferCalls implements TransferTargets {
   @Override
   public List<String> queueNames() {
     return directory.queues().all().stream().map(ServedQueue::name).toList();
+  }
+
+  @Override
+  public Set<String> damagedQueues() {
+    return directory.queues().damaged().names();
   }
 
   @Override

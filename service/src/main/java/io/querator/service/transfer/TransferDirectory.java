@@ -5,6 +5,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.PartitionKey;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +29,21 @@ public record TransferDirectory(Queues queues, Predicate<Duration> catchUp) {
 
   /// Returns true only if the queue certainly does not exist. May block.
   boolean isGone(String queue) {
-    return find(queue) == null && catchUp.test(TIMEOUT) && find(queue) == null;
+    return find(queue) == null
+        && catchUp.test(TIMEOUT)
+        && isAbsent(queue, () -> find(queue) == null);
   }
 
   /// Returns true only if the partition certainly does not exist. May block.
   boolean isGone(String queue, PartitionKey partition) {
     return find(queue, partition) == null
         && catchUp.test(TIMEOUT)
-        && find(queue, partition) == null;
+        && isAbsent(queue, () -> find(queue, partition) == null);
+  }
+
+  /// A queue whose definition is damaged is not found, but still exists. That is checked on both
+  /// sides of the lookup, because the damage may be found or corrected at this moment.
+  private boolean isAbsent(String queue, BooleanSupplier isNotFound) {
+    return !queues.isDamaged(queue) && isNotFound.getAsBoolean() && !queues.isDamaged(queue);
   }
 }

@@ -139,6 +139,11 @@ class MissingPartitionsTest {
           .startsWith("does not have partitions that lie on it: q/");
       assertThat(missing).allMatch(slot -> slot.health() == Health.FAILING && slot.failures() > 0);
       service.produce(queue, "a");
+      await().atMost(PATIENCE).until(service.node.missing()::lacksDatabase);
+
+      empty.create(missing.getFirst().key());
+      await().atMost(PATIENCE).until(() -> service.node.missing().size() == 1);
+      assertThat(service.node.missing().lacksDatabase()).isFalse();
 
       missing.forEach(slot -> empty.create(slot.key()));
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.querator.service.Storage;
 import io.querator.service.TestService;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Duration;
@@ -62,6 +63,34 @@ class OrphanCleanerTest {
 
       assertThat(has(second, YOUNG)).isTrue();
       service.produce(service.find("q"), "a");
+    }
+  }
+
+  @Test
+  void keepsAndReportsThePartitionsOfALostDefinition() {
+    try (TestService service =
+        new TestService(List.of(new Storage("first", first, 1)), catalogue).started()) {
+      service.create("other", TestService.partitions(1));
+      service.create("lost", TestService.partitions(1));
+      service.produce(service.find("lost"), "kept");
+      QueueRecord lost = catalogue.queue("lost").orElseThrow();
+      catalogue.delete("lost", lost.version());
+      service.node.hear("lost").join();
+      back.set(Duration.ZERO);
+
+      service.node.orphanCleaner().drop();
+
+      assertThat(service.node.orphanCleaner().findings())
+          .singleElement()
+          .asString()
+          .contains("q_" + lost.partitions().getFirst().key());
+      catalogue.create(lost);
+      service.node.hear("lost").join();
+      assertThat(service.lease(service.find("lost"), 1).items())
+          .map(TestService::payload)
+          .containsExactly("kept");
+      service.node.orphanCleaner().drop();
+      assertThat(service.node.orphanCleaner().findings()).isEmpty();
     }
   }
 

@@ -58,7 +58,7 @@ final class ToldNode implements AutoCloseable {
     Storages storages =
         new Storages(
             List.of(new Storage(storage, new FaultyPartitionStore(store, faults, _ -> false), 1)));
-    MissingPartitions missing = new MissingPartitions(storages, thread);
+    MissingPartitions missing = new MissingPartitions(storages, new Queues(), thread);
     PartitionOpener openings =
         new PartitionOpener(
             thread,

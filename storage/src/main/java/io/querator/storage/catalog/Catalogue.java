@@ -10,9 +10,11 @@ import java.util.Optional;
 /// Implementations are thread-safe and blocking. They throw [StorageException.Unavailable] when the
 /// database is unavailable, in which case a change may or may not have been made.
 public interface Catalogue {
-  /// All queues, in the order of their names (bytes of UTF-8).
+  /// All queues, in the order of their names (bytes of UTF-8). Queues whose definitions are damaged
+  /// are left out here, but not in [#versions].
   List<QueueRecord> queues();
 
+  /// @throws io.querator.storage.StorageException.DamagedDefinition if it cannot be decoded
   Optional<QueueRecord> queue(String name);
 
   /// Returns the version of each queue by name, which is a cheap way to detect changes.

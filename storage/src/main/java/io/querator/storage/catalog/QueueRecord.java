@@ -3,6 +3,7 @@ package io.querator.storage.catalog;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.storage.Micros;
+import io.querator.storage.StorageException;
 import java.time.Instant;
 import java.util.List;
 
@@ -31,6 +32,18 @@ public record QueueRecord(
     requireNonNull(definition, "definition");
     requireNonNull(repartitionedAt, "repartitionedAt");
     partitions = List.copyOf(partitions);
+  }
+
+  /// Returns this record, which has been read from a database.
+  ///
+  /// @throws StorageException.Corrupt if its partitions are missing or repeated
+  public QueueRecord checked() {
+    if ((partitions.isEmpty() && definition.partitions() > 0)
+        || partitions.stream().map(PartitionRecord::index).distinct().count() < partitions.size()
+        || partitions.stream().map(PartitionRecord::key).distinct().count() < partitions.size()) {
+      throw new StorageException.Corrupt("its list of partitions is empty or has duplicates", null);
+    }
+    return this;
   }
 
   /// The pauses of the queue and its tenants. A pause whose start was not recorded, because the

@@ -5,6 +5,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Projections;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.catalog.Location;
 import io.querator.storage.catalog.PartitionRecord;
@@ -29,6 +30,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,12 @@ public final class MongoCatalogue implements Catalogue {
   private static final Comparator<QueueRecord> BY_NAME =
       Comparator.comparing(
           queue -> queue.name().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
+  /// A document without a name does not define a queue.
+  private static final Bson NAMED = Filters.type("_id", BsonType.STRING);
+
+  /// Differs from all real versions, so that nodes read the definition and report the damage.
+  private static final long DAMAGED_VERSION = -1;
 
   private final Collections collections;
   private final RestoreWatch restores;
@@ -53,7 +61,14 @@ public final class MongoCatalogue implements Catalogue {
     MongoErrors.translated(
         "read queues",
         () -> {
-          collections.queue().read(Query.of(Filters.empty()), found -> queues.add(decode(found)));
+          collections
+              .queue()
+              .read(
+                  Query.of(NAMED),
+                  found -> {
+                    readUnlessDamaged(found).ifPresent(queues::add);
+                    return true;
+                  });
           return queues;
         });
     queues.sort(BY_NAME);
@@ -70,7 +85,7 @@ public final class MongoCatalogue implements Catalogue {
             // A collection that was dropped for a restore reads as an empty one.
             restores.require(List.of());
           }
-          return Optional.ofNullable(found).map(MongoCatalogue::decode);
+          return Optional.ofNullable(found).map(MongoCatalogue::read);
         });
   }
 
@@ -83,9 +98,11 @@ public final class MongoCatalogue implements Catalogue {
           collections
               .queue()
               .read(
-                  Query.of(Filters.empty()).fields(Projections.include("version")),
+                  Query.of(NAMED).fields(Projections.include("version")),
                   found -> {
-                    versions.put(text(found, "_id"), longAt(found, "version"));
+                    versions.put(
+                        text(found, "_id"),
+                        found.isInt64("version") ? longAt(found, "version") : DAMAGED_VERSION);
                     return true;
                   });
           return versions;
@@ -170,6 +187,23 @@ public final class MongoCatalogue implements Catalogue {
 
   private static BsonInt64 micros(Instant instant) {
     return new BsonInt64(Micros.of(instant));
+  }
+
+  private static Optional<QueueRecord> readUnlessDamaged(BsonDocument document) {
+    try {
+      return Optional.of(read(document));
+    } catch (StorageException.DamagedDefinition reportedWhenReadByName) {
+      return Optional.empty();
+    }
+  }
+
+  private static QueueRecord read(BsonDocument document) {
+    try {
+      return decode(document).checked();
+    } catch (RuntimeException e) {
+      throw new StorageException.DamagedDefinition(
+          text(document, "_id"), "the collection queue", e);
+    }
   }
 
   private static QueueRecord decode(BsonDocument document) {

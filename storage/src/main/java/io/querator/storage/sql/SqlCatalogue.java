@@ -89,7 +89,11 @@ public final class SqlCatalogue implements Catalogue {
   @Override
   public List<QueueRecord> queues() {
     Query query = Query.of(select + " ORDER BY name");
-    return pool.repeatable("read queues", connection -> query.list(connection, this::read));
+    return pool
+        .repeatable("read queues", connection -> query.list(connection, this::readUnlessDamaged))
+        .stream()
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   @Override
@@ -191,7 +195,23 @@ public final class SqlCatalogue implements Catalogue {
     return values;
   }
 
+  private Optional<QueueRecord> readUnlessDamaged(ResultSet row) throws SQLException {
+    try {
+      return Optional.of(read(row));
+    } catch (StorageException.DamagedDefinition reportedWhenReadByName) {
+      return Optional.empty();
+    }
+  }
+
   private QueueRecord read(ResultSet row) throws SQLException {
+    try {
+      return decode(row).checked();
+    } catch (RuntimeException e) {
+      throw new StorageException.DamagedDefinition(row.getString(1), "the table " + table, e);
+    }
+  }
+
+  private QueueRecord decode(ResultSet row) throws SQLException {
     LaterSettings later = LaterSettings.decode(row.getBytes(14));
     SqlTimes times = layout.times();
     return new QueueRecord(

@@ -200,6 +200,10 @@ final class TestCluster implements AutoCloseable {
     return started.stream().map(NodeProcess::output).collect(Collectors.joining("\n"));
   }
 
+  TestPostgres.Database database() {
+    return database.database();
+  }
+
   NodeProcess node(String name) {
     return Objects.requireNonNull(nodes.get(name), name);
   }
