@@ -1873,6 +1873,7 @@ paths:
                     missing_partitions:
                       archive: 'is not configured, but partitions lie on it: email-queue/1'
                     health: {status: pass}
+                    findings: []
                     nodes:
                       - name: a
                         state: active
@@ -1895,6 +1896,7 @@ paths:
                       - queue_name: email-queue
                         partition: 0
                         storage: default
+                        failing: false
                         key: ddhk5gvlydazu
                         state: serving
                         owner: a

@@ -689,6 +689,7 @@ export interface QueuesOverviewResponse {
   missing_nodes?: string[];
   namespaces?: string[];
   storage_notices?: StorageNotice[];
+  findings?: NodeFinding[];
 }
 
 export interface QueueOverview {
@@ -756,6 +757,18 @@ export interface StorageNotice {
   notice: string;
   node: string;
   storage: string;
+  seconds?: number;
+}
+
+export interface NodeFinding {
+  kind: string;
+  critical?: boolean;
+  node: string;
+  storage?: string;
+  queue_name?: string;
+  partition?: number;
+  cause: string;
+  remedy: string;
   seconds?: number;
 }
 

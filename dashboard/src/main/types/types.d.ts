@@ -59,6 +59,7 @@ export interface Owned {
   owner: string | null;
   epoch: number;
   seconds_in_state: number;
+  failing?: boolean;
   moves_to?: string;
 }
 
@@ -68,5 +69,6 @@ export interface Cluster {
   health: { status: string; notes?: string[]; output?: string; checks?: Record<string, { status: string; output?: string }[]> };
   nodes: Member[];
   failovers: Failover[];
+  findings?: api.NodeFinding[];
   partitions: Owned[];
 }

@@ -3952,6 +3952,7 @@ paths:
                     missing_partitions:
                       archive: 'is not configured, but partitions lie on it: email-queue/1'
                     health: {status: pass}
+                    findings: []
                     nodes:
                       - name: a
                         state: active
@@ -3974,6 +3975,7 @@ paths:
                       - queue_name: email-queue
                         partition: 0
                         storage: default
+                        failing: false
                         key: ddhk5gvlydazu
                         state: serving
                         owner: a
@@ -6864,7 +6866,7 @@ components:
       additionalProperties: false
       properties:
         code:
-          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. While a node is short of memory, it can be `waiting_for_memory`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended`, `subscription_missed` or `subscription_suspect`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
+          description: One of `paused`, `storage_away`, `not_served`, `counting`, `no_consumer`, `busy`, `leased`, `failing`, `retrying`, `scheduled`, `dying` (moving to the dead-letter queue), `no_items`, `draining`, `schedule_missed`, `schedule_skipped`, `queue_limit`, `tenant_paused`, `tenant_limit`, `group`, `too_many_holds`, `held_back`, `outbox_held` and `outbox_refused`. For callers with the permission `system.health`, it can be the `kind` of a finding about the queue. While a node is short of memory, it can be `waiting_for_memory`. With push delivery, it can be `endpoint_resting`, `endpoint_failing`, `in_flight`, `push_stalled` or `not_pushed`. Other work without progress has `subscription_stalled`, `transfer_stalled` or `outbox_stalled`. With `keep`, it can be `topic`, `behind`, `subscription_paused`, `subscription_ended`, `subscription_missed` or `subscription_suspect`. With workflows, it can be `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `join_blocked` or `schedule_blocked`. For an item, it can also be `waiting`, `redriven`, `gone`, `completed`, `died`, `cancelling`, `cancelled`, `was_redriven`, `split` (waiting for parts), `parts`, or the `obstacle` of a part. Later versions may add codes.
           type: string
           x-protobuf-name: code
           x-protobuf-number: 1
@@ -7794,6 +7796,13 @@ components:
           x-protobuf-name: storageNotices
           x-protobuf-number: 121
           x-protobuf-type: repeated querator.StorageNotice
+        findings:
+          description: The current problems of all nodes, the critical ones first. Only for callers with the permission `system.health`.
+          type: array
+          items: {$ref: '#/components/schemas/NodeFinding'}
+          x-protobuf-name: findings
+          x-protobuf-number: 300
+          x-protobuf-type: repeated querator.NodeFinding
     QueueOverview:
       type: object
       x-protobuf-message: querator.QueueOverview
@@ -8168,6 +8177,66 @@ components:
           format: double
           x-protobuf-name: seconds
           x-protobuf-number: 4
+          x-protobuf-type: double
+    NodeFinding:
+      description: A current problem that a node reports, with its cause and its remedy.
+      type: object
+      x-protobuf-message: querator.NodeFinding
+      additionalProperties: false
+      properties:
+        kind:
+          description: A name for programs, such as `partition_failing`. Later versions may add kinds.
+          type: string
+          x-protobuf-name: kind
+          x-protobuf-number: 1
+          x-protobuf-type: string
+        critical:
+          description: Whether work fails or is at risk now. Other findings are warnings.
+          type: boolean
+          x-protobuf-name: critical
+          x-protobuf-number: 2
+          x-protobuf-type: bool
+        node:
+          description: The node that reports the problem.
+          type: string
+          x-protobuf-name: node
+          x-protobuf-number: 3
+          x-protobuf-type: string
+        storage:
+          description: The affected storage, if there is one.
+          type: string
+          x-protobuf-name: storage
+          x-protobuf-number: 4
+          x-protobuf-type: string
+        queue_name:
+          description: The affected queue, if there is one.
+          type: string
+          x-protobuf-name: queueName
+          x-protobuf-number: 5
+          x-protobuf-type: string
+        partition:
+          description: The affected partition of that queue, or -1 if the finding is not about one partition.
+          type: integer
+          format: int32
+          x-protobuf-name: partition
+          x-protobuf-number: 6
+          x-protobuf-type: int32
+        cause:
+          type: string
+          x-protobuf-name: cause
+          x-protobuf-number: 7
+          x-protobuf-type: string
+        remedy:
+          type: string
+          x-protobuf-name: remedy
+          x-protobuf-number: 8
+          x-protobuf-type: string
+        seconds:
+          description: How long the problem has lasted, or 0 if that is not known.
+          type: number
+          format: double
+          x-protobuf-name: seconds
+          x-protobuf-number: 9
           x-protobuf-type: double
     QueuesDeleteRequest:
       type: object

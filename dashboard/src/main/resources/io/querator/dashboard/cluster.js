@@ -7,7 +7,7 @@ import { figures } from './figures.js';
 import { count, number, span } from './format.js';
 import { listOutboxes, outboxes } from './outboxes.js';
 import { figure, queueName } from './parts.js';
-import { ofStorages, problemView } from './problems.js';
+import { ofFindings, ofStorages, problemView } from './problems.js';
 import { may } from './rights.js';
 
 /** @typedef {import('./types.js').Cluster} Cluster */
@@ -19,7 +19,7 @@ const ACROSS = 10;
 const MOVES_MAX = 20;
 
 /** An owner serves until it has let go. @param {Owned} one */
-const isServed = one => one.state === 'serving' || one.state === 'releasing';
+const isServed = one => !one.failing && (one.state === 'serving' || one.state === 'releasing');
 
 /** A square for each partition, a cross for each that nobody serves. @param {Owned[]} partitions */
 function cells(partitions) {
@@ -124,10 +124,10 @@ export const cluster = () => ({
       ...[health.output, ...checks.map(check => check.output)].filter(Boolean).map(text => ['dead', text]),
       ...(health.notes ?? []).map(text => ['warn', text]),
     ];
-    const storages = ofStorages(seen.storage_notices).map(problem => problemView({ ...problem, link: '' }));
+    const storages = [...ofFindings(seen.findings ?? []), ...ofStorages(seen.storage_notices)].map(problem => problemView({ ...problem, link: '' }));
     return html`
       <div class="head"><div><h1>${count(seen.nodes.length, 'node')} ${seen.nodes.length === 1 ? 'serves' : 'serve'} ${served === all.length ? `all ${number(all.length)}` : `${number(served)} of ${number(all.length)}`} partitions</h1>
-        <p>${served === all.length ? 'Every node accepts every call.' : 'Others take over within seconds; nobody needs to act unless it stays so.'}</p></div></div>
+        <p>${served === all.length ? 'Every node accepts every call.' : 'A failover takes a few seconds. If it lasts longer, the cause is shown below.'}</p></div></div>
       ${said.length + storages.length > 0 ? html`<ul class="problems">${storages}${said.map(([kind, text]) => html`<li class=${kind}><div><h2>${seen.node} says</h2><p>${text}</p></div></li>`)}</ul>` : nothing}
       <table class="fold">
         <thead><tr><th class="w10">Node</th><th class="w10">State</th><th>Address</th><th class="w6 late">Version</th><th class="n w5">Partitions</th><th class="n w5"><span class="hidden">Action</span></th></tr></thead>

@@ -28,5 +28,5 @@ export function whole(line = {}) {
 export async function figures(request, signal) {
   const { items = [], all, ...rest } = await call('queues.overview', request, signal);
   const { oldest_seconds = 0 } = all?.exclusive ?? all ?? {};
-  return { queues: 0, matching: 0, notices: [], missing_nodes: [], namespaces: [], storage_notices: [], ...rest, items: items.map(whole), all: whole({ ...all, oldest_seconds }) };
+  return { queues: 0, matching: 0, notices: [], missing_nodes: [], namespaces: [], storage_notices: [], findings: [], ...rest, items: items.map(whole), all: whole({ ...all, oldest_seconds }) };
 }

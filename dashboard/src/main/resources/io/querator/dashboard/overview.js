@@ -1,11 +1,11 @@
 // @ts-check
 // Must I get up, and what do I do first?
-import { html } from './lit-html.js';
+import { html, nothing } from './lit-html.js';
 import { read } from './api.js';
 import { figures } from './figures.js';
 import { count, number, rate, span } from './format.js';
 import { bars, figure, flow, forecast, queueName } from './parts.js';
-import { problemView, problems } from './problems.js';
+import { ofFindings, problemView, problems } from './problems.js';
 import { link } from './router.js';
 import { occasionalCounts } from './states.js';
 import { begin } from './begin.js';
@@ -68,7 +68,7 @@ export const overview = () => ({
   },
   view: seen => {
     if (!seen.queues) {
-      return html`${seen.notes.map(remark)}${begin()}`;
+      return html`${seen.notes.map(remark)}${seen.findings.length > 0 ? html`<ul class="problems">${ofFindings(seen.findings).map(problemView)}</ul>` : nothing}${begin()}`;
     }
     const found = problems(seen, fewest);
     const oldest = seen.items.find(line => line.oldest_seconds > 0 && line.oldest_seconds === seen.all.oldest_seconds)?.queue_name;

@@ -13,10 +13,11 @@ import { link } from './router.js';
 
 /** With more of a kind, one notice speaks for all of them. */
 const ALONE_MAX = 3;
+const FINDINGS_MAX = 20;
 
 /** What several queues have in common. @type {Record<string, [string, string]>} */
 const TOGETHER = {
-  not_served: ['are partly unavailable', 'Another node should take over within seconds. If it does not, check the cluster.'],
+  not_served: ['are partly unavailable', 'If this lasts longer than a failover, querator doctor shows the cause.'],
   stalled: ['have deliveries that have stalled', 'Check what their targets have in common.'],
   no_consumer: ['have items but no consumers', 'Start their workers.'],
   endpoint_resting: ['push to receivers that are down', 'Fix the servers at their push URLs. Delivery resumes by itself.'],
@@ -44,10 +45,10 @@ const PROBLEMS = {
   not_served: line => ({
     state: 'dead',
     title: `${line.queue_name} is partly unavailable`,
-    text: `${number(line.not_served)} of its ${count(line.partitions, 'partition')} ${line.not_served === 1 ? 'has' : 'have'} no owner or cannot reach the database, so no items are delivered from there.`,
-    advice: 'Another node should take over within seconds. If it does not, check the cluster.',
+    text: `${number(line.not_served)} of its ${count(line.partitions, 'partition')} ${line.not_served === 1 ? 'has' : 'have'} no owner or cannot use the database, so no items are delivered from there.`,
+    advice: 'If this lasts longer than a failover, querator doctor shows the cause.',
     to: link(['cluster']),
-    link: 'Watch the moves',
+    link: 'See the cluster',
   }),
   stalled: line => ({
     state: 'dead',
@@ -247,6 +248,27 @@ export function ofStorages(notices) {
   });
 }
 
+/** Findings with the same cause make one problem. @param {import('./types.js').NodeFinding[]} findings @returns {Problem[]} */
+export const ofFindings = findings =>
+  [...Map.groupBy(findings, one => `${one.kind} ${one.storage} ${one.cause}`).values()].slice(0, FINDINGS_MAX).map(alike => {
+    const [{ kind, critical, storage, cause, remedy }] = alike;
+    const places = few(alike.flatMap(({ queue_name, partition = 0 }) => (queue_name ? queue_name + (partition < 0 ? '' : `/${partition}`) : []))) || storage;
+    return {
+      state: critical ? 'dead' : 'warn',
+      title: kind[0].toUpperCase() + kind.slice(1).replaceAll('_', ' ') + (places ? `: ${places}` : ''),
+      text: `Seen by ${few(alike.map(one => one.node))}. ${cause}`,
+      advice: remedy,
+      to: link(['cluster']),
+      link: 'See the cluster',
+    };
+  });
+
+/** @param {string[]} names */
+function few(names) {
+  const all = [...new Set(names)];
+  return all.slice(0, ALONE_MAX).join(', ') + (all.length > ALONE_MAX ? ` and ${number(all.length - ALONE_MAX)} more` : '');
+}
+
 /** @param {import('./types.js').QueueFailures} [failures] */
 function topCause({ causes: [top] = [], examined = 0, sampled = false } = {}) {
   return top ? html`<p>Most frequent error (${number(top.count)} of ${sampled ? 'a sample of ' : ''}${count(examined, 'failed item')}): ${causeText(top.cause)}</p>` : nothing;
@@ -254,7 +276,7 @@ function topCause({ causes: [top] = [], examined = 0, sampled = false } = {}) {
 
 /** @param {Problem} problem */
 export const problemView = problem => html`<li class=${problem.state}>
-  <div><h2>${visible(problem.title)}</h2><p>${visible(problem.text)} <b>${problem.advice}</b></p>${topCause(problem.failures)}</div>
+  <div><h2>${visible(problem.title)}</h2><p>${visible(problem.text)} <b>${visible(problem.advice)}</b></p>${topCause(problem.failures)}</div>
   <figure>${problem.of ? html`${bars(problem.points, problem.state)}<figcaption>${problem.of}</figcaption>` : nothing}</figure>
   ${problem.link ? html`<a href=${problem.to}>${problem.link}</a>` : nothing}
 </li>`;
@@ -262,7 +284,7 @@ export const problemView = problem => html`<li class=${problem.state}>
 /** The urgent ones first. @param {Overview} seen @param {Fewest} fewest @returns {Problem[]} */
 export function problems(seen, fewest) {
   const { all, missing_nodes } = seen;
-  const found = [...ofStorages(seen.storage_notices), ...ofQueues(seen)];
+  const found = [...ofFindings(seen.findings), ...ofStorages(seen.storage_notices), ...ofQueues(seen)];
   missing_nodes.forEach(node =>
     found.push({ state: 'warn', title: `${node} does not answer`, text: 'Its partitions are missing from these numbers.', advice: '', to: link(['cluster']), link: 'See the cluster' }),
   );

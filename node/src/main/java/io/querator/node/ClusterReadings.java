@@ -33,8 +33,8 @@ final class ClusterReadings {
 
   /// Registers the metrics.
   ///
-  /// @param stuck how many partitions this node owns and cannot serve
-  static void show(NodeMetrics metrics, ClusterMember member, LongSupplier stuck) {
+  /// @param unserved counts the partitions that are not served
+  static void show(NodeMetrics metrics, ClusterMember member, LongSupplier unserved) {
     Supplier<OwnershipView> view = member::view;
     metrics.gauge("cluster_nodes", "Nodes that are alive.", () -> view.get().members().size());
     metrics.gauge(
@@ -46,11 +46,7 @@ final class ClusterReadings {
     metrics.gauge(
         "cluster_partitions_not_serving",
         "Partitions that no node serves now, as far as this one knows.",
-        () ->
-            stuck.getAsLong()
-                + view.get().partitions().stream()
-                    .filter(partition -> partition.state() != Ownership.State.SERVING)
-                    .count());
+        unserved::getAsLong);
     metrics.gauge(
         "cluster_renewal_age_seconds",
         "Seconds since the node that leads has last renewed this node's lease.",

@@ -156,6 +156,18 @@ final class Databases implements AutoCloseable {
     return questions;
   }
 
+  /// Returns the last error of each storage that could not be opened yet, by storage name.
+  Map<String, String> openErrors() {
+    Map<String, String> errors = new LinkedHashMap<>();
+    for (LateDatabase database : databases) {
+      StorageException problem = database.problem();
+      if (problem != null) {
+        errors.put(database.settings().name(), String.valueOf(problem.getMessage()));
+      }
+    }
+    return errors;
+  }
+
   /// Whether a storage is too full for new items. Other operations still work.
   boolean isFull(LateDatabase database) {
     return !problem(database).isEmpty();

@@ -188,6 +188,7 @@ public final class Node implements AutoCloseable {
   private Databases openDatabases(long deadlineNanos) {
     Databases databases = new Databases(settings, metrics.registry(), stop);
     resources.push(databases::close);
+    health.explain(databases::openErrors);
     databases.open(deadlineNanos);
     health.watch(databases.questions(clock));
     health.tell(databases::problems);
@@ -408,11 +409,10 @@ public final class Node implements AutoCloseable {
   }
 
   private Page.Content cluster() {
-    ClusterConnection connection = cluster;
     NodeService serving = service;
-    return connection == null || serving == null
-        ? ClusterPage.starting()
-        : ClusterPage.of(connection.member(), serving.queues(), serving.missing(), health.health());
+    return serving == null
+        ? ClusterPage.starting(Services.owner(settings), findings.current())
+        : ClusterPage.of(serving, health.health());
   }
 
   private void observe(NodeService opened) {
@@ -435,7 +435,7 @@ public final class Node implements AutoCloseable {
     health.noteAll(opened::storageWarnings);
     health.explain(opened::storageFailures);
     ClusterMember member = opened.member();
-    ClusterReadings.show(metrics, member, opened::stuckPartitions);
+    ClusterReadings.show(metrics, member, opened::unservedPartitions);
     member.onChange(view -> {
       state.draining(view.draining().contains(member.node()));
       state.allDraining(state.isDraining() && view.draining().size() == view.members().size());

@@ -6,6 +6,7 @@ import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.cron.CronRequest;
 import io.querator.queue.loop.Mailbox;
 import io.querator.queue.loop.PartitionLoop;
+import io.querator.queue.loop.RecentErrors;
 import io.querator.queue.loop.Submission;
 import io.querator.queue.waiting.WaitingRoom;
 import io.querator.storage.Micros;
@@ -203,6 +204,24 @@ public final class Partition {
     return turnMicros() > HANGS_MICROS;
   }
 
+  /// Returns a sentence for operators that says why calls fail or wait, or null if they do not.
+  public @Nullable String problem() {
+    Status status = stats().status();
+    RecentErrors errors = loop.errors();
+    if (status == Status.FAILING || errors.areTurnsFailing()) {
+      return "The last error was: " + errors.last();
+    }
+    if (status == Status.OPENING) {
+      return "The owner is still loading it from the database.";
+    }
+    if (status == Status.CLOSED) {
+      return "The owner has closed it, and has not opened it again.";
+    }
+    return turnMicros() < Micros.of(RecentErrors.TURN_MAX)
+        ? null
+        : "A commit or a read hangs in the database.";
+  }
+
   /// Returns how long the current turn has taken so far, or 0 between turns.
   private long turnMicros() {
     long began = turnBegan;
@@ -335,6 +354,7 @@ public final class Partition {
           .addKeyValue("partition", key)
           .setCause(e)
           .log("partition loop failed, reading the partition again");
+      loop.errors().turnFailed(e);
       loop.recover();
     } finally {
       long took = turnMicros();

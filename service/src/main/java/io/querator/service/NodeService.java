@@ -2,6 +2,7 @@ package io.querator.service;
 
 import io.querator.cluster.Member;
 import io.querator.cluster.NodeId;
+import io.querator.cluster.Ownership;
 import io.querator.cluster.Release;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.queue.DatabaseClocks;
@@ -49,6 +50,7 @@ import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
 import io.querator.service.routing.Peers.Answer;
 import io.querator.service.stats.ClockWatch;
+import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.ClusterStats;
 import io.querator.service.stats.Findings;
 import io.querator.service.stats.RecentWork;
@@ -130,6 +132,7 @@ public final class NodeService implements AutoCloseable {
   private final WaitingClients clients;
   private final ReadyHints hints;
   private final ClusterStats stats;
+  private final ClusterFindings clusterFindings;
   private final ClusterMember member;
   private volatile Reason ending = Reason.SHUTDOWN;
 
@@ -171,6 +174,7 @@ public final class NodeService implements AutoCloseable {
     findings.add(clocks::findings);
     heartbeats = new StorageHeartbeats(thread, storages, clocks);
     stats = new ClusterStats(peers, clock, heartbeats::unavailable);
+    clusterFindings = new ClusterFindings(this, thread, storages);
     losses = new HistoryLosses(clock);
     items = new ItemReader(clock, pools.deliveries());
     jobs = new JobLocator(peers, pools.deliveries(), clock);
@@ -278,6 +282,7 @@ public final class NodeService implements AutoCloseable {
     schedule(redrives);
     schedule(joins);
     missing.begin();
+    clusterFindings.begin();
     DatabaseFailovers failovers = new DatabaseFailovers(thread, storages, queues, follower, clock);
     clocks.onJump(failovers::clockJumped);
     heartbeats.begin(failovers::serverChanged);
@@ -304,6 +309,11 @@ public final class NodeService implements AutoCloseable {
   /// Returns the registry through which any component reports its problems to operators.
   public Findings findings() {
     return findings;
+  }
+
+  /// See [ClusterFindings#all].
+  public List<ClusterFindings.Reported> clusterFindings() {
+    return clusterFindings.all();
   }
 
   /// Returns the problems that this node currently has with its storages.
@@ -524,16 +534,25 @@ public final class NodeService implements AutoCloseable {
     return missing;
   }
 
-  /// Returns how many partitions are open on this node but cannot be used, because their storage is
-  /// failing or unavailable.
-  public long stuckPartitions() {
-    return queues.all().stream()
-        .flatMap(queue -> queue.partitions().stream())
-        .filter(PartitionSlot::isServedHere)
-        .filter(slot ->
-            slot.health() == PartitionSlot.Health.FAILING
-                || definitions.isUnavailable(slot.record().storage()))
+  /// Counts the partitions that no node has opened, that are failing on this node, or that any node
+  /// reports as failing or unreachable.
+  public long unservedPartitions() {
+    return Stream.concat(
+            member.view().partitions().stream()
+                .filter(partition -> partition.state() != Ownership.State.SERVING)
+                .map(Ownership::key),
+            queues.all().stream()
+                .flatMap(queue -> queue.partitions().stream())
+                .filter(slot -> slot.isReportedFailing() || isFailingHere(slot))
+                .map(PartitionSlot::key))
+        .distinct()
         .count();
+  }
+
+  private boolean isFailingHere(PartitionSlot slot) {
+    return slot.isServedHere()
+        && (slot.health() == PartitionSlot.Health.FAILING
+            || definitions.isUnavailable(slot.record().storage()));
   }
 
   /// Returns how many items are leased in all partitions of this node.

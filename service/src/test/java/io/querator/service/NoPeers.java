@@ -17,6 +17,7 @@ import io.querator.service.join.PartSearch;
 import io.querator.service.lease.WaitingCall;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
+import io.querator.service.stats.Finding;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.StorageTrouble;
@@ -108,6 +109,11 @@ public final class NoPeers implements Peers {
   @Override
   public QueueActivity activity(NodeId other, String queue, WorkHistory.Reach reach) {
     return QueueActivity.NONE;
+  }
+
+  @Override
+  public List<Finding> findings(NodeId other) {
+    return List.of();
   }
 
   @Override

@@ -86,6 +86,12 @@ public interface PartitionStore extends AutoCloseable {
   /// @return one result per batch, in the same order
   List<CommitResult> commit(List<Batch> batches);
 
+  /// Returns the last error that a commit of the partition has met, and forgets it. The error is
+  /// for operators, and says nothing about the commit's outcome. Does not block.
+  default Optional<String> takeCommitError(PartitionKey key) {
+    return Optional.empty();
+  }
+
   /// The rows of `range` in the order of their positions, with content; at least one if there is
   /// one.
   List<StoredItem> items(Opened partition, PositionRange range, PageLimit limit);

@@ -64,6 +64,7 @@ public record ExplainHandler(
     Reasons reasons = reasons(queue, condition, lineup);
     QueueExplainResponse.Builder answer =
         answer(queue, reasons.answer()).addAllReasons(reasons.all());
+    ShownFindings.of(service, context.caller()).write(answer);
     answer.addAllReasons(new ScheduleReasons(schedules).of(queue.name(), condition, context));
     List<Outbox> tables = outboxes.all(context);
     answer.addAllReasons(OutboxReasons.of(queue.name(), tables));
@@ -204,11 +205,13 @@ public record ExplainHandler(
     if (blocking.isEmpty()) {
       throw refusal;
     }
-    return answer(
-            queues.find(request.getQueueName()),
-            "Nobody can tell where the item is: its partition is not served.")
-        .addAllReasons(blocking)
-        .build();
+    QueueExplainResponse.Builder answer =
+        answer(
+                queues.find(request.getQueueName()),
+                "Nobody can tell where the item is: its partition is not served.")
+            .addAllReasons(blocking);
+    ShownFindings.of(service, context.caller()).write(answer);
+    return answer.build();
   }
 
   private QueueCondition condition(ServedQueue queue) {

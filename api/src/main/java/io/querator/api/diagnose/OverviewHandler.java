@@ -78,6 +78,7 @@ record OverviewHandler(
         .forEach(answer::addNamespaces);
     answer.addAllStorageNotices(
         StorageNotices.of(service, stats.silent(), context.caller(), () -> outboxes.all(context)));
+    answer.addAllFindings(ShownFindings.of(service, context.caller()).messages());
     return answer.build();
   }
 

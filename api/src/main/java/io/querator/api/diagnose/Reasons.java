@@ -50,8 +50,11 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
     if (queue.pause().lease()) {
       return "Nothing is delivered: the queue is paused.";
     }
-    if (stats.partitions().stream().noneMatch(PartitionReport::served)) {
+    if (stats.partitions().stream().noneMatch(one -> one.served() && !one.stalled())) {
       return "Nothing is delivered: the queue is not served right now.";
+    }
+    if (stats.isStalled()) {
+      return "The queue is partly unavailable: some of its partitions are failing.";
     }
     if (isFailing()) {
       return lastMinute(Kind.COMPLETED) == 0 ? "Every attempt fails." : "Most attempts fail.";
@@ -218,12 +221,9 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
     return reason(
         STORAGE_AWAY,
         partitions.size(),
-        "The storage '"
-            + storage
-            + "' does not answer, so nothing comes from "
-            + Words.partitions(indices(partitions))
-            + ".",
-        "Look at /health of the nodes, which says what is wrong with it.");
+        "Nothing comes from %s, because reads or writes fail in the storage '%s'."
+            .formatted(Words.partitions(indices(partitions)), storage),
+        "If this lasts, `querator doctor` shows the error and the remedy.");
   }
 
   private static QueueReason notServed(List<Unserved> partitions) {
@@ -243,7 +243,7 @@ record Reasons(QueueCondition queue, List<QueueReason> heldBack) {
             + Words.partitions(indices(partitions))
             + time
             + taker,
-        "Ask again in a few seconds. If it stays so, look at /cluster.");
+        "Ask again in a few seconds. If it stays so, run `querator doctor`.");
   }
 
   private static List<Integer> indices(List<Unserved> partitions) {

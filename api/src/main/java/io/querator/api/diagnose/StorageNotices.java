@@ -25,8 +25,7 @@ final class StorageNotices {
   /// @param silent the nodes that have not reported
   static List<StorageNotice> of(
       NodeService service, List<NodeId> silent, Caller caller, Supplier<List<Outbox>> outboxes) {
-    if (caller.enforced()
-        && !caller.rights().may(Permission.SYSTEM_HEALTH, Limits.SYSTEM_NAMESPACE)) {
+    if (!maySee(caller)) {
       return List.of();
     }
     List<StorageNotice> notices = new ArrayList<>();
@@ -44,6 +43,12 @@ final class StorageNotices {
     }
     notices.sort(Comparator.comparing(StorageNotice::getNode));
     return notices;
+  }
+
+  /// Whether a caller may see the cluster's health, which includes the errors of its databases.
+  static boolean maySee(Caller caller) {
+    return !caller.enforced()
+        || caller.rights().may(Permission.SYSTEM_HEALTH, Limits.SYSTEM_NAMESPACE);
   }
 
   private static void addOutbox(

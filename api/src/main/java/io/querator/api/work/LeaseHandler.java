@@ -23,8 +23,12 @@ import io.querator.queue.waiting.Waiter;
 import io.querator.service.ServedQueue;
 import io.querator.service.lease.LeaseResult;
 import io.querator.service.lease.LeaseWait;
+import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
 
 /// Handles `queue.lease`.
 public record LeaseHandler(
@@ -53,7 +57,11 @@ public record LeaseHandler(
     Waiter waiter = context.waiter(request.getClientId(), request.getBatchSize(), leaseTimeout);
     long deadline = deadlines.of(context, timeout);
     if (!request.getNoWait()) {
-      return lease(queue, waiter, LeaseWait.until(deadline), context);
+      try {
+        return lease(queue, waiter, LeaseWait.until(deadline), context);
+      } catch (ReplyException e) {
+        throw explain(queue, e);
+      }
     }
     ShortPoll poll = new ShortPoll(() -> queues.service().stats().supply(queue));
     try {
@@ -61,6 +69,24 @@ public record LeaseHandler(
     } catch (ReplyException e) {
       throw poll.explain(e);
     }
+  }
+
+  /// Returns the error to report for a request that has waited and then ended with `refusal`. A
+  /// queue is not reported as empty while one of its partitions is failing, because that partition
+  /// may have items. The owners are asked only if there is a sign of such a failure.
+  ReplyException explain(ServedQueue queue, ReplyException refusal) {
+    if (!refusal.why().equals(Optional.of(RefusalCode.NO_ITEMS))
+        || queue.partitions().stream().noneMatch(LeaseHandler::seemsFailing)) {
+      return refusal;
+    }
+    Set<Integer> unknown = queues.service().stats().supply(queue).unknown();
+    return unknown.isEmpty()
+        ? refusal
+        : Refusals.notExecuted(Collections.min(unknown), Reason.FAILING);
+  }
+
+  private static boolean seemsFailing(PartitionSlot slot) {
+    return slot.isReportedFailing() || slot.healthForChoice() == PartitionSlot.Health.FAILING;
   }
 
   /// Waits for items.

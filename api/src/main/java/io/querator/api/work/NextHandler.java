@@ -142,10 +142,11 @@ final class NextHandler implements CallHandler<QueueNextRequest, QueueLeaseRespo
           .addAllCancelled(ended.getCancelledList())
           .build();
     } catch (ReplyException e) {
-      if (ends || e.why().equals(Optional.of(RefusalCode.NO_ITEMS))) {
+      ReplyException refusal = ends ? e : leases.explain(queue, e);
+      if (ends || refusal.why().equals(Optional.of(RefusalCode.NO_ITEMS))) {
         return ended;
       }
-      throw e;
+      throw refusal;
     }
   }
 

@@ -199,7 +199,7 @@ class ReasonsTest {
     unserved = List.of(new Unserved(2, "archive", true, Duration.ZERO, null));
     assertRead(
         "Nothing is delivered: the queue is not served right now.",
-        "storage_away 1: The storage 'archive' does not answer, so nothing comes from partition 2.");
+        "storage_away 1: Nothing comes from partition 2, because reads or writes fail in the storage 'archive'.");
   }
 
   @Test

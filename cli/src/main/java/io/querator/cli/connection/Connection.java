@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -90,16 +91,34 @@ public final class Connection {
     }
   }
 
+  /// Returns the body of `GET /cluster`, even if it comes with the status 503 of a starting node.
+  public String clusterPage() throws InterruptedException {
+    return send(
+        "/cluster",
+        null,
+        (request, answer) -> {
+          String body = new String(answer.body(), UTF_8);
+          boolean isPage = Json.document(body).filter(page -> page.has("findings")).isPresent();
+          return isPage ? body : accepted(request, answer);
+        });
+  }
+
   /// Sends a request once, to the first node that accepts a connection.
   ///
   /// @param json the body of a POST, or null for a GET
   /// @throws CommandFailure if the request is rejected or gets no response
   public String send(String path, @Nullable String json) throws InterruptedException {
+    return send(path, json, Connection::accepted);
+  }
+
+  private String send(
+      String path, @Nullable String json, BiFunction<Request, Response, String> read)
+      throws InterruptedException {
     try (HttpSender sender = new HttpSender(client.settings().connectTimeout(), tls, null)) {
       for (Iterator<URI> nodes = context.urls().iterator(); ; ) {
         Request request = request(nodes.next(), path, json);
         try {
-          return accepted(request, sender.send(request, new Exchange(timeout)));
+          return read.apply(request, sender.send(request, new Exchange(timeout)));
         } catch (IOException | TimeoutException e) {
           if (!nodes.hasNext()
               || !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException)) {

@@ -11,9 +11,11 @@ import io.querator.client.message.QueuesOverviewResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Turns a node's responses into the findings of `doctor`.
 final class Diagnosis {
@@ -25,7 +27,18 @@ final class Diagnosis {
 
   private static final Duration KEY_EXPIRES_SOON = Duration.ofDays(7);
 
-  record Finding(String check, Severity severity, String text) {}
+  /// The kinds of findings which mean that calls to a partition fail.
+  private static final Set<String> UNSERVED =
+      Set.of("partition_failing", "partition_unreachable", "partition_unowned");
+
+  /// One line of the output.
+  ///
+  /// @param reported what the nodes have reported, if that is the source of the line
+  record Finding(String check, Severity severity, String text, @Nullable FindingGroup reported) {
+    Finding(String check, Severity severity, String text) {
+      this(check, severity, text, null);
+    }
+  }
 
   private Diagnosis() {}
 
@@ -71,10 +84,7 @@ final class Diagnosis {
             problems.add(node.path("name").asText() + " does not reach the database");
           }
         });
-    long unserved =
-        page.path("partitions").findValuesAsText("state").stream()
-            .filter(state -> !state.equals("serving"))
-            .count();
+    int unserved = unserved(page);
     if (unserved > 0) {
       problems.add(Words.count(unserved, "partition") + " not served");
     }
@@ -95,6 +105,46 @@ final class Diagnosis {
                 "versions",
                 Severity.WARNING,
                 version + " here, " + String.join(" and ", versions) + " on the nodes"));
+  }
+
+  /// Counts the partitions that have no owner, or that fail although they have one.
+  private static int unserved(JsonNode page) {
+    Set<List<JsonNode>> failing = new HashSet<>();
+    for (JsonNode finding : page.path("findings")) {
+      if (UNSERVED.contains(finding.path("kind").asText())) {
+        failing.add(partitionName(finding));
+      }
+    }
+    int unserved = failing.size();
+    for (JsonNode partition : page.path("partitions")) {
+      if (!partition.path("state").asText().equals("serving")
+          && !failing.contains(partitionName(partition))) {
+        unserved++;
+      }
+    }
+    return unserved;
+  }
+
+  private static List<JsonNode> partitionName(JsonNode entry) {
+    return List.of(entry.path("queue_name"), entry.path("partition"));
+  }
+
+  static Finding ofReported(FindingGroup group) {
+    String text = group.title() + ". " + group.first().getCause() + " " + group.first().getRemedy();
+    return new Finding("problem", group.severity(), text, group);
+  }
+
+  /// Returns the warnings about storages that answer. Outages and outboxes have their own findings.
+  static List<Finding> ofStorages(QueuesOverviewResponse overview) {
+    return StorageNotices.of(
+            overview.getStorageNoticesList().stream()
+                .filter(one ->
+                    !one.getNotice().equals("away") && !one.getNotice().startsWith("outbox_"))
+                .toList())
+        .stream()
+        .map(notice ->
+            new Finding("storage", Severity.WARNING, notice.title() + ". " + notice.advice()))
+        .toList();
   }
 
   static Finding ofAccess(AccessMeResponse me, Instant now) {

@@ -1,11 +1,13 @@
 package io.querator.cli.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.queue.QueueList;
 import io.querator.cli.shell.Column;
 import io.querator.cli.shell.CommandFailure;
+import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
@@ -15,6 +17,8 @@ import io.querator.client.QueratorException;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.OutboxesListRequest;
 import io.querator.client.message.QueuesOverviewRequest;
+import io.querator.client.message.QueuesOverviewResponse;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +29,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "doctor",
     description = {
-      "check connection, key, database, clock, cluster, versions and outboxes",
+      "check the connection, databases, nodes, partitions and outboxes",
       "%nThe exit status is 1 if a finding is critical. Checks that the API key does "
           + "not permit are reported as unknown."
     })
@@ -63,32 +67,66 @@ public final class DoctorCommand extends NodeCommand {
                     url + " answers, but its /health is not that of a Querator node"));
     findings.addFirst(new Finding("node", Severity.OK, url + " answers"));
     findings.addAll(Diagnosis.ofHealth(health, Instant.now()));
+    if (access != ExitStatus.KEY) {
+      check("cluster", this::cluster);
+    }
     if (access == ExitStatus.OK) {
-      check(
-          "cluster",
-          () -> Diagnosis.ofCluster(Json.parse(connection().send("/cluster", null)), version));
-      check(
-          "queues",
-          () ->
-              List.of(
-                  Diagnosis.ofQueues(
-                      QueueList.overview(
-                          client, QueuesOverviewRequest.newBuilder().setSort("notice").build()))));
+      check("queues", () -> queues(client));
       check("outbox", () -> outboxes(client));
     }
-    new Listing<>(
-            output(),
-            COLUMNS,
-            finding ->
-                Json.object()
-                    .put("check", finding.check())
-                    .put("status", finding.severity().text())
-                    .put("finding", finding.text()))
-        .add(findings)
-        .end();
+    print();
     boolean critical =
         findings.stream().anyMatch(finding -> finding.severity() == Severity.CRITICAL);
     return access == ExitStatus.OK && critical ? ExitStatus.FAILED : access;
+  }
+
+  /// A table would cut long lines, so the nodes' findings are printed below it as paragraphs.
+  private void print() {
+    Listing<Finding> listing = new Listing<>(output(), COLUMNS, DoctorCommand::json);
+    if (output().format() != Format.TABLE) {
+      listing.add(findings).end();
+      return;
+    }
+    listing.add(findings.stream().filter(one -> one.reported() == null).toList()).end();
+    for (Finding finding : findings) {
+      if (finding.reported() != null) {
+        output().write("\n" + finding.reported().paragraph());
+      }
+    }
+  }
+
+  private static JsonNode json(Finding finding) {
+    ObjectNode json =
+        Json.object()
+            .put("check", finding.check())
+            .put("status", finding.severity().text())
+            .put("finding", finding.text());
+    if (finding.reported() != null) {
+      finding.reported().write(json);
+    }
+    return json;
+  }
+
+  /// A node serves `/cluster` even while it refuses calls. Early in its start, the page has only
+  /// the node's own findings.
+  private List<Finding> cluster() throws IOException, InterruptedException {
+    JsonNode page = Json.parse(connection().clusterPage());
+    List<Finding> found = new ArrayList<>();
+    if (page.has("nodes")) {
+      found.addAll(Diagnosis.ofCluster(page, version));
+    } else {
+      found.add(new Finding("cluster", Severity.CRITICAL, "the node has not joined a cluster yet"));
+    }
+    FindingGroup.ofCluster(page).forEach(group -> found.add(Diagnosis.ofReported(group)));
+    return found;
+  }
+
+  private static List<Finding> queues(QueratorClient client) {
+    QueuesOverviewResponse overview =
+        QueueList.overview(client, QueuesOverviewRequest.newBuilder().setSort("notice").build());
+    List<Finding> found = new ArrayList<>(Diagnosis.ofStorages(overview));
+    found.add(Diagnosis.ofQueues(overview));
+    return found;
   }
 
   private static List<Finding> outboxes(QueratorClient client) {

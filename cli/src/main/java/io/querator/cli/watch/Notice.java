@@ -22,7 +22,16 @@ record Notice(Severity severity, String title, String advice, String detail) {
   ///
   /// @param overview must be sorted by notice
   static List<Notice> all(QueuesOverviewResponse overview) {
-    List<Notice> notices = new ArrayList<>(StorageNotices.of(overview.getStorageNoticesList()));
+    List<Notice> notices = new ArrayList<>();
+    FindingGroup.of(overview.getFindingsList())
+        .forEach(group ->
+            notices.add(
+                new Notice(
+                    group.severity(),
+                    group.title(),
+                    group.first().getRemedy(),
+                    group.first().getCause())));
+    notices.addAll(StorageNotices.of(overview.getStorageNoticesList()));
     overview.getItemsList().stream()
         .filter(queue -> queue.getNoticesCount() > 0)
         .map(Notice::of)
@@ -57,7 +66,7 @@ record Notice(Severity severity, String title, String advice, String detail) {
           new Notice(
               Severity.CRITICAL,
               name + " is partly unavailable",
-              "Another node should take over within seconds. If it does not, check the cluster.");
+              "If this lasts longer than a failover, querator doctor shows the cause.");
       case "stalled" ->
           new Notice(
               Severity.CRITICAL,

@@ -90,7 +90,9 @@ public final class HealthReporter {
   public HealthAnswer health() {
     List<StorageProbe> asked = probes;
     if (asked.isEmpty()) {
-      return report(FAIL, clock.instant(), "the storages are not open yet");
+      StringBuilder output = new StringBuilder("the storages are not open yet");
+      reasons.get().values().forEach(reason -> output.append("; ").append(reason));
+      return report(FAIL, clock.instant(), output.toString());
     }
     Map<String, StorageStatus> failed = new LinkedHashMap<>();
     Instant oldest = Instant.MAX;

@@ -11,15 +11,17 @@ import io.querator.cluster.OwnershipView;
 import io.querator.cluster.member.ClusterMember;
 import io.querator.node.health.HealthAnswer;
 import io.querator.node.http.Page;
+import io.querator.service.NodeService;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
-import io.querator.service.catalog.MissingPartitions;
+import io.querator.service.stats.Finding;
 import io.querator.storage.PartitionKey;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// `GET /cluster`: this node's view of the members and the partition owners.
+/// `GET /cluster`: this node's view of the members, the partition owners and all findings.
 public final class ClusterPage {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final String TYPE = "application/json";
@@ -29,14 +31,16 @@ public final class ClusterPage {
   private ClusterPage() {}
 
   /// Returns the response for a node that has not joined the cluster yet.
-  public static Page.Content starting() {
-    return Page.Content.json(STARTING, TYPE, JSON.objectNode().put("state", "starting"));
+  public static Page.Content starting(String node, List<Finding> own) {
+    ObjectNode page = JSON.objectNode().put("state", "starting");
+    ArrayNode findings = page.putArray("findings");
+    own.forEach(one -> findings.add(finding(node, one)));
+    return Page.Content.json(STARTING, TYPE, page);
   }
 
-  /// @param missing the partitions that this node cannot find in its storages
   /// @param health this node's health report
-  public static Page.Content of(
-      ClusterMember member, Queues queues, MissingPartitions missing, HealthAnswer health) {
+  public static Page.Content of(NodeService service, HealthAnswer health) {
+    ClusterMember member = service.member();
     OwnershipView view = member.view();
     ObjectNode page =
         JSON.objectNode()
@@ -48,17 +52,35 @@ public final class ClusterPage {
                 "feature_level",
                 view.members().stream().mapToInt(Member::featureLevel).min().orElse(0));
     ObjectNode problems = page.putObject("missing_partitions");
-    missing.problems().forEach(problems::put);
+    service.missing().problems().forEach(problems::put);
     page.putPOJO("health", health);
+    ArrayNode findings = page.putArray("findings");
+    service
+        .clusterFindings()
+        .forEach(one -> findings.add(finding(one.node().value(), one.finding())));
     ArrayNode nodes = page.putArray("nodes");
     view.members().forEach(one -> nodes.add(node(one, member, view)));
     long now = member.now();
     ArrayNode failovers = page.putArray("failovers");
     view.failovers().reversed().forEach(one -> failovers.add(failover(one, now)));
     ArrayNode partitions = page.putArray("partitions");
-    Map<PartitionKey, ObjectNode> named = named(queues);
+    Map<PartitionKey, ObjectNode> named = named(service.queues());
     view.partitions().forEach(one -> partitions.add(partition(one, now, named)));
     return Page.Content.json(OK, TYPE, page);
+  }
+
+  /// Has the fields of the API's `NodeFinding`.
+  private static ObjectNode finding(String node, Finding finding) {
+    return JSON.objectNode()
+        .put("kind", finding.kind())
+        .put("critical", finding.critical())
+        .put("node", node)
+        .put("storage", finding.storage())
+        .put("queue_name", finding.queue())
+        .put("partition", finding.partition())
+        .put("cause", finding.cause())
+        .put("remedy", finding.remedy())
+        .put("seconds", seconds(finding.age().toMillis()));
   }
 
   private static ObjectNode node(Member member, ClusterMember asked, OwnershipView view) {
@@ -110,7 +132,8 @@ public final class ClusterPage {
                   JSON.objectNode()
                       .put("queue_name", queue.name())
                       .put("partition", slot.index())
-                      .put("storage", slot.record().storage())));
+                      .put("storage", slot.record().storage())
+                      .put("failing", slot.isReportedFailing())));
     }
     return named;
   }

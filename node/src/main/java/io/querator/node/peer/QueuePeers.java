@@ -37,6 +37,7 @@ import io.querator.service.lease.WaitingCall;
 import io.querator.service.routing.PartitionRouter;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.service.routing.Peers;
+import io.querator.service.stats.Finding;
 import io.querator.service.stats.QueueActivity;
 import io.querator.service.stats.QueueStats;
 import io.querator.service.stats.StorageTrouble;
@@ -70,6 +71,7 @@ public final class QueuePeers implements Peers, AutoCloseable {
   private static final Duration HINT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration STATS_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration FINDINGS_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration HOLDERS_TIMEOUT = Duration.ofSeconds(2);
   private static final Logger log = LoggerFactory.getLogger(QueuePeers.class);
 
@@ -482,6 +484,15 @@ public final class QueuePeers implements Peers, AutoCloseable {
       log.atDebug().addKeyValue("node", other).setCause(e).log("failed to fetch queue activity");
       return QueueActivity.NONE;
     }
+  }
+
+  @Override
+  public List<Finding> findings(NodeId other) {
+    if (!Release.V0_5.isSupportedAt(level(other))) {
+      return List.of();
+    }
+    Wire.FindingsRequest message = Wire.FindingsRequest.getDefaultInstance();
+    return FindingCodec.findings(link.ask(other, QueueSubject.FINDINGS, message, FINDINGS_TIMEOUT));
   }
 
   @Override

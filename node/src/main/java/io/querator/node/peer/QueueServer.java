@@ -86,6 +86,7 @@ public final class QueueServer {
     }
     on(QueueSubject.LOCATE_JOBS, (_, message) -> locate(message));
     on(QueueSubject.IS_EMPTY, (_, message) -> isEmpty(message));
+    on(QueueSubject.FINDINGS, (_, _) -> FindingCodec.message(service.findings().current()));
     on(QueueSubject.STATS, (_, message) -> stats(message));
     on(QueueSubject.HOLDERS, this::holders);
     on(QueueSubject.FIND_PARTS, this::findParts);

@@ -79,6 +79,11 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
           Wire.IsEmpty.getDefaultInstance(),
           Wire.IsEmptyAnswer.getDefaultInstance());
 
+  static final QueueSubject<Wire.FindingsRequest, Wire.FindingsAnswer> FINDINGS =
+      new QueueSubject<>(
+          "queue/findings",
+          Wire.FindingsRequest.getDefaultInstance(),
+          Wire.FindingsAnswer.getDefaultInstance());
   static final QueueSubject<Wire.StatsRequest, Wire.StatsAnswer> STATS =
       new QueueSubject<>(
           "queue/figures",

@@ -205,6 +205,11 @@ final class DeadlineStore implements PartitionStore {
   }
 
   @Override
+  public Optional<String> takeCommitError(PartitionKey key) {
+    return store.takeCommitError(key);
+  }
+
+  @Override
   public Optional<String> cleanupProblem() {
     return store.cleanupProblem();
   }

@@ -30,6 +30,7 @@ final class LoopState {
 
   final CurrentMemory current;
   final HistoryCheck history;
+  final RecentErrors errors;
 
   QueueSettings settings;
 
@@ -64,6 +65,7 @@ final class LoopState {
     this.publisher = publisher;
     this.context = context;
     history = new HistoryCheck(store);
+    errors = new RecentErrors(context.clock());
   }
 
   Status status() {
@@ -226,6 +228,9 @@ final class LoopState {
         .addKeyValue("partition", key)
         .setCause(cause)
         .log("partition cannot reach its storage");
+    if (cause != null) {
+      errors.storageFailed(cause);
+    }
     current.discard();
     status = Status.FAILING;
     reopenAt = now() + reopenDelay;

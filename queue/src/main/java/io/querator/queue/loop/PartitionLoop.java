@@ -122,6 +122,11 @@ public final class PartitionLoop {
     return publisher.pending();
   }
 
+  /// Returns why the partition last failed. Thread-safe.
+  public RecentErrors errors() {
+    return state.errors;
+  }
+
   /// Returns the commit times since the partition was opened. Thread-safe.
   public CommitTimes commits() {
     return commits;
@@ -431,6 +436,7 @@ public final class PartitionLoop {
     long commitNanos = System.nanoTime() - committing;
     if (result instanceof CommitResult.Committed committed) {
       commits = commits().plus(CommitTimes.of(commitNanos));
+      state.errors.committed(commitNanos);
       notifyWatches(turn, began, committing, commitNanos);
       state.history.committed(memory, batch);
       budget.committed(turn.changes().bytes());
@@ -647,6 +653,12 @@ public final class PartitionLoop {
 
   private void fail(
       List<Submission<?>> commands, boolean mayHaveCommitted, @Nullable StorageException cause) {
+    if (cause == null) {
+      state.errors.turnFailed(
+          store.takeCommitError(current.opened().key()).orElse("a commit failed"));
+    } else {
+      state.errors.turnFailed(cause);
+    }
     state.fail(cause);
     commands.forEach(command -> command.interrupt(mayHaveCommitted, state.refusal()));
   }

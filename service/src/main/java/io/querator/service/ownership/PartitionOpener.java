@@ -145,7 +145,7 @@ public final class PartitionOpener {
   /// Keeps partitions down whose storage is not configured on this node, and checks regularly
   /// whether they have been assigned to another node.
   private void keepDown(List<QueuePartition> wanted, Decision by, int attempt) {
-    wanted.forEach(one -> one.slot().down(Reason.FAILING, attempt));
+    wanted.forEach(one -> down(one, attempt, "its storage is not configured on this node"));
     thread.runAfter(
         Backoff.STORAGE.after(attempt),
         () -> {
@@ -221,10 +221,15 @@ public final class PartitionOpener {
         .log("partitions could not be opened");
     wanted.forEach((stored, one) -> {
       if (isThere(one, stored) && (one.slot().isOpening() || one.slot().isFailed())) {
-        one.slot().down(Reason.FAILING, attempt);
+        down(one, attempt, String.valueOf(cause.getMessage()));
       }
     });
     retryLater(storage, wanted, by, delay, attempt + 1);
+  }
+
+  private static void down(QueuePartition one, int attempt, String error) {
+    one.slot().openFailed(error);
+    one.slot().down(Reason.FAILING, attempt);
   }
 
   /// Opens a partition after `delay`, provided that it is still assigned to this node.
@@ -299,7 +304,9 @@ public final class PartitionOpener {
       }
     }
     if (!unknown.isEmpty()) {
-      unknown.values().forEach(one -> one.slot().down(Reason.FAILING, attempt));
+      unknown
+          .values()
+          .forEach(one -> down(one, attempt, "the partition does not exist in its storage"));
       if (attempt >= MISSING_ATTEMPTS) {
         missing.unknown(unknown.values());
       }

@@ -53,6 +53,8 @@ public final class PartitionSlot {
   private volatile @Nullable PartitionCopy copy;
   private volatile Instant keyedAt = Instant.EPOCH;
   private volatile PendingWork pendingPush = PendingWork.NONE;
+  private volatile boolean reported;
+  private @Nullable String openError;
   private Epoch knownEpoch = Epoch.NONE;
   private boolean wasElsewhere;
   private CompletableFuture<Boolean> settled = new CompletableFuture<>();
@@ -154,7 +156,7 @@ public final class PartitionSlot {
               index(),
               stats.epoch(),
               true,
-              stalled,
+              stalled || (reported && partition.problem() != null),
               stats.exact(),
               stats.waiting(),
               stats.leased(),
@@ -274,6 +276,12 @@ public final class PartitionSlot {
   /// Returns whether the partition is open on this node but its current turn is taking too long.
   public boolean hangs() {
     return state instanceof State.Open(var partition) && partition.hangs();
+  }
+
+  /// Returns whether any node currently reports that calls to the partition fail. The answer can be
+  /// a few seconds old.
+  public boolean isReportedFailing() {
+    return reported;
   }
 
   /// Returns the health to use when choosing among partitions. A partition that hangs counts as
@@ -509,6 +517,7 @@ public final class PartitionSlot {
       // The previous owner may have received idempotency keys until now.
       keyedAt = clock.instant();
     }
+    openError = null;
     load.remoteFlow(null);
     load.remoteReady(PartitionLoad.Ready.NOTHING);
     knownEpoch = partition.opened().epoch();
@@ -526,8 +535,27 @@ public final class PartitionSlot {
     }
     ownedElsewhere.complete(true);
     if (serving) {
+      openError = null;
       settled.complete(true);
     }
+  }
+
+  /// See [#isReportedFailing].
+  public void reportFailing(boolean failing) {
+    if (reported != failing) {
+      reported = failing;
+      changed.run();
+    }
+  }
+
+  /// Records why this node could not open the partition.
+  public void openFailed(String error) {
+    openError = error;
+  }
+
+  /// Returns why this node could not open the partition, or null if it has been opened since.
+  public @Nullable String openError() {
+    return openError;
   }
 
   public void down(Reason reason, int failures) {

@@ -1,6 +1,7 @@
 package io.querator.service.stats;
 
 import java.time.Duration;
+import java.util.stream.Collectors;
 
 /// A current problem that a node reports to operators through [Findings].
 ///
@@ -29,7 +30,7 @@ public record Finding(
   private static final int TEXT_LENGTH_MAX = 1_000;
 
   public Finding {
-    cause = cut(cause);
+    cause = cut(sentence(cause));
     remedy = cut(remedy);
   }
 
@@ -55,6 +56,12 @@ public record Finding(
 
   public Finding lasting(Duration time) {
     return new Finding(kind, critical, cause, remedy, storage, queue, partition, time);
+  }
+
+  /// A cause often ends with a database's error, which may have several lines and no full stop.
+  private static String sentence(String text) {
+    String line = text.lines().map(String::strip).collect(Collectors.joining(" "));
+    return line.endsWith(".") || line.endsWith("?") || line.endsWith("…") ? line : line + ".";
   }
 
   private static String cut(String text) {

@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 /// A component registers a source once. The source is asked whenever an operator looks, so a
 /// finding disappears as soon as the source no longer returns it.
 public final class Findings {
+  private static final int PER_SOURCE_MAX = 1_000;
+
   private final List<Supplier<List<Finding>>> sources = new CopyOnWriteArrayList<>();
 
   /// @param source answers from memory without blocking, on any thread
@@ -18,10 +20,10 @@ public final class Findings {
     sources.add(source);
   }
 
-  /// Returns the findings of all sources, the critical ones first.
+  /// Returns up to 1,000 findings of each source, the critical ones first.
   public List<Finding> current() {
     return sources.stream()
-        .flatMap(source -> source.get().stream())
+        .flatMap(source -> source.get().stream().limit(PER_SOURCE_MAX))
         .sorted(Comparator.comparing(finding -> !finding.critical()))
         .toList();
   }

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.bson.BsonMaximumSizeExceededException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,8 +39,16 @@ final class Commit {
   private final OpenEpochs holdings;
   private final Patience patience;
   private final Batch batch;
+  private final Consumer<String> errors;
 
-  Commit(TakeOver takeOver, OpenEpochs holdings, Patience patience, Batch batch) {
+  /// @param errors receives each error for operators, whatever the outcome is
+  Commit(
+      TakeOver takeOver,
+      OpenEpochs holdings,
+      Patience patience,
+      Batch batch,
+      Consumer<String> errors) {
+    this.errors = errors;
     this.takeOver = takeOver;
     this.holdings = holdings;
     this.patience = patience;
@@ -73,6 +82,7 @@ final class Commit {
         throw e;
       } catch (MongoException e) {
         rethrowIfForAPerson(e);
+        report(e);
         log.atDebug().setCause(e).log("cannot prepare a commit; retrying");
       }
       patience.pause();
@@ -93,6 +103,7 @@ final class Commit {
           return failed(holding, turn, e);
         }
         rethrowIfForAPerson(e);
+        report(e);
         log.atDebug().setCause(e).log("no database connection for a commit; retrying");
         patience.pause();
       } catch (BsonMaximumSizeExceededException e) {
@@ -109,6 +120,7 @@ final class Commit {
     }
     boolean taken = MongoErrors.isLastTaken(e, turn.documents().size());
     if (!taken) {
+      report(e);
       log.atWarn()
           .addKeyValue("partition", holding.key())
           .addKeyValue("epoch", holding.epoch())
@@ -130,6 +142,10 @@ final class Commit {
       case Unavailable other -> other;
       case Refused other -> other;
     };
+  }
+
+  private void report(MongoException e) {
+    errors.accept(String.valueOf(MongoErrors.withReason("cannot commit", e).getMessage()));
   }
 
   private static void rethrowIfForAPerson(MongoException e) {

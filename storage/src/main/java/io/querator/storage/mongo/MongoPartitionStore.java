@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -84,6 +85,7 @@ public final class MongoPartitionStore implements PartitionStore {
   private final History history;
   private final RestoreWatch restores;
   private final TakeOver takeOver;
+  private final Map<PartitionKey, String> commitErrors = new ConcurrentHashMap<>();
   private final Partitions partitions;
 
   /// Each partition has its own collection, and so needs its own requests.
@@ -215,6 +217,7 @@ public final class MongoPartitionStore implements PartitionStore {
 
   @Override
   public void drop(PartitionKey key) {
+    commitErrors.remove(key);
     cleanups.run(
         key,
         () ->
@@ -375,9 +378,21 @@ public final class MongoPartitionStore implements PartitionStore {
     for (Batch batch : batches) {
 
       Surroundings.Patience patience = surroundings.patience(settings.commitTimeout());
-      results.add(new Commit(takeOver, holdings, patience, batch).write());
+      results.add(
+          new Commit(
+                  takeOver,
+                  holdings,
+                  patience,
+                  batch,
+                  error -> commitErrors.put(batch.partition().key(), error))
+              .write());
     }
     return results;
+  }
+
+  @Override
+  public Optional<String> takeCommitError(PartitionKey key) {
+    return Optional.ofNullable(commitErrors.remove(key));
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +43,17 @@ final class Commit {
   private final ConnectionPool pool;
   private final TakeOver takeOver;
   private final long deadlineNanos;
+  private final Consumer<String> errors;
 
   /// @param pool the pool of the partition's lane
-  Commit(SqlDialect dialect, ConnectionPool pool, TakeOver takeOver, Duration timeout) {
+  /// @param errors receives each error for operators, whatever the outcome is
+  Commit(
+      SqlDialect dialect,
+      ConnectionPool pool,
+      TakeOver takeOver,
+      Duration timeout,
+      Consumer<String> errors) {
+    this.errors = errors;
     this.dialect = dialect;
     this.pool = pool;
     this.takeOver = takeOver;
@@ -87,6 +96,7 @@ final class Commit {
   }
 
   private Optional<CommitResult> failed(Batch batch, Connection connection, SQLException e) {
+    report(e);
     return switch (dialect.errors().meaning(e)) {
       case DATA -> refused(batch, Reason.DATA, e);
       case TOO_LARGE -> refused(batch, Reason.TOO_LARGE, e);
@@ -109,6 +119,13 @@ final class Commit {
         yield Optional.of(resolve(batch, e));
       }
     };
+  }
+
+  /// An error about the data is left out, because it may quote an item.
+  private void report(SQLException e) {
+    if (dialect.errors().meaning(e) != SqlErrors.Meaning.DATA) {
+      errors.accept(dialect.errors().text("cannot commit", e));
+    }
   }
 
   private boolean isOnItsServer(Batch batch) {
@@ -136,6 +153,7 @@ final class Commit {
       try {
         return pool.take();
       } catch (SQLException e) {
+        errors.accept(dialect.errors().text("cannot connect for a commit", e));
         log.atDebug().setCause(e).log("no database connection for a commit; retrying");
       }
     }

@@ -38,7 +38,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +83,7 @@ public abstract class SqlPartitionStore implements PartitionStore {
   private final CountConnections counts;
   private final Duration commitTimeout;
   private final TakeOver takeOver;
+  private final Map<PartitionKey, String> commitErrors = new ConcurrentHashMap<>();
   private final EmptyPartitions empties;
   private final CleanupFailures cleanups = new CleanupFailures(InstantSource.system());
 
@@ -137,6 +140,7 @@ public abstract class SqlPartitionStore implements PartitionStore {
 
   @Override
   public void drop(PartitionKey key) {
+    commitErrors.remove(key);
     cleanups.run(key, () -> dropAll(key));
   }
 
@@ -212,6 +216,7 @@ public abstract class SqlPartitionStore implements PartitionStore {
 
   private CommitResult commit(Batch batch) {
     PartitionKey key = batch.partition().key();
+    Consumer<String> errors = error -> commitErrors.put(key, error);
     try {
       return lanes.write(
           key,
@@ -219,15 +224,21 @@ public abstract class SqlPartitionStore implements PartitionStore {
               lane.commit(
                   batch.workBytes(),
                   () ->
-                      new Commit(dialect, lane.pool(), takeOver, commitTimeout)
+                      new Commit(dialect, lane.pool(), takeOver, commitTimeout, errors)
                           .write(batch, beforeSend)));
     } catch (StorageException.Unavailable e) {
       log.atWarn()
           .addKeyValue("partition", key)
           .addKeyValue("cause", e.getMessage())
           .log("a lock prevents a commit");
+      errors.accept(String.valueOf(e.getMessage()));
       return new CommitResult.Unavailable(false);
     }
+  }
+
+  @Override
+  public Optional<String> takeCommitError(PartitionKey key) {
+    return Optional.ofNullable(commitErrors.remove(key));
   }
 
   @Override

@@ -1,0 +1,150 @@
+package io.querator.service.stats;
+
+import io.querator.cluster.NodeId;
+import io.querator.service.NodeService;
+import io.querator.service.ServedQueue;
+import io.querator.service.ServiceThread;
+import io.querator.service.Storages;
+import io.querator.service.routing.PartitionSlot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Watches this node's partitions and storages, and combines its [Findings] with those of the other
+/// nodes. Any thread may call [#all], and the rest runs on the [ServiceThread].
+///
+/// Everything is collected in the background, so that `doctor`, metrics and lease requests get
+/// their answer from memory, even while a database or a node hangs. The regular question to each
+/// node also shows whether the partitions that it owns can be reached.
+public final class ClusterFindings {
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /// A partition is reported when it has failed for longer than a failover normally takes.
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  private final NodeService service;
+  private final ServiceThread thread;
+  private final Storages storages;
+  private final PeerFindings peers;
+
+  /// Since when each partition has failed every check, by [System#nanoTime].
+  private Map<PartitionSlot, Long> failingSince = Map.of();
+
+  private volatile List<Finding> partitions = List.of();
+
+  /// A finding with the node that has made it.
+  public record Reported(NodeId node, Finding finding) {
+    /// Whether the finding says that calls to a partition fail.
+    public boolean isUnservedPartition() {
+      return PartitionCheck.KINDS.contains(finding.kind());
+    }
+  }
+
+  private record PartitionName(String queue, int index) {
+    PartitionName(Finding finding) {
+      this(finding.queue(), finding.partition());
+    }
+  }
+
+  public ClusterFindings(NodeService service, ServiceThread thread, Storages storages) {
+    this.service = service;
+    this.thread = thread;
+    this.storages = storages;
+    peers = new PeerFindings(service.peers(), thread::runInBackground);
+  }
+
+  public void begin() {
+    service.findings().add(this::outages);
+    service.findings().add(() -> partitions);
+    thread.runOnBeat(INTERVAL, this::check);
+  }
+
+  /// Returns the findings of all nodes, the critical ones first. Those of other nodes are a few
+  /// seconds old. If several nodes report an unserved partition, only the best explanation is kept.
+  public List<Reported> all() {
+    List<Reported> all = new ArrayList<>();
+    service
+        .findings()
+        .current()
+        .forEach(one -> all.add(new Reported(service.member().node(), one)));
+    peers
+        .byNode()
+        .forEach((node, findings) -> findings.forEach(one -> all.add(new Reported(node, one))));
+    return merged(all);
+  }
+
+  static List<Reported> merged(List<Reported> all) {
+    Set<PartitionName> explained = new HashSet<>();
+    List<Reported> merged = new ArrayList<>(all);
+    merged.sort(
+        Comparator.comparing((Reported one) -> !one.finding().critical())
+            .thenComparing(one -> PartitionCheck.KINDS.indexOf(one.finding().kind()))
+            .thenComparing(one -> one.finding().queue())
+            .thenComparing(one -> one.finding().partition())
+            .thenComparing(one -> one.node().value()));
+    merged.removeIf(
+        one -> one.isUnservedPartition() && !explained.add(new PartitionName(one.finding())));
+    return merged;
+  }
+
+  private List<Finding> outages() {
+    return service.troubles().stream()
+        .filter(trouble -> trouble.kind().equals(StorageTrouble.AWAY))
+        .map(this::outage)
+        .toList();
+  }
+
+  private Finding outage(StorageTrouble away) {
+    String error = service.storageFailures().getOrDefault(away.storage(), "it does not answer");
+    return Finding.critical(
+            "storage_unavailable", "The database cannot be used: " + error, Remedies.of(error))
+        .inStorage(away.storage())
+        .lasting(away.amount());
+  }
+
+  private void check() {
+    thread.runOnBeat(INTERVAL, this::check);
+    PartitionCheck check = new PartitionCheck(service.member(), peers, storages.all(), outages());
+    Set<PartitionName> reportedElsewhere = reportedElsewhere();
+    Map<PartitionSlot, Long> stillFailing = new HashMap<>();
+    List<Finding> found = new ArrayList<>();
+    long now = System.nanoTime();
+    for (ServedQueue queue : service.queues().all()) {
+      for (PartitionSlot slot : queue.partitions()) {
+        boolean reported =
+            reportedElsewhere.contains(new PartitionName(slot.queue(), slot.index()));
+        Finding finding = check.of(slot);
+        if (finding != null) {
+          long since = failingSince.getOrDefault(slot, now);
+          stillFailing.put(slot, since);
+          if (now - since >= GRACE.toNanos()) {
+            found.add(about(slot, finding).lasting(Duration.ofNanos(now - since)));
+            reported = true;
+          }
+        }
+        slot.reportFailing(reported);
+      }
+    }
+    failingSince = stillFailing;
+    partitions = found;
+    peers.refresh();
+  }
+
+  private static Finding about(PartitionSlot slot, Finding finding) {
+    return finding.inStorage(slot.record().storage()).inPartition(slot.queue(), slot.index());
+  }
+
+  private Set<PartitionName> reportedElsewhere() {
+    return peers.byNode().values().stream()
+        .flatMap(List::stream)
+        .filter(finding -> PartitionCheck.KINDS.contains(finding.kind()))
+        .map(PartitionName::new)
+        .collect(Collectors.toSet());
+  }
+}
