@@ -15,7 +15,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions are not served."
-          description: GET /cluster says which, GET /health why.
+          description: Run querator doctor, which names them, the cause and the remedy.
       - alert: QueratorNoLeader
         expr: min by (job, namespace) (cluster_renewal_age_seconds{job="querator"}) > 5
         for: 1m
