@@ -134,12 +134,11 @@ final class Diagnosis {
     return new Finding("problem", group.severity(), text, group);
   }
 
-  /// Returns the warnings about storages that answer. Outages and outboxes have their own findings.
+  /// Returns the storage notices for which the nodes report no finding.
   static List<Finding> ofStorages(QueuesOverviewResponse overview) {
     return StorageNotices.of(
             overview.getStorageNoticesList().stream()
-                .filter(one ->
-                    !one.getNotice().equals("away") && !one.getNotice().startsWith("outbox_"))
+                .filter(one -> Set.of("slow", "history-lost").contains(one.getNotice()))
                 .toList())
         .stream()
         .map(notice ->

@@ -157,6 +157,7 @@ record QueueSubject<Q extends Message, A extends Message>(String name, Q request
                   LOCATE_JOBS,
                   IS_EMPTY,
                   STATS,
+                  FINDINGS,
                   HOLDERS,
                   FIND_PARTS,
                   ACTIVITY,
