@@ -85,10 +85,9 @@ public final class Injector {
   /// @param end stops it early when it is open
   public void run(Plan plan, CountDownLatch end) throws IOException, InterruptedException {
     for (Plan.Step step : plan.steps()) {
-      if (!waitFor(step, plan, end)) {
-        break;
+      if (waitFor(step, plan, end)) {
+        begin(step);
       }
-      begin(step);
     }
     while (!mends.isEmpty() && waitUntil(mends.element().atNanos, end)) {
       // mended while it waited
@@ -106,7 +105,7 @@ public final class Injector {
     long due;
     do {
       due = step.atMillis() * NANOS_PER_MILLI + postponedNanos;
-      if (due > last || !waitUntil(due, end)) {
+      if ((due > last && !plan.isFirstOfAMistake(step)) || !waitUntil(due, end)) {
         return false;
       }
     } while (due != step.atMillis() * NANOS_PER_MILLI + postponedNanos);

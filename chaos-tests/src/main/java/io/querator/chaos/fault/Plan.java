@@ -88,6 +88,14 @@ public record Plan(List<Step> steps) {
     }
   }
 
+  /// Whether a step is the first of its kind of mistake. A run makes that step even if its time is
+  /// up, because a short run would otherwise end after a single mistake.
+  boolean isFirstOfAMistake(Step step) {
+    return step.kind().isMistake()
+        && steps.stream()
+            .noneMatch(other -> other.kind() == step.kind() && other.atMillis() < step.atMillis());
+  }
+
   /// When all that excludes a kind is over.
   private static long possibleFrom(FaultKind kind, List<Step> steps) {
     return steps.stream()

@@ -102,6 +102,19 @@ class PlanTest {
     }
   }
 
+  @Test
+  void makesEachMistakeOnceInARunOfTwoMinutes() {
+    List<FaultKind> mistakes = FaultKind.all().stream().filter(FaultKind::isMistake).toList();
+    for (long seed = 0; seed < 100; seed++) {
+      Plan plan = Plan.of(seed, mistakes, 120_000);
+
+      assertThat(plan.steps())
+          .filteredOn(plan::isFirstOfAMistake)
+          .extracting(Plan.Step::kind)
+          .containsExactlyInAnyOrderElementsOf(mistakes);
+    }
+  }
+
   private static List<FaultKind> meanwhile(Plan.Step one, List<Plan.Step> steps) {
     return steps.stream()
         .filter(other -> !other.equals(one))
