@@ -89,6 +89,7 @@ public final class AccessData implements AutoCloseable {
   /// @return a future that completes when the initial load has finished
   public CompletableFuture<?> start() {
     every(Duration.ZERO, READ, this::readOn);
+    every(READ, READ, this::readDamaged);
     every(KeyUses.INTERVAL, KeyUses.INTERVAL, uses::write);
     every(TIDY, TIDY, () -> storage.tidy(clock.instant().minus(KEPT)));
     return loaded;
@@ -117,6 +118,17 @@ public final class AccessData implements AutoCloseable {
     if (!Objects.equals(history.newest(), known)) {
       changed();
     }
+  }
+
+  private void readDamaged() {
+    if (reader.readDamaged()) {
+      changed();
+    }
+  }
+
+  /// Returns the first records that cannot be read.
+  public List<DamagedRecord> damaged() {
+    return history.damaged().stream().limit(AccessReader.DAMAGED_MAX).toList();
   }
 
   /// Whether the initial load has finished.

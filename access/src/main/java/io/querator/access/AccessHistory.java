@@ -4,6 +4,7 @@ import io.querator.storage.AccessChange;
 import io.querator.storage.StorageException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,9 @@ final class AccessHistory {
 
   /// The latest revision of each record whose change arrived ahead of earlier revisions.
   private final Map<Subject, Long> early = new HashMap<>();
+
+  /// The newest changes that cannot be read.
+  private final Map<Subject, AccessChange> damaged = new HashMap<>();
 
   private record Subject(String kind, String id) {
     static Subject of(AccessChange change) {
@@ -106,10 +110,31 @@ final class AccessHistory {
     revision = 0;
     newest = null;
     early.clear();
+    damaged.clear();
     read(all);
   }
 
+  synchronized List<DamagedRecord> damaged() {
+    return damaged.values().stream()
+        .map(AccessHistory::describe)
+        .sorted(Comparator.comparingLong(DamagedRecord::revision))
+        .toList();
+  }
+
+  private static DamagedRecord describe(AccessChange change) {
+    return new DamagedRecord(change.revision(), change.kind(), change.id());
+  }
+
+  /// Applies a change again if it was damaged, and an operator has edited it since.
+  synchronized void reapply(AccessChange stored) {
+    AccessChange known = damaged.get(Subject.of(stored));
+    if (known != null && known.revision() == stored.revision() && !known.equals(stored)) {
+      apply(stored);
+    }
+  }
+
   private void apply(AccessChange change) {
+    damaged.remove(Subject.of(change));
     AccessKind kind = AccessKind.of(change.kind()).orElse(null);
     if (kind == null) {
       return; // Only a later version knows this kind.
@@ -120,15 +145,26 @@ final class AccessHistory {
       return;
     }
     try {
-      book.put(kind.read(json));
+      book.put(kind.read(change.id(), json));
     } catch (StorageException.Corrupt e) {
-      // An unreadable record must not grant any permissions.
-      book.remove(kind, change.id());
-      log.atError()
-          .addKeyValue("revision", change.revision())
-          .setCause(e)
-          .log("ignoring a corrupt access record, which now grants no permissions");
+      setAside(
+          kind, change); // The parser's error is not logged, because it can quote a key's hash.
     }
+  }
+
+  /// Makes sure that an unreadable record grants no permissions.
+  private void setAside(AccessKind kind, AccessChange change) {
+    if (kind == AccessKind.START) {
+      // Without this record, the next start would create a key with all permissions.
+      book.put(new AccessRecord.FirstStart(change.id(), "unknown", change.changedAt()));
+    } else {
+      book.remove(kind, change.id());
+    }
+    damaged.put(Subject.of(change), change);
+    log.atError()
+        .addKeyValue("cause", describe(change).cause())
+        .addKeyValue("remedy", describe(change).remedy())
+        .log("a stored row is damaged");
   }
 
   /// Converts edits to changes with consecutive revisions, starting at `after + 1`.

@@ -18,7 +18,9 @@ import io.querator.access.AccessRecord.User;
 import io.querator.storage.StorageException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The kinds of [AccessRecord] and their stored form, which is JSON with a field for each
 /// component. Unknown fields are ignored, so that older versions can read newer records.
@@ -35,6 +37,7 @@ enum AccessKind {
           .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
           .serializationInclusion(JsonInclude.Include.NON_NULL)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .addModule(
               new SimpleModule()
                   .addSerializer(Instant.class, ToStringSerializer.instance)
@@ -92,12 +95,41 @@ enum AccessKind {
     }
   }
 
-  /// @throws StorageException.Corrupt if the JSON is not a record of this kind
-  AccessRecord read(String json) {
+  /// @throws StorageException.Corrupt if the JSON is not a complete record of this kind and id
+  AccessRecord read(String id, String json) {
     try {
-      return JSON.readValue(json, type);
-    } catch (JsonProcessingException e) {
+      AccessRecord record = JSON.readValue(json, type);
+      if (record == null
+          || !id.equals(record.id())
+          || requiredFields(record).anyMatch(Objects::isNull)) {
+        throw new StorageException.Corrupt("a " + text + " in the access data is incomplete", null);
+      }
+      if (record instanceof ApiKey key) {
+        var _ = KeyText.locator(key.hash());
+      }
+      return record;
+    } catch (JsonProcessingException | IllegalArgumentException e) {
       throw new StorageException.Corrupt("a " + text + " in the access data cannot be read", e);
     }
+  }
+
+  private static Stream<Object> requiredFields(AccessRecord record) {
+    return switch (record) {
+      case Namespace one ->
+          Stream.of(one.description(), one.keyTag(), one.quota(), one.createdAt());
+      case User one -> Stream.of(one.username(), one.email(), one.externalId(), one.createdAt());
+      case ApiKey one ->
+          Stream.of(
+              one.userId(),
+              one.scope(),
+              one.name(),
+              one.prefix(),
+              one.hash(),
+              one.createdAt(),
+              one.permissions());
+      case Role one -> Stream.of(one.namespace(), one.name(), one.permissions(), one.createdAt());
+      case Binding one -> Stream.of(one.namespace(), one.userId(), one.roleId(), one.createdAt());
+      case FirstStart one -> Stream.of(one.node(), one.createdAt());
+    };
   }
 }

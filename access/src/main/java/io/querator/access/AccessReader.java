@@ -13,6 +13,9 @@ import java.util.List;
 final class AccessReader {
   static final int PAGE = 1_000;
 
+  /// How many damaged records are reported and watched at a time.
+  static final int DAMAGED_MAX = 10;
+
   /// Everything is reloaded if the last read is older than this. Tombstones are kept for longer, so
   /// an incremental read misses no deletion.
   private static final Duration FRESH = Duration.ofHours(12);
@@ -56,6 +59,17 @@ final class AccessReader {
     }
     server = now;
     lastRead = begun;
+  }
+
+  /// Reads the damaged changes again, in case an operator has repaired them.
+  ///
+  /// @return whether the set of damaged changes is now different
+  boolean readDamaged() {
+    List<DamagedRecord> before = history.damaged();
+    before.stream()
+        .limit(DAMAGED_MAX)
+        .forEach(one -> log.after(one.revision() - 1, 1).forEach(history::reapply));
+    return !history.damaged().equals(before);
   }
 
   private void readAfter(long known) {

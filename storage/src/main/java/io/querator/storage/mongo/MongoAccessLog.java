@@ -25,6 +25,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonMaximumSizeExceededException;
 import org.bson.BsonString;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the access data in two collections. Thread-safe.
 ///
@@ -184,11 +185,19 @@ final class MongoAccessLog implements AccessLog {
         document.getInt64("revision").getValue(),
         document.getString("kind").getValue(),
         document.getString("id").getValue(),
-        document.containsKey("record") ? document.getString("record").getValue() : null,
+        record(document),
         time(document, "changed_at"));
   }
 
   private static Instant time(BsonDocument document, String field) {
     return Micros.instant(document.getInt64(field).getValue());
+  }
+
+  /// A record of another type than a string is returned as an empty text, which is not valid JSON.
+  private static @Nullable String record(BsonDocument change) {
+    if (!change.containsKey("record") || change.isNull("record")) {
+      return null;
+    }
+    return change.get("record") instanceof BsonString text ? text.getValue() : "";
   }
 }

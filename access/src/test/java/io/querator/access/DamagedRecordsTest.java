@@ -1,0 +1,69 @@
+package io.querator.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.storage.AccessChange;
+import io.querator.storage.memory.MemoryAccessLog;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class DamagedRecordsTest {
+  private static final String ROLE =
+      AccessKind.write(
+          new AccessRecord.Role("r", "shop", "admin", PermissionSet.ALL, Instant.EPOCH));
+
+  private final AccessHistory history = new AccessHistory();
+
+  private static AccessChange role(long revision, @Nullable String json) {
+    return new AccessChange(revision, "role", "r", json, Instant.EPOCH);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "{",
+        "null",
+        "{}",
+        "{\"id\": \"r\"}",
+        "{\"id\": \"r\", \"created_at\": \"x\"}"
+      })
+  void doesNotFallBackToAnOlderVersion(String json) {
+    history.read(List.of(role(1, ROLE)));
+
+    history.read(List.of(role(2, json)));
+
+    assertThat(history.book().roles()).isEmpty();
+    assertThat(history.revision()).isEqualTo(2);
+    assertThat(history.damaged()).containsExactly(new DamagedRecord(2, "role", "r"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noticesThatARecordWasRepairedOrDiscarded(boolean repaired) {
+    history.read(List.of(role(1, "{")));
+    MemoryAccessLog edited = new MemoryAccessLog();
+    edited.add(List.of(role(1, repaired ? ROLE : null)));
+
+    assertThat(new AccessReader(edited, history, Instant::now, () -> {}).readDamaged()).isTrue();
+    assertThat(history.damaged()).isEmpty();
+    assertThat(history.book().roles().containsKey("r")).isEqualTo(repaired);
+  }
+
+  @Test
+  void createsNoSecondFirstKey() {
+    MemoryAccessLog log = new MemoryAccessLog();
+    log.add(List.of(new AccessChange(1, "start", AccessRecord.FirstStart.ID, "{", Instant.EPOCH)));
+
+    try (TestAccess node = new TestAccess(log, List::of)) {
+      node.data.begin("a", node.data.newKey());
+
+      assertThat(node.data.book().keys()).isEmpty();
+      assertThat(node.data.damaged()).hasSize(1);
+    }
+  }
+}
