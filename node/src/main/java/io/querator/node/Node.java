@@ -39,6 +39,8 @@ import io.querator.queue.time.NodeClock;
 import io.querator.service.AdmissionRules;
 import io.querator.service.NodeService;
 import io.querator.service.Queues;
+import io.querator.service.stats.DamageFindings;
+import io.querator.service.stats.Finding;
 import io.querator.service.stats.Findings;
 import java.time.Duration;
 import java.util.Collections;
@@ -279,6 +281,10 @@ public final class Node implements AutoCloseable {
     CompletableFuture<?> found = core.cluster().vote(core.service(), core.access(), core.quotas());
     // A member gets partitions at once, so it first loads what their calls need.
     boolean _ = stop.await(core.service().whenQueuesKnown(), remaining(deadlineNanos));
+    findings.add(() ->
+        core.access().damaged().stream()
+            .map(row -> Finding.critical(DamageFindings.KIND, row.cause(), row.remedy()))
+            .toList());
     boolean _ = stop.await(core.access().start(), remaining(deadlineNanos));
     AccessStart.begin(settings, core.access(), member.node().value());
     awaitWarmUp(core.service(), deadlineNanos);

@@ -4,6 +4,7 @@ import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.cron.CronRequest;
+import io.querator.queue.damage.Damage;
 import io.querator.queue.loop.Mailbox;
 import io.querator.queue.loop.PartitionLoop;
 import io.querator.queue.loop.RecentErrors;
@@ -60,7 +61,7 @@ public final class Partition {
 
   private final int index;
   private final PartitionKey key;
-  private final PartitionStore store;
+
   private final PartitionContext context;
   private final Mailbox mailbox;
   private final PartitionLoop loop;
@@ -85,7 +86,7 @@ public final class Partition {
       PartitionContext context) {
     this.index = index;
     this.key = key;
-    this.store = store;
+
     this.opened = opened;
     this.context = context;
     mailbox = new Mailbox(context.limits());
@@ -114,8 +115,19 @@ public final class Partition {
     return index;
   }
 
+  /// Returns the store without this partition's damaged rows.
   public PartitionStore store() {
-    return store;
+    return loop.store();
+  }
+
+  /// Returns the store with all rows, for moving or dropping the partition.
+  public PartitionStore unfilteredStore() {
+    return loop.store().unfiltered();
+  }
+
+  /// Returns the damage that reads have found since this node opened the partition.
+  public Damage damage() {
+    return loop.store().damage();
   }
 
   /// Returns the result of the original opening. The epoch may have been raised since.

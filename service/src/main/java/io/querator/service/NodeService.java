@@ -52,6 +52,7 @@ import io.querator.service.routing.Peers.Answer;
 import io.querator.service.stats.ClockWatch;
 import io.querator.service.stats.ClusterFindings;
 import io.querator.service.stats.ClusterStats;
+import io.querator.service.stats.DamageFindings;
 import io.querator.service.stats.Findings;
 import io.querator.service.stats.RecentWork;
 import io.querator.service.stats.SlowStorages;
@@ -158,6 +159,7 @@ public final class NodeService implements AutoCloseable {
   /// @param queues an empty registry, which this service fills and in which quotas count items
   public NodeService(Setup setup, Queues queues, AdmissionRules admission) {
     this.queues = queues;
+    findings.add(new DamageFindings(queues));
     this.admission = admission;
     Catalogue catalogue = setup.catalogue();
     String node = setup.membership().node().value();

@@ -18,6 +18,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.job.PartitionJobs;
 import io.querator.service.routing.PartitionSlot;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +62,14 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
             ? withOrigins(queue, found).change(delete)
             : IdsByPartition.follow(
                 found, rest -> jobs.locate(queue, rest, context, ItemSearches.TIMEOUT), delete);
-    return reply(ids, deleted, context);
+    // A lookup does not find a damaged row, but the partition that has issued its id knows it.
+    List<ItemId> unknown =
+        ids.stream()
+            .filter(id -> !found.containsKey(id) && queue.partition(id.partition()) != null)
+            .toList();
+    Set<ItemId> all = new HashSet<>(deleted);
+    all.addAll(IdsByPartition.of(queue, unknown, named).change(delete));
+    return reply(ids, all, context);
   }
 
   /// @return the ids that the partition does not have

@@ -2,6 +2,7 @@ package io.querator.queue.chain;
 
 import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.damage.Damage;
 import io.querator.queue.flow.ParkedJobs;
 import io.querator.queue.loop.ItemTotals;
 import io.querator.queue.memory.PartitionMemory;
@@ -11,6 +12,7 @@ import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ChainRows;
+import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.ChainSummary;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
@@ -115,7 +117,8 @@ public final class ChainMemory {
     ChainSummary summary =
         new ChainSummary(
             kept,
-            keptFrom,
+            // The sweep passes a damaged row, but must find it again after the next load.
+            memory.damage.limit(keptFrom, ItemHead::isKept),
             lastKept,
             outgoing,
             lastJoin,
@@ -144,6 +147,14 @@ public final class ChainMemory {
 
   public void nestedQueues(List<String> queues) {
     nestedQueues = queues;
+  }
+
+  /// Whether there are kept items that may be deleted when their time is over.
+  boolean hasItemsToSweep() {
+    Damage damage = memory.damage;
+    return damage.isEmpty()
+        ? kept > 0
+        : !damage.holdsKeptItems() && kept > damage.heads().filter(ItemHead::isKept).count();
   }
 
   public boolean hasKeptItems() {

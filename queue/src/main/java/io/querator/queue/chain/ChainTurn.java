@@ -15,6 +15,7 @@ import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.PartReport;
@@ -222,6 +223,17 @@ public final class ChainTurn {
     new ChainWriter(moves).removeKept(head);
     if (Attachments.mayExist(memory)) {
       deletedKept.add(head);
+    } else if (Position.epoch(head.position()).compareTo(memory.opened().epoch()) < 0) {
+      moves.discards(head); // An earlier owner may have reported the row as damaged.
+    }
+  }
+
+  /// Deletes a damaged row. Its job is unknown, so nothing is reported to a parent.
+  public void deleteDamaged(ItemHead row) {
+    switch (row.state()) {
+      case KEPT -> new ChainWriter(moves).removeKept(row);
+      case OUTGOING -> delivered(row);
+      case QUEUED, DELAYED, REDRIVEN, DEAD, PART_RESULT, CRON_SCHEDULE -> moves.changes.remove(row);
     }
   }
 

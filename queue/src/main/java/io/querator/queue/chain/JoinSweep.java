@@ -1,5 +1,6 @@
 package io.querator.queue.chain;
 
+import io.querator.queue.damage.Damage;
 import io.querator.queue.loop.NumberedKeys;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.ChainRows;
@@ -40,10 +41,14 @@ final class JoinSweep {
         joins.stream()
             .map(key -> ChainRows.partResults(FinishedJoinRecord.decode(key).join(), 0))
             .toList();
-    int each = Math.max(2, moves.memory.limits.chunkItems() / Math.max(1, joins.size()));
+    Damage damage = moves.memory.damage;
+    int each =
+        damage.size() + Math.max(2, moves.memory.limits.chunkItems() / Math.max(1, joins.size()));
     List<List<ItemHead>> pages = moves.rows().firsts(ranges, each);
     for (int i = 0; i < joins.size(); i++) {
-      pages.get(i).forEach(moves.changes::remove);
+      pages.get(i).stream()
+          .filter(row -> !damage.has(row.position()))
+          .forEach(moves.changes::remove);
       if (pages.get(i).size() < each) {
         moves.changes.removeKey(joins.get(i).hash());
         chains.finishedJoins--;

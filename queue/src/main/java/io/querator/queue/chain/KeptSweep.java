@@ -38,7 +38,7 @@ final class KeptSweep {
   }
 
   long nextStep(PartitionMemory memory, QueueSettings settings) {
-    return memory.chains.kept == 0
+    return !memory.chains.hasItemsToSweep()
         ? Long.MAX_VALUE
         : Math.max(
             notBefore,

@@ -158,6 +158,9 @@ final class Subscriptions {
   long nextStep(PartitionMemory memory, QueueSettings settings) {
     long next = Long.MAX_VALUE;
     for (Subscription subscription : settings.keeping().subscriptions()) {
+      if (memory.damage.holds(subscription)) {
+        continue;
+      }
       Cursor cursor = cursors.get(subscription.id());
       next =
           Math.min(next, cursor == null ? Long.MIN_VALUE : nextStep(subscription, cursor, memory));
@@ -193,6 +196,9 @@ final class Subscriptions {
     Set<Long> duePages = duePages(moves);
     KeptPages pages = new KeptPages(moves, reader);
     for (Subscription subscription : subscriptions) {
+      if (moves.memory.damage.holds(subscription)) {
+        continue;
+      }
       Cursor known = cursors.get(subscription.id());
       SubscriptionCursor before = known == null ? null : known.record();
       Cursor cursor = known == null ? start(subscription, moves) : known;

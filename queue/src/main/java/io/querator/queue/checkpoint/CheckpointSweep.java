@@ -1,6 +1,7 @@
 package io.querator.queue.checkpoint;
 
 import io.querator.queue.ItemId;
+import io.querator.queue.damage.Damage;
 import io.querator.queue.loop.NumberedKeys;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
@@ -49,10 +50,13 @@ final class CheckpointSweep {
 
   /// Deletes one page. Must be called before the turn changes any checkpoint. Blocks.
   void step(ItemMoves moves, TurnRecords records) {
+    Damage damage = moves.memory.damage;
     List<DiscardRecord> jobs =
-        discards.first(JOBS_MAX, moves.rows()).stream()
+        discards.first(JOBS_MAX + damage.size(), moves.rows()).stream()
             .filter(DiscardRecord::is)
             .map(DiscardRecord::decode)
+            .filter(job -> !damage.holdsJobs() || !damage.holdsJob(origin(job)))
+            .limit(JOBS_MAX)
             .toList();
     records.prefetchIndexes(jobs.stream().map(CheckpointSweep::origin).toList());
     List<Slice> slices = new ArrayList<>();

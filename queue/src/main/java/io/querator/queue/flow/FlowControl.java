@@ -57,7 +57,7 @@ public final class FlowControl {
     room = new SubqueueBudget(memory.limits, memory.share());
     throttle = new Throttle(loadedAt);
     tenants = new Tenants(room.backlogsMax, loadedAt);
-    groups = new Groups(room.markersMax, memory.leases::isHeldBySqs);
+    groups = new Groups(room.markersMax, memory.leases::isHeldBySqs, memory.damage);
     subqueues = new Subqueues(tenants, groups, room);
     reader = new SubqueueReader(memory, subqueues, groups, room);
     contents = new ContentCache(memory.limits, memory.evictableShare());

@@ -1,5 +1,6 @@
 package io.querator.queue.flow;
 
+import io.querator.queue.damage.Damage;
 import io.querator.queue.suspend.SuspendedGroups;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Subqueue;
@@ -56,6 +57,7 @@ public final class Groups {
   private final Set<Long> blockingNothing = new HashSet<>();
 
   private final int markersMax;
+  private final Damage damage;
   private final LongPredicate heldBySqs;
 
   /// Whether the limit on markers is reached. Only groups that already have a marker are served
@@ -66,13 +68,17 @@ public final class Groups {
   private int retrying;
 
   /// @param heldBySqs whether an SQS client holds the item at a position
-  Groups(int markersMax, LongPredicate heldBySqs) {
+  Groups(int markersMax, LongPredicate heldBySqs, Damage damage) {
+    this.damage = damage;
     this.heldBySqs = heldBySqs;
     this.markersMax = markersMax;
   }
 
   /// Whether the group of the subqueue `dueAt` is blocked, so that no new lease may take its items.
   public boolean blocks(long dueAt) {
+    if (damage.holdsGroup(dueAt)) {
+      return true;
+    }
     if (!Subqueue.hasGroup(dueAt)) {
       return false;
     }

@@ -129,12 +129,15 @@ public final class ParkedJobs {
     }
     KeyHash group = requireNonNull(groupsOfCandidates.get(candidate.position()));
     ParkedJobRecord stored = record(group);
-    ItemHead job = stored == null ? null : jobs.get(stored.position());
+    ItemHead job =
+        stored == null
+            ? null
+            : jobs.getOrDefault(stored.position(), memory.damage.head(stored.position()));
     if (stored == null || job == null || !moves.rows().waits(job)) {
       delete(group);
       return false;
     }
-    if (job.isQueued()) {
+    if (job.isQueued() && !memory.damage.has(job.position())) {
       delete(group);
       memory.flow().moveForward(job, stored.place(), moves.changes);
     } else {

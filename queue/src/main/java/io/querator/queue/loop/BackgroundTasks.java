@@ -142,6 +142,9 @@ final class BackgroundTasks {
         begin(work, memory, settings, now);
       }
     }
+    if (memory.damage.holdsTransfers()) {
+      return;
+    }
     for (TransferLane lane : memory.lanes.begin(settings, now)) {
       runLane(lane, memory, settings);
     }
@@ -149,7 +152,7 @@ final class BackgroundTasks {
 
   /// Returns when the next needed task is due, or [Long#MAX_VALUE].
   long nextBegin(PartitionMemory memory, QueueSettings settings) {
-    long next = memory.lanes.nextBegin(settings);
+    long next = memory.damage.holdsTransfers() ? Long.MAX_VALUE : memory.lanes.nextBegin(settings);
     for (Work work : Work.values()) {
       if (wanted(work, memory) && !underWay.contains(work)) {
         next = Math.min(next, notBefore(work, memory));

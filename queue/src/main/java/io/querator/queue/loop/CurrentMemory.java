@@ -2,6 +2,7 @@ package io.querator.queue.loop;
 
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.damage.Damage;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.MemoryLoader;
 import io.querator.queue.memory.PartitionMemory;
@@ -38,6 +39,10 @@ final class CurrentMemory {
   private Opened opened;
   private @Nullable PartitionMemory memory;
   private volatile OptionalLong seal = OptionalLong.empty();
+
+  /// The damage with which the last load began.
+  private @Nullable Damage damage;
+
   private long generation;
 
   CurrentMemory(
@@ -99,6 +104,11 @@ final class CurrentMemory {
     return hasServerChanged() || clock.needsReload();
   }
 
+  /// Whether damaged rows have been found or deleted since the memory was loaded.
+  boolean hasDamageChanged() {
+    return !store.filter.damage().equals(damage);
+  }
+
   /// Adopts an epoch that the store has raised. The next load uses it.
   void raise(Epoch epoch) {
     opened = opened.at(epoch);
@@ -141,12 +151,25 @@ final class CurrentMemory {
   /// @param counts the previous counts, which are reused if they are exact. Otherwise, or if null,
   ///   the items are counted again
   boolean load(QueueSettings settings, @Nullable ItemCounts counts) {
+    store.filter.recheck(opened);
+    boolean loaded = loadOnce(settings, hasDamageChanged() ? null : counts);
+    while (loaded && hasDamageChanged()) {
+      store.filter.recheck(opened);
+      loaded = loadOnce(settings, null);
+    }
+    return loaded;
+  }
+
+  private boolean loadOnce(QueueSettings settings, @Nullable ItemCounts counts) {
     discard();
+    Damage known = store.filter.damage();
+    damage = known;
     positions.raise(opened.epoch());
     PartitionMemory loaded =
         new PartitionMemory(
             key,
             opened,
+            known,
             positions,
             undelivered,
             ++generation,

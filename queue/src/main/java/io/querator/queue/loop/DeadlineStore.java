@@ -1,17 +1,13 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.ForwardingStore;
+import io.querator.queue.damage.DamageFilter;
 import io.querator.storage.Batch;
-import io.querator.storage.Claim;
 import io.querator.storage.CommitResult;
-import io.querator.storage.Counting;
-import io.querator.storage.Epoch;
-import io.querator.storage.Limits;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
-import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
-import io.querator.storage.item.CountedRows;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemHead;
@@ -31,7 +27,6 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +38,16 @@ import org.jspecify.annotations.Nullable;
 /// A single load or turn can make dozens of reads, and on a busy node each of them waits for the
 /// reads of other partitions. A loop that stopped only between turns could therefore keep running
 /// long after the partition had a new owner.
-final class DeadlineStore implements PartitionStore {
-  private final PartitionStore store;
+final class DeadlineStore extends ForwardingStore {
+  /// The same store without the deadline.
+  final DamageFilter filter;
+
   private final InstantSource clock;
   private volatile @Nullable Instant deadline;
 
-  DeadlineStore(PartitionStore store, InstantSource clock) {
-    this.store = store;
+  DeadlineStore(DamageFilter filter, InstantSource clock) {
+    super(filter);
+    this.filter = filter;
     this.clock = clock;
   }
 
@@ -65,7 +63,7 @@ final class DeadlineStore implements PartitionStore {
 
   /// Returns the underlying store, which all partitions of a storage share.
   PartitionStore shared() {
-    return store;
+    return filter.unfiltered();
   }
 
   private PartitionStore beforeDeadline() {
@@ -160,87 +158,5 @@ final class DeadlineStore implements PartitionStore {
   @Override
   public List<StateEntry> state(Opened partition, Set<StateKey> keys) {
     return beforeDeadline().state(partition, keys);
-  }
-
-  // The deadline does not affect the remaining methods.
-
-  @Override
-  public Limits limits() {
-    return store.limits();
-  }
-
-  @Override
-  public void create(PartitionKey key) {
-    store.create(key);
-  }
-
-  @Override
-  public void drop(PartitionKey key) {
-    store.drop(key);
-  }
-
-  @Override
-  public Set<PartitionKey> created(Instant before) {
-    return store.created(before);
-  }
-
-  @Override
-  public long highestGeneration() {
-    return store.highestGeneration();
-  }
-
-  @Override
-  public List<OpenResult> open(Map<PartitionKey, Epoch> highestSeen, Claim claim) {
-    return store.open(highestSeen, claim);
-  }
-
-  @Override
-  public Counting count(Opened partition, PositionRange range, CountedRows kind, Instant base) {
-    return store.count(partition, range, kind, base);
-  }
-
-  @Override
-  public void pruneKeys(Opened partition, int beforeMinute) {
-    store.pruneKeys(partition, beforeMinute);
-  }
-
-  @Override
-  public Optional<String> takeCommitError(PartitionKey key) {
-    return store.takeCommitError(key);
-  }
-
-  @Override
-  public Optional<String> cleanupProblem() {
-    return store.cleanupProblem();
-  }
-
-  @Override
-  public Optional<String> newPartitionWarning() {
-    return store.newPartitionWarning();
-  }
-
-  @Override
-  public Set<PartitionKey> superseded(Map<PartitionKey, Epoch> mine) {
-    return store.superseded(mine);
-  }
-
-  @Override
-  public Instant databaseTime() {
-    return store.databaseTime();
-  }
-
-  @Override
-  public String server() {
-    return store.server();
-  }
-
-  @Override
-  public void confirmWrites() {
-    store.confirmWrites();
-  }
-
-  @Override
-  public void close() {
-    store.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.damage.Damage;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.Batch;
@@ -40,6 +41,9 @@ final class HistoryCheck {
 
   private @Nullable String difference;
 
+  /// The rows that the fingerprints leave out.
+  private @Nullable Damage damage;
+
   HistoryCheck(PartitionStore store) {
     this.store = store;
   }
@@ -52,6 +56,7 @@ final class HistoryCheck {
 
   /// Records a memory that was just loaded, without comparing it.
   void loaded(PartitionMemory memory) {
+    damage = memory.damage;
     expected = List.of(fingerprint(memory, NO_ROW));
     awaitingCounts = List.of();
   }
@@ -60,7 +65,7 @@ final class HistoryCheck {
   ///
   /// @throws io.querator.storage.StorageException if the storage cannot be read
   void reopened(PartitionMemory memory) {
-    List<Fingerprint> before = expected;
+    List<Fingerprint> before = memory.damage.equals(damage) ? expected : List.of();
     List<Fingerprint> matching = before.stream().filter(one -> matches(one, memory)).toList();
     loaded(memory);
     if (matching.isEmpty() && !before.isEmpty()) {

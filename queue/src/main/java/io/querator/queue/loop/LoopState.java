@@ -91,7 +91,8 @@ final class LoopState {
   void publish() {
     PartitionMemory memory = current.orNull();
     publisher.publishPending(memory == null ? PendingWork.NONE : observeProgress(memory));
-    publisher.publish(status, memory, totals, settings.paused());
+    publisher.publish(
+        status, memory, totals, settings.paused() || (memory != null && memory.holdsDeliveries()));
   }
 
   private PendingWork observeProgress(PartitionMemory memory) {

@@ -10,6 +10,8 @@ import io.querator.queue.PartitionStats;
 import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.PendingWork;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.damage.Damage;
+import io.querator.queue.damage.DamageFilter;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.time.LoopClock;
@@ -103,13 +105,18 @@ public final class PartitionLoop {
     this.room = room;
     this.mailbox = mailbox;
     this.context = context;
-    store = new DeadlineStore(sharedStore, context.clock());
+    store = new DeadlineStore(new DamageFilter(sharedStore, key, mailbox::signal), context.clock());
     current = new CurrentMemory(key, store, opened, context, room.consumers(), mailbox::signal);
     budget = new TurnBudget(context);
-    maintenance = new PartitionMaintenance(sharedStore, context, mailbox);
+    maintenance = new PartitionMaintenance(store.filter, context, mailbox);
     turns = new TurnBuilder(store, context.limits(), room, maintenance, current.clock::now);
     publisher = new StatsPublisher(key, room, mailbox);
     state = new LoopState(key, store, settings, current, mailbox, maintenance, publisher, context);
+  }
+
+  /// Returns the store through which all readers of the partition go. Thread-safe.
+  public DamageFilter store() {
+    return store.filter;
   }
 
   /// Returns the statistics as of the last turn. Thread-safe.
@@ -215,6 +222,7 @@ public final class PartitionLoop {
     boolean removesDead = !memory.lanes.dead.isEmpty() && state.settings.deadQueue().isEmpty();
     if (current.hasUndelivered()
         || removesDead
+        || current.hasDamageChanged()
         || memory.leaseMemory.isGranted()
         || !memory.outdatedLeases.isEmpty()
         || current.needsReload()) {
@@ -222,6 +230,7 @@ public final class PartitionLoop {
     }
     long next = Math.min(memory.backlogs.expiresNotBefore(), memory.delayed.firstDue());
     next = Math.min(next, memory.leases.nextStep());
+    next = Math.min(next, memory.deliveriesResumeAt());
     next = Math.min(next, memory.endedLeases.due());
     next = Math.min(next, memory.checkpoints.nextStep());
     next = Math.min(next, memory.cancels.nextStep());
@@ -304,7 +313,7 @@ public final class PartitionLoop {
   ///
   /// @return whether the partition is still serving
   private boolean followLoopCommands(List<Submission<?>> commands) {
-    boolean reloads = false;
+    boolean reloads = current.hasDamageChanged();
     for (Submission<?> submission : commands) {
       if (submission.command instanceof Command.Configure(var configured)
           && configured.scope().version() >= state.settings.scope().version()) {
@@ -348,7 +357,7 @@ public final class PartitionLoop {
         || !memory.outdatedLeases.isEmpty()) {
       Turn turn =
           new Turn(
-              store.shared(),
+              store.filter,
               memory,
               state.settings,
               state.totals,
@@ -371,7 +380,9 @@ public final class PartitionLoop {
       }
       memory.writeLowWaterRecords(turn.changes());
       turn.deleteEndedLeases();
-      commit(store.shared(), batch(turn));
+      if (!current.hasDamageChanged()) {
+        commit(store.filter, batch(turn));
+      }
     }
   }
 
@@ -399,20 +410,28 @@ public final class PartitionLoop {
 
   // One turn
 
-  private void execute(List<LoopMessage.Sent> messages, List<Submission<?>> commands, int attempt) {
-    inTurn = commands;
+  private void execute(List<LoopMessage.Sent> messages, List<Submission<?>> offered, int attempt) {
     PartitionMemory memory = current.get();
+    List<Submission<?>> commands = withoutHeld(offered, memory.damage);
+    inTurn = commands;
     ItemCounts countsBefore = memory.counts.copy();
     ItemTotals totalsBefore = state.totals.copy();
     long began = System.nanoTime();
     Turn turn;
     try {
-      turn = turn(memory, messages, commands);
+      turn = turnUnlessDamaged(memory, messages, commands);
     } catch (StorageException e) {
       budget.end();
       state.totals = totalsBefore;
       fail(commands, false, e);
       releaseWaiters();
+      return;
+    }
+    if (turn == null) {
+      budget.end();
+      state.totals = totalsBefore;
+      releaseWaiters();
+      repeatWithoutDamage(commands, attempt);
       return;
     }
     if (turn.changes().isEmpty()) {
@@ -454,7 +473,7 @@ public final class PartitionLoop {
       }
       releaseWaiters();
       state.totals = totalsBefore;
-      resolve(result, countsBefore, commands, attempt);
+      resolve(result, batch, countsBefore, commands, attempt);
     }
   }
 
@@ -476,6 +495,38 @@ public final class PartitionLoop {
                 committing,
                 commitNanos));
       }
+    }
+  }
+
+  /// Rejects the commands that depend on a damaged record, and returns the others.
+  private static List<Submission<?>> withoutHeld(List<Submission<?>> commands, Damage damage) {
+    if (damage.isEmpty()) {
+      return commands;
+    }
+    refuse(commands.stream().filter(one -> damage.holds(one.command)).toList(), Reason.FAILING);
+    return commands.stream().filter(one -> !damage.holds(one.command)).toList();
+  }
+
+  /// Returns null if damage was found meanwhile. The turn's reads have then left out a row that the
+  /// memory expects, so neither its changes nor its failure mean anything.
+  private @Nullable Turn turnUnlessDamaged(
+      PartitionMemory memory, List<LoopMessage.Sent> messages, List<Submission<?>> commands) {
+    try {
+      Turn turn = turn(memory, messages, commands);
+      return current.hasDamageChanged() ? null : turn;
+    } catch (RuntimeException | AssertionError e) {
+      if (current.hasDamageChanged()) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private void repeatWithoutDamage(List<Submission<?>> commands, int attempt) {
+    if (state.load(null)) {
+      execute(List.of(), stillWanted(commands), attempt);
+    } else {
+      refuse(commands, state.refusal());
     }
   }
 
@@ -573,7 +624,11 @@ public final class PartitionLoop {
 
   /// Retries or fails the commands of a turn whose commit was not confirmed.
   private void resolve(
-      CommitResult result, ItemCounts counts, List<Submission<?>> commands, int attempt) {
+      CommitResult result,
+      Batch batch,
+      ItemCounts counts,
+      List<Submission<?>> commands,
+      int attempt) {
     switch (result) {
       case CommitResult.Committed _ -> throw new IllegalArgumentException("it was written");
       case CommitResult.NotCommitted(var epoch) -> {
@@ -588,7 +643,19 @@ public final class PartitionLoop {
       }
       case CommitResult.Refused refused -> {
         current.raise(refused.epoch());
-        refused(refused, counts, commands);
+        try {
+          store.filter.inspect(
+              current.opened(),
+              refused.reason() == CommitResult.Reason.DATA ? batch.moves() : List.of());
+        } catch (StorageException e) {
+          fail(commands, false, e);
+          return;
+        }
+        if (current.hasDamageChanged()) {
+          repeatWithoutDamage(commands, attempt);
+        } else {
+          refused(refused, counts, commands);
+        }
       }
       case CommitResult.Fenced(var mayHaveCommitted) -> {
         log.atWarn()

@@ -146,10 +146,20 @@ public final class MemoryLoader {
               held));
     }
     memory.findOutdatedLeases();
+    if (memory.damage.holdsJobs()) {
+      findHeldJobs();
+    }
     memory.undelivered.loaded(memory.leases.leases());
     if (memory.hasFlow()) {
       memory.leases.forEach(memory.flow()::leased);
     }
+  }
+
+  /// Reads the origins of the leased items, so that the jobs with damaged checkpoints are found.
+  private void findHeldJobs() {
+    List<Long> leased = new ArrayList<>();
+    memory.leases.forEach(head -> leased.add(head.position()));
+    var _ = new TurnRows(store, memory, new TurnChanges(0)).origins(leased);
   }
 
   private void groupHeads(List<StoredLease> rows) {
@@ -163,7 +173,9 @@ public final class MemoryLoader {
     for (LeaseRecord.GroupHead marker : stored) {
       ItemHead head = heads.get(Position.number(marker.position()));
       if (head == null) {
-        memory.endedLeases.add(marker.id(), now);
+        if (!memory.damage.has(marker.position())) {
+          memory.endedLeases.add(marker.id(), now);
+        }
       } else {
         memory.flow().groups.add(GroupHeadMarker.of(marker, head, memory.clockOffset), now);
       }
@@ -189,7 +201,10 @@ public final class MemoryLoader {
           page.stream().filter(ReleaseRecord::is).map(ReleaseRecord::decode).toList();
       Map<Long, ItemHead> heads = heads(releases.stream().mapToLong(ReleaseRecord::position));
       releases.forEach(stored ->
-          memory.releases.load(stored, heads.containsKey(Position.number(stored.position()))));
+          memory.releases.load(
+              stored,
+              heads.containsKey(Position.number(stored.position()))
+                  || memory.damage.has(stored.position())));
       last = page.isEmpty() ? last : page.getLast();
     } while (page.size() == PartitionStore.KEYS_MAX);
   }

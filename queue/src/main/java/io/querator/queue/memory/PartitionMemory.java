@@ -7,6 +7,7 @@ import io.querator.queue.cancel.CancelMemory;
 import io.querator.queue.chain.ChainMemory;
 import io.querator.queue.checkpoint.CheckpointMemory;
 import io.querator.queue.cron.CronSchedules;
+import io.querator.queue.damage.Damage;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.affinity.LayoutRecord;
 import io.querator.queue.flow.dedup.KeyFilters;
@@ -45,6 +46,10 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionMemory {
   public final long generation;
   public final PartitionLimits limits;
+
+  /// The damaged rows, which this memory and its counts leave out.
+  public final Damage damage;
+
   public final ItemCounts counts;
   public final PriorityBacklogs backlogs;
   public final LeaseTable leases;
@@ -113,6 +118,7 @@ public final class PartitionMemory {
   public PartitionMemory(
       PartitionKey key,
       Opened opened,
+      Damage damage,
       PositionAllocator positions,
       UndeliveredLeases undelivered,
       long generation,
@@ -123,6 +129,7 @@ public final class PartitionMemory {
       Runnable wake) {
     this.key = key;
     this.opened = opened;
+    this.damage = damage;
     this.positions = positions;
     this.undelivered = undelivered;
     this.generation = generation;
@@ -342,6 +349,17 @@ public final class PartitionMemory {
     return Math.max(1, flowSettings.groupBatch());
   }
 
+  /// Whether no item may be leased now, because of a damaged record.
+  public boolean holdsDeliveries() {
+    return now + clockOffset < damage.deliveriesFrom();
+  }
+
+  /// Returns when [#holdsDeliveries] ends, or [Long#MAX_VALUE].
+  public long deliveriesResumeAt() {
+    long from = damage.deliveriesFrom();
+    return holdsDeliveries() && from != Long.MAX_VALUE ? from - clockOffset : Long.MAX_VALUE;
+  }
+
   /// Returns the number of cached items that can be leased now.
   public int ready() {
     return flow == null ? backlogs.size() : flow.ready();
@@ -443,7 +461,10 @@ public final class PartitionMemory {
   public LowWater raiseLowWater() {
     StoredItem first = backlogs.ready.window.peek();
     long waiting = first == null ? backlogs.ready.windowEnd() + 1 : first.position();
-    long ready = Math.min(leases.firstReadyPosition(), waiting);
+    long ready =
+        damage.limit(
+            Math.min(leases.firstReadyPosition(), waiting),
+            row -> Position.isReady(row.position()));
     lowWater = new LowWater(Math.max(lowWater.ready(), ready), lowWater.notReady());
     return lowWater;
   }

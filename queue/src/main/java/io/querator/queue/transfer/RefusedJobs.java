@@ -56,7 +56,9 @@ final class RefusedJobs {
         counts = counts.plus(returned ? Kept.ONE_EXPIRED : Kept.ONE_DISPLACED);
       }
     }
-    moves.changes.putState(new RefusedResumes(redrive, counts).encode());
+    if (!moves.memory.damage.has(RefusedResumes.KEY)) {
+      moves.changes.putState(new RefusedResumes(redrive, counts).encode());
+    }
     time.refused(rows);
     targets.clear();
   }

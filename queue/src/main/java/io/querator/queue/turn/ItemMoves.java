@@ -83,6 +83,9 @@ public final class ItemMoves {
   /// For each subqueue of a group with requeued items, the earliest place of those items.
   private final Map<Long, Long> cameBack = new LinkedHashMap<>();
 
+  /// See [#discards].
+  final List<ItemHead> discarded = new ArrayList<>();
+
   /// Whether the current command has left items to the next turn.
   boolean hasDeferred;
 
@@ -147,6 +150,12 @@ public final class ItemMoves {
         changes.isFilledByCommand() && !(head.hasGroup() && cameBack.containsKey(head.subqueue()));
     hasDeferred |= defers;
     return defers;
+  }
+
+  /// Records that the turn deletes a row by itself, perhaps without having read it. The turn then
+  /// reads the row's `extra` before it commits, so that a damaged row is found and preserved.
+  public void discards(ItemHead row) {
+    discarded.add(row);
   }
 
   /// Returns when a waiting or leased item expires, extended by the pauses of its queue and tenant,
@@ -485,6 +494,9 @@ public final class ItemMoves {
     }
     totals.dead++;
     chain.ended(head, ItemChain.Ending.failed(text(reason)), error);
+    if (!memory.chains.isInUse() && (settings.deadQueue().isEmpty() || settings.dropsExpired())) {
+      discards(head);
+    }
     if (reason == DropReason.EXPIRED && settings.dropsExpired()) {
       totals.dropped++; // The queue asks for this, so it is not logged as a warning.
       keepOrRemove(head, error);

@@ -71,9 +71,20 @@ public final class RemovalCommands {
     for (ItemId id : delete.ids()) {
       if (id.partition().equals(memory.key())) {
         delete(id);
+        deleteDamaged(id);
       }
     }
     return true;
+  }
+
+  private void deleteDamaged(ItemId id) {
+    ItemHead row = memory.damage.find(id);
+    if (row != null && !moves.changes.takes(row.position()) && !moves.defers(row)) {
+      moves.chain.deleteDamaged(row);
+      if (row.isUnfinished()) {
+        moves.forgetKeys(row);
+      }
+    }
   }
 
   CancelResult cancel(Command.Cancel cancel) {

@@ -181,6 +181,7 @@ public final class Timeouts {
     List<ItemHead> dead = memory.lanes.dead.first(Math.min(max, rowsLeft()));
     for (ItemHead head : Heads.first(dead, moves.changes.deletableBytes())) {
       memory.lanes.dead.remove(head.position());
+      moves.discards(head);
       moves.removeNotReady(head);
       moves.countDropped(DropReason.DEAD_QUEUE_REMOVED);
     }

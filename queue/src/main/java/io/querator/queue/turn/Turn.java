@@ -276,6 +276,15 @@ public final class Turn {
     return unfinished;
   }
 
+  /// See [ItemMoves#discards]. May block.
+  void checkDiscardedRows() {
+    List<ItemHead> rows = moves.discarded;
+    for (int from = 0; from < rows.size(); from += EXTRAS_MAX) {
+      moves.chain.withExtras(
+          rows.subList(from, Math.min(rows.size(), from + EXTRAS_MAX)), (_, _) -> {});
+    }
+  }
+
   /// Reserves the memory that the store needs for the commit. May block.
   public void reserveForCommit() {
     if (changes().movedBytes() > 0 && !changes().isTooLarge() && store.limits().readsMovedRows()) {

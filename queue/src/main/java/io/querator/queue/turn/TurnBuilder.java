@@ -81,13 +81,14 @@ public final class TurnBuilder {
       bringBack(turn, backlog);
     }
     turn.catchUp();
-    if (turn.settings().paused()) {
+    if (turn.settings().paused() || turn.memory().holdsDeliveries()) {
       turn.memory().leaseMemory.close();
     } else if (turn.unfinished().isEmpty() && !waitsForWoken(turn)) {
       assigner.assign(clock);
       turn.finishAssignment();
     }
     turn.cancels().finish();
+    turn.checkDiscardedRows();
     turn.memory().endedLeases.deleteIfDue(turn.changes(), now);
     turn.chooseTransferProtocol();
     turn.memory().writeLowWaterRecords(turn.changes());

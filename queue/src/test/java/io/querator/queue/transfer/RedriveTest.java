@@ -86,9 +86,10 @@ final class RedriveTest {
 
   @Test
   void anItemArrivesWithItsErrorAndWithoutItsDeath() {
+    String origin = new ItemId(1, LoopHarness.KEY, 2).toString();
     ItemExtra dead =
         new ItemExtra(
-            Map.of("tenant", "7"), "first", "no such user", new Death("orders", "attempts", 5, 10));
+            Map.of("tenant", "7"), origin, "no such user", new Death("orders", "attempts", 5, 10));
     Command.NewItem item =
         new Command.NewItem(LoopHarness.content("a", "").with(dead), Command.AT_ONCE);
     partition.call(new Command.Produce(List.of(item), partition.clock.micros(), null));
@@ -101,7 +102,7 @@ final class RedriveTest {
     assertThat(sentTo("orders"))
         .extracting(sent -> ItemExtra.decode(sent.content().extra()))
         .containsExactly(
-            new ItemExtra(Map.of("tenant", "7"), "first", "no such user", Death.NONE).released(1));
+            new ItemExtra(Map.of("tenant", "7"), origin, "no such user", Death.NONE).released(1));
   }
 
   @Test

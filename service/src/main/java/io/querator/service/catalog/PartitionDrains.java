@@ -145,7 +145,7 @@ public final class PartitionDrains implements OwnerTask {
         || !isEmptyInStorage(partition, description.marks())) {
       return;
     }
-    ReceiptCheck receipts = ReceiptCheck.read(partition.store(), partition.opened());
+    ReceiptCheck receipts = ReceiptCheck.read(partition.unfilteredStore(), partition.opened());
     if (!receipts.isSettled(sender -> transfers.hasSettled(sender, slot.key()))
         || !receipts.areOutboxesSettled(transfers::isClosed)
         || (partition.usesChains()
@@ -153,7 +153,7 @@ public final class PartitionDrains implements OwnerTask {
       return;
     }
     pause(slot);
-    PartitionStore store = partition.store();
+    PartitionStore store = partition.unfilteredStore();
     Opened fenced = Seal.fence(store, partition.opened());
     // If the partition was active again in the meantime, it may have received idempotency keys.
     if (!queue.record().repartitionedAt().equals(drainsSince)
@@ -188,7 +188,7 @@ public final class PartitionDrains implements OwnerTask {
   }
 
   private static boolean isEmptyInStorage(Partition partition, LowWaterMarks marks) {
-    PartitionStore store = partition.store();
+    PartitionStore store = partition.unfilteredStore();
     Opened opened = partition.opened();
     PositionRange notReady = new PositionRange(Math.min(marks.subqueues(), marks.notQueued()), -1);
     return store.heads(opened, new PositionRange(marks.ready(), Long.MAX_VALUE), 1).isEmpty()

@@ -9,6 +9,7 @@ import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.chain.ChainReader;
+import io.querator.queue.damage.Damage;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.Placed;
@@ -24,6 +25,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Finds, reads and deletes jobs in one partition that this node owns. An id may be an origin or a
 /// current id. All methods block, and fail with [Reason#TIMEOUT] if a scan reaches the deadline.
@@ -109,7 +112,22 @@ public final class PartitionJobs {
                       || Position.number(job.id().position()) >= firstNew)
               .toList();
     }
-    return new Done<>(found.keySet());
+    return deleteDamaged(search.rows, ids, found.keySet());
+  }
+
+  /// Deletes the damaged rows with these ids, which no lookup finds, and adds them to `found`.
+  private static Outcome<Set<ItemId>> deleteDamaged(
+      JobRows rows, Collection<ItemId> ids, Set<ItemId> found) {
+    Damage damage = rows.partition.damage();
+    List<ItemId> damaged =
+        ids.stream()
+            .filter(id -> id.partition().equals(rows.slot.key()) && damage.find(id) != null)
+            .toList();
+    Outcome<Boolean> deleted =
+        damaged.isEmpty() ? new Done<>(true) : rows.call(new Command.Delete(damaged));
+    return deleted instanceof Done<Boolean>
+        ? new Done<>(Stream.concat(found.stream(), damaged.stream()).collect(Collectors.toSet()))
+        : failed(deleted);
   }
 
   private static <R> Outcome<R> failed(Outcome<?> outcome) {

@@ -229,7 +229,7 @@ public final class Relocations implements OwnerTask {
     }
     try (PartitionCopy filling =
         new PartitionCopy(
-            partition.store(),
+            partition.unfilteredStore(),
             partition.opened(),
             target,
             to,
@@ -329,9 +329,9 @@ public final class Relocations implements OwnerTask {
   }
 
   private Opened seal(Partition partition, Location copy) {
-    Opened opened = Seal.fence(partition.store(), partition.opened());
+    Opened opened = Seal.fence(partition.unfilteredStore(), partition.opened());
     Batch batch = Seal.on(opened, token(), "moving to " + copy.storage());
-    return Seal.commit(partition.store(), opened, batch);
+    return Seal.commit(partition.unfilteredStore(), opened, batch);
   }
 
   private static StorageException moveFailed(String why) {
@@ -451,10 +451,10 @@ public final class Relocations implements OwnerTask {
       Optional.ofNullable(before.get())
           .flatMap(Relocations::copyOf)
           .ifPresent(stored::dropUnusedCopy);
-      OpenResult again = partition.store().reopen(partition.opened());
+      OpenResult again = partition.unfilteredStore().reopen(partition.opened());
       if (again instanceof Opened opened) {
         Batch batch = Seal.off(opened, token(), partition.seal().orElseThrow());
-        Seal.commit(partition.store(), opened, batch);
+        Seal.commit(partition.unfilteredStore(), opened, batch);
       }
       thread.run(() -> opener.reopen(one, partition.opened()));
     }

@@ -55,6 +55,11 @@ final class TargetPartition {
     List<StoredItem> chunk = new ArrayList<>();
     long bytes = 0;
     for (StoredItem row : rows) {
+      if (row.head().isUnreadable()) {
+        throw new CopyException(
+            "the row with position %d is damaged, and must be repaired or deleted first"
+                .formatted(row.position()));
+      }
       long size = row.content().sizeBytes();
       if (size > store.limits().itemBytes()) {
         throw new CopyException(
@@ -93,6 +98,11 @@ final class TargetPartition {
     List<StoredLease> chunk = new ArrayList<>();
     int positions = 0;
     for (StoredLease lease : leases) {
+      if (lease.isUnreadable()) {
+        throw new CopyException(
+            "the lease with id %d is damaged, and must be repaired or deleted first"
+                .formatted(lease.id()));
+      }
       if (positions + lease.positions().length > itemsMax) {
         addStoredLeases(chunk);
         positions = 0;

@@ -197,8 +197,10 @@ public final class PartitionSlot {
     };
   }
 
-  private static boolean showsNoItems(PartitionStats stats) {
+  private boolean showsNoItems(PartitionStats stats) {
+    Partition open = partitionNow();
     return stats.exact()
+        && (open == null || open.damage().isEmpty())
         && stats.total() == 0
         && stats.scheduled() == 0
         && stats.chains().rows() == 0;

@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
 /// @param positions in ascending order
 /// @param attempts one for each position
 public record HeldItems(long[] positions, int[] attempts) {
+  /// Far more than any lease holds, so that a damaged count cannot exhaust the heap.
+  private static final int COUNT_MAX = 1 << 22;
+
   public byte[] encode() {
     ByteArrayOutputStream out = new ByteArrayOutputStream(32);
     PositionRuns.write(out, positions);
@@ -33,6 +36,9 @@ public record HeldItems(long[] positions, int[] attempts) {
 
   /// @throws StorageException.Corrupt if the bytes do not hold `count` positions
   public static HeldItems decode(byte[] bytes, int count) {
+    if (count < 0 || count > COUNT_MAX) {
+      throw new StorageException.Corrupt("a lease cannot hold " + count + " items", null);
+    }
     try {
       ByteBuffer in = ByteBuffer.wrap(bytes);
       return new HeldItems(PositionRuns.read(in, count), decodeAttempts(in, count));

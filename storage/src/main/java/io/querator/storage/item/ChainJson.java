@@ -3,6 +3,7 @@ package io.querator.storage.item;
 import static io.querator.storage.item.JsonFields.first;
 import static io.querator.storage.item.JsonFields.next;
 import static io.querator.storage.item.JsonFields.put;
+import static io.querator.storage.item.JsonFields.text;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -85,8 +86,8 @@ final class ChainJson {
     String origin = "";
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
-        case "queue" -> queue = json.getText();
-        case "origin" -> origin = json.getText();
+        case "queue" -> queue = text(json);
+        case "origin" -> origin = text(json);
         default -> {}
       }
     }
@@ -138,8 +139,8 @@ final class ChainJson {
     String result = "";
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
-        case "reason" -> reason = json.getText();
-        case "result" -> result = json.getText();
+        case "reason" -> reason = text(json);
+        case "result" -> result = text(json);
         default -> {}
       }
     }
@@ -164,7 +165,7 @@ final class ChainJson {
     boolean copy = false;
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
-        case "queue" -> queue = json.getText();
+        case "queue" -> queue = text(json);
         case "anchor" -> anchor = json.getLongValue();
         case "partition" -> partition = json.getIntValue();
         case "enqueue_at" -> enqueueAt = json.getLongValue();

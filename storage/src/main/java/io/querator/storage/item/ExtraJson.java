@@ -3,6 +3,7 @@ package io.querator.storage.item;
 import static io.querator.storage.item.JsonFields.first;
 import static io.querator.storage.item.JsonFields.next;
 import static io.querator.storage.item.JsonFields.put;
+import static io.querator.storage.item.JsonFields.text;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -62,7 +63,11 @@ final class ExtraJson {
   static ItemExtra read(byte[] extra) {
     try (JsonParser json = StoredJson.parser(extra)) {
       json.nextToken();
-      return read(json);
+      ItemExtra decoded = read(json);
+      if (json.nextToken() != null) {
+        throw new IOException("more text follows the object");
+      }
+      return decoded;
     } catch (IOException e) {
       throw new StorageException.Corrupt("an item's stored metadata is not a valid JSON object", e);
     }
@@ -94,26 +99,26 @@ final class ExtraJson {
     for (String name = first(json); name != null; name = next(json)) {
       switch (name) {
         case HEADERS -> headers = readHeaders(json);
-        case ORIGIN -> origin = json.getText();
-        case ERROR -> error = json.getText();
-        case DEAD_FROM -> deadFrom = json.getText();
-        case DEAD_REASON -> deadReason = json.getText();
+        case ORIGIN -> origin = text(json);
+        case ERROR -> error = text(json);
+        case DEAD_FROM -> deadFrom = text(json);
+        case DEAD_REASON -> deadReason = text(json);
         case DEAD_AT -> deadAt = json.getLongValue();
         case DEAD_ATTEMPTS -> deadAttempts = json.getIntValue();
-        case REDRIVEN_TO -> redrivenTo = json.getText();
+        case REDRIVEN_TO -> redrivenTo = text(json);
         case RELEASES -> releases = json.getIntValue();
         case PRIORITY -> priority = json.getIntValue();
-        case TENANT -> tenant = json.getText();
-        case GROUP -> group = json.getText();
-        case UNIQUE_KEY -> uniqueKey = json.getText();
+        case TENANT -> tenant = text(json);
+        case GROUP -> group = text(json);
+        case UNIQUE_KEY -> uniqueKey = text(json);
         case ISOLATED_ATTEMPT -> isolatedAttempt = json.getIntValue();
         case ItemAttributes.FIELD -> attributes = List.of(json.readValueAs(Attribute[].class));
-        case TRACE_HEADER -> traceHeader = json.getText();
-        case DEDUPLICATION_ID -> deduplicationId = json.getText();
+        case TRACE_HEADER -> traceHeader = text(json);
+        case DEDUPLICATION_ID -> deduplicationId = text(json);
         case LEASED_AT -> leasedAt = json.getLongValue();
         case PRODUCED_AT -> producedAt = json.getLongValue();
         case CHAIN -> chain = ChainJson.read(json);
-        case ALIAS -> alias = json.getText();
+        case ALIAS -> alias = text(json);
         case ALIAS_AT -> aliasAt = json.getLongValue();
         default -> {}
       }
@@ -136,7 +141,7 @@ final class ExtraJson {
   private static Map<String, String> readHeaders(JsonParser json) throws IOException {
     Map<String, String> headers = new HashMap<>();
     for (String name = first(json); name != null; name = next(json)) {
-      headers.put(name, json.getText());
+      headers.put(name, text(json));
     }
     return headers;
   }

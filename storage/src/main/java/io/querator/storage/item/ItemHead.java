@@ -40,6 +40,9 @@ public record ItemHead(
   /// treat it as scheduled for the far future, and keep it.
   public static final long REDRIVEN = NEVER - 1;
 
+  /// `expireAt` of an [#unreadable] head.
+  private static final long UNREADABLE = Long.MIN_VALUE;
+
   public ItemHead {
     requireNonNull(sourceId, "sourceId");
     if (Position.isReady(position) != (dueAt == READY)) {
@@ -59,6 +62,21 @@ public record ItemHead(
       int maxAttempts,
       String sourceId) {
     this(position, placedAt, createdAt, expireAt, dueAt, attempts, maxAttempts, sourceId, 0);
+  }
+
+  /// Returns the head for a row with invalid columns, so that the other rows of a page can still be
+  /// read. It must never be stored.
+  ///
+  /// @param dueAt is replaced if it does not match the position
+  /// @param cause becomes the [#sourceId]
+  public static ItemHead unreadable(long position, long placedAt, long dueAt, String cause) {
+    long matching = Position.isReady(position) ? READY : Math.max(0, dueAt);
+    return new ItemHead(position, placedAt, placedAt, UNREADABLE, matching, 0, 0, cause);
+  }
+
+  /// See [#unreadable].
+  public boolean isUnreadable() {
+    return expireAt == UNREADABLE;
   }
 
   public RowState state() {

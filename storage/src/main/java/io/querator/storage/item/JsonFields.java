@@ -36,6 +36,13 @@ final class JsonFields {
     return name;
   }
 
+  static String text(JsonParser json) throws IOException {
+    if (json.currentToken() != JsonToken.VALUE_STRING) {
+      throw new JsonParseException(json, "expected a string but found " + json.currentToken());
+    }
+    return json.getText();
+  }
+
   static void put(JsonGenerator json, String name, String value) throws IOException {
     if (!value.isEmpty()) {
       json.writeStringField(name, value);

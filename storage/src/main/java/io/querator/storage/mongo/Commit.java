@@ -65,6 +65,8 @@ final class Commit {
       return turn == null ? new Unavailable(false) : send(holding, turn);
     } catch (History.ChangedException e) {
       return new Diverged(false);
+    } catch (TurnDocuments.DamagedItemException e) {
+      return new Refused(batch.partition().epoch(), Reason.DATA, String.valueOf(e.getMessage()));
     }
   }
 

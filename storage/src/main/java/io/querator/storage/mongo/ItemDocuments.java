@@ -1,6 +1,8 @@
 package io.querator.storage.mongo;
 
+import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemContent;
+import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.SourceIds;
@@ -13,6 +15,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +30,17 @@ final class ItemDocuments {
   private static final BsonDocument SIZE =
       BsonDocument.parse(
           """
-          {$add: [%s, {$binarySize: "$kind"}, {$binarySize: "$reference"}, {$binarySize: "$encoding"},
-            {$binarySize: {$ifNull: ["$source_id", ""]}}, {$binarySize: {$ifNull: ["$extra", ""]}},
-            {$multiply: [{$binarySize: "$payload"}, {$add: [1, {$ifNull: ["$parts", 0]}]}]}]}
+          {$add: [%s, %s, %s, %s, %s, %s,
+            {$multiply: [%s, {$cond: [{$isNumber: "$parts"}, {$add: [1, "$parts"]}, 1]}]}]}
           """
-              .formatted(ItemContent.FIXED_BYTES));
+              .formatted(
+                  ItemContent.FIXED_BYTES,
+                  size("kind", "string"),
+                  size("reference", "string"),
+                  size("encoding", "string"),
+                  size("source_id", "string"),
+                  size("extra", "binData"),
+                  size("payload", "binData")));
 
   /// A projection of an item's metadata and size, without its content.
   static final BsonDocument HEAD =
@@ -46,6 +55,12 @@ final class ItemDocuments {
   static final String ROW = "row";
 
   private ItemDocuments() {}
+
+  /// Returns an expression for the size of a field, which is 0 unless the field has this type.
+  static String size(String field, String type) {
+    return "{$cond: [{$eq: [{$type: '$%1$s'}, '%2$s']}, {$binarySize: '$%1$s'}, 0]}"
+        .formatted(field, type);
+  }
 
   /// Returns a projection of the whole item, or of its head if the item is larger than `itemBytes`.
   static Bson upTo(long itemBytes) {
@@ -102,6 +117,18 @@ final class ItemDocuments {
         .append("payload", new BsonBinary(bytes));
   }
 
+  /// Whether [#move] can be applied without overwriting anything that is damaged.
+  static boolean isMovable(BsonDocument document, List<byte[]> parts) {
+    try {
+      var _ = ItemExtra.decode(extra(document));
+      return parts.size() == parts(document)
+          && document.isBinary("payload")
+          && !head(document).isUnreadable();
+    } catch (BsonInvalidOperationException | StorageException.Corrupt e) {
+      return false;
+    }
+  }
+
   /// Applies `move` to an item's document, in place.
   static void move(BsonDocument document, Move move) {
     document.put("_id", new BsonInt64(move.to()));
@@ -141,10 +168,30 @@ final class ItemDocuments {
 
   /// Returns the number of additional documents that hold the payload.
   static int parts(BsonDocument document) {
-    return document.getInt32("parts", new BsonInt32(0)).getValue();
+    return document.isNumber("parts") ? document.getNumber("parts").intValue() : 0;
   }
 
   static ItemHead head(BsonDocument document) {
+    try {
+      return decodeHead(document);
+    } catch (BsonInvalidOperationException | IllegalArgumentException e) {
+      return unreadable(document, String.valueOf(e.getMessage()));
+    }
+  }
+
+  static ItemHead unreadable(BsonDocument document, String cause) {
+    return ItemHead.unreadable(
+        position(document),
+        numberOrZero(document, "placed_at"),
+        numberOrZero(document, "due_at"),
+        cause);
+  }
+
+  static long numberOrZero(BsonDocument document, String field) {
+    return document.isNumber(field) ? document.getNumber(field).longValue() : 0;
+  }
+
+  private static ItemHead decodeHead(BsonDocument document) {
     return new ItemHead(
         position(document),
         document.getInt64("placed_at").getValue(),
@@ -163,17 +210,32 @@ final class ItemDocuments {
 
   /// @param parts the rest of the payload, in order
   static StoredItem item(BsonDocument document, List<byte[]> parts) {
-    if (document.containsKey("size")) {
-      return StoredItem.withoutContent(head(document));
+    ItemHead head = head(document);
+    if (document.containsKey("size") || head.isUnreadable()) {
+      return StoredItem.withoutContent(head);
     }
+    if (parts.size() != parts(document)) {
+      return StoredItem.withoutContent(
+          unreadable(document, "a document with a part of its payload is missing"));
+    }
+    try {
+      return withContent(head, document, parts);
+    } catch (BsonInvalidOperationException e) {
+      return StoredItem.withoutContent(unreadable(document, String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static StoredItem withContent(ItemHead head, BsonDocument document, List<byte[]> parts) {
+    String kind = document.getString("kind").getValue();
+    String reference = document.getString("reference").getValue();
+    String encoding = document.getString("encoding").getValue();
+    byte[] payload = payload(document, parts);
+    byte[] extra = extra(document);
     return new StoredItem(
-        head(document).withSourceId(sourceId(document)),
-        new ItemContent(
-            document.getString("kind").getValue(),
-            document.getString("reference").getValue(),
-            document.getString("encoding").getValue(),
-            payload(document, parts),
-            extra(document)));
+        head.withSourceId(sourceId(document)),
+        extra == null
+            ? new ItemContent(kind, reference, encoding, payload)
+            : new ItemContent(kind, reference, encoding, payload, extra));
   }
 
   static byte @Nullable [] extra(BsonDocument document) {

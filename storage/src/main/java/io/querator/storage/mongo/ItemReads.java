@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
+import org.bson.BsonInvalidOperationException;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +42,8 @@ final class ItemReads {
   /// Selects `extra`, or `true` in its place if it has more than 128 KiB.
   private static final Bson SMALL_EXTRA =
       BsonDocument.parse(
-          """
-          {extra: {$cond: [{$gt: [{$binarySize: {$ifNull: ["$extra", ""]}}, 131072]}, true, "$extra"]}}
-          """);
+          "{extra: {$cond: [{$gt: [%s, 131072]}, true, '$extra']}}"
+              .formatted(ItemDocuments.size("extra", "binData")));
 
   private final View view;
 
@@ -147,11 +147,19 @@ final class ItemReads {
   /// nobody has reserved memory for them.
   private byte @Nullable [] extra(BsonDocument document) {
     if (!document.isBoolean("extra")) {
-      return ItemDocuments.extra(document);
+      return binaryExtra(document);
     }
     Query one = Query.of(Filters.eq("_id", ItemDocuments.position(document)));
     BsonDocument found = view.documents().first(one.fields(Projections.include("extra")));
-    return found == null ? null : ItemDocuments.extra(found);
+    return found == null ? null : binaryExtra(found);
+  }
+
+  private static byte @Nullable [] binaryExtra(BsonDocument document) {
+    try {
+      return ItemDocuments.extra(document);
+    } catch (BsonInvalidOperationException e) {
+      throw new StorageException.Corrupt("an item's stored metadata is not binary data", e);
+    }
   }
 
   List<ItemHead> heads(PositionRange range, int max) {
@@ -219,8 +227,8 @@ final class ItemReads {
   }
 
   private static Due dueOf(BsonDocument document) {
-    ItemHead head = ItemDocuments.head(document);
-    return new Due(head.dueAt(), head.position());
+    return new Due(
+        ItemDocuments.numberOrZero(document, "due_at"), ItemDocuments.position(document));
   }
 
   /// The `exists` condition lets the server use the partial index, see [Collections#create].
@@ -297,7 +305,8 @@ final class ItemReads {
     return parts == null ? null : ItemDocuments.item(document, parts);
   }
 
-  /// The rest of an item's payload; null if the item was removed meanwhile.
+  /// The rest of an item's payload; null if the item was removed meanwhile. A damaged item may lack
+  /// some of its parts.
   @Nullable List<byte[]> parts(BsonDocument document) {
     int count = ItemDocuments.parts(document);
     if (count == 0) {
@@ -308,16 +317,11 @@ final class ItemReads {
     view.documents()
         .read(
             Query.of(Ids.parts(position)).sorted(BY_POSITION),
-            part -> parts.add(part.getBinary("payload").getData()));
+            part -> part.isBinary("payload") && parts.add(part.getBinary("payload").getData()));
     if (parts.size() == count) {
       return parts;
     }
-    if (view.documents().first(Query.of(Filters.eq("_id", position)).fields(ItemDocuments.HEAD))
-        != null) {
-      throw new StorageException.Corrupt(
-          "the item at %d has %d parts instead of %d".formatted(position, parts.size(), count),
-          null);
-    }
-    return null;
+    Query item = Query.of(Filters.eq("_id", position)).fields(ItemDocuments.HEAD);
+    return view.documents().first(item) == null ? null : parts;
   }
 }

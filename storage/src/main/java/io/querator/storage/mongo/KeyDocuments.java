@@ -1,11 +1,14 @@
 package io.querator.storage.mongo;
 
+import io.querator.storage.StorageException;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
+import java.nio.BufferUnderflowException;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
 
 /// Keys as documents. Each records the turn that wrote it, which shows whether it was committed.
@@ -25,12 +28,21 @@ final class KeyDocuments {
   }
 
   static KeyEntry decode(BsonDocument document) {
-    return new KeyEntry(
-        hash(document, "hash"),
-        document.getInt32("minute").getValue(),
-        hash(document, "request"),
-        document.getInt64("first").getValue(),
-        document.getInt32("count").getValue());
+    try {
+      return new KeyEntry(
+          hash(document, "hash"),
+          document.getInt32("minute").getValue(),
+          hash(document, "request"),
+          document.getInt64("first").getValue(),
+          document.getInt32("count").getValue());
+    } catch (BsonInvalidOperationException
+        | BufferUnderflowException
+        | IllegalArgumentException e) {
+      throw new StorageException.Corrupt(
+          "the key with the _id '%s' in the partition's collection is damaged; restore or delete that document"
+              .formatted(document.getString("_id").getValue()),
+          e);
+    }
   }
 
   static boolean isVisible(KeyEntry entry, BsonDocument document, View view) {

@@ -22,14 +22,19 @@ final class LeaseDocuments {
   }
 
   static StoredLease decode(BsonDocument document) {
-    HeldItems held =
-        HeldItems.decode(
-            document.getBinary("held").getData(), document.getInt32("items").getValue());
-    return new StoredLease(
-        document.getInt64("id").getValue(),
-        document.getString("client").getValue(),
-        document.getInt64("deadline").getValue(),
-        held.positions(),
-        held.attempts());
+    long id = document.getNumber("id").longValue();
+    String client = document.get("client") instanceof BsonString text ? text.getValue() : "";
+    long deadline = document.isNumber("deadline") ? document.getNumber("deadline").longValue() : 0;
+    return document.isString("client")
+            && document.isNumber("deadline")
+            && document.isBinary("held")
+            && document.isInt32("items")
+        ? StoredLease.decode(
+            id,
+            client,
+            deadline,
+            document.getBinary("held").getData(),
+            document.getInt32("items").getValue())
+        : StoredLease.unreadable(id, client, deadline);
   }
 }

@@ -86,7 +86,9 @@ final class MongoCounting implements Counting {
     for (PositionRange range : ranges) {
       rows.add(Filters.and(Filters.gte("_id", range.from()), Filters.lte("_id", range.to())));
     }
-    BsonValue age = operator("$subtract", new BsonString("$created_at"), new BsonInt64(baseMicros));
+    BsonValue created =
+        BsonDocument.parse("{$convert: {input: '$created_at', to: 'long', onError: null}}");
+    BsonValue age = operator("$subtract", created, new BsonInt64(baseMicros));
     BsonValue millis =
         operator("$toLong", operator("$floor", operator("$divide", age, new BsonInt64(1_000))));
     return List.of(

@@ -1,5 +1,7 @@
 package io.querator.storage.mongo;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
 import io.querator.storage.state.StateEntry;
@@ -14,6 +16,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.bson.conversions.Bson;
 
 /// The records of the `state` table as documents.
@@ -68,7 +71,7 @@ final class StateDocuments {
         StateKey key = key(document);
         long epoch = document.getInt64("epoch").getValue();
         if (view.seesState(key, epoch, document.getInt64("turn").getValue())) {
-          page.add(new StateEntry(key, document.getBinary("value").getData()));
+          page.add(new StateEntry(key, value(document)));
         }
       }
       if (found.size() < wanted) {
@@ -91,7 +94,7 @@ final class StateDocuments {
               long epoch = document.getInt64("epoch").getValue();
               long turn = document.getInt64("turn").getValue();
               if (view.seesState(key, epoch, turn)) {
-                lookup.found().add(new StateEntry(key, document.getBinary("value").getData()));
+                lookup.found().add(new StateEntry(key, value(document)));
               } else if (epoch >= view.bounds().epoch() && !view.bounds().isRealKey(epoch, turn)) {
                 lookup.unsure().add(key);
               }
@@ -99,5 +102,13 @@ final class StateDocuments {
             });
     lookup.found().forEach(entry -> lookup.unsure().remove(entry.key()));
     return lookup;
+  }
+
+  /// A value of another type is returned as a description, which no kind of record accepts.
+  private static byte[] value(BsonDocument document) {
+    BsonValue value = document.get("value");
+    return value instanceof BsonBinary binary
+        ? binary.getData()
+        : String.valueOf(value).getBytes(UTF_8);
   }
 }

@@ -161,6 +161,9 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
         if (move == null || parts == null) {
           continue; // a later owner removed it: this turn will be fenced
         }
+        if (!ItemDocuments.isMovable(document, parts)) {
+          throw new DamagedItemException(move.from());
+        }
         moved.add(move.from());
         addParts(move.to(), parts);
         ItemDocuments.move(document, move);
@@ -184,6 +187,15 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
       long[] removed = LongStream.concat(Arrays.stream(batch.removed()), moved.build()).toArray();
       Arrays.sort(removed);
       return removed;
+    }
+  }
+
+  /// The batch would move a damaged item.
+  static final class DamagedItemException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedItemException(long position) {
+      super("the item at position " + position + " is damaged");
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.querator.storage.mysql;
 
 import io.querator.storage.PartitionKey;
-import io.querator.storage.encoding.HeldItems;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemAttributes;
@@ -236,12 +235,13 @@ final class MysqlQueries implements PartitionQueries {
     return page(connection, sizes, limit);
   }
 
+  /// MariaDB turns invalid JSON into NULL, which must not look like a row without `extra`.
   @Override
   public Map<Long, byte[]> extras(Connection connection, long[] positions) throws SQLException {
     String columns =
         """
         q.position, IF(LENGTH(q.extra) > %s,
-          CAST(JSON_REMOVE(CONVERT(q.extra USING utf8mb4), '$.%s') AS BINARY), q.extra)\
+          COALESCE(CAST(JSON_REMOVE(CONVERT(q.extra USING utf8mb4), '$.%s') AS BINARY), ''), q.extra)\
         """
             .formatted(ItemAttributes.SMALL_EXTRA_BYTES, ItemAttributes.FIELD);
     return ExtraRow.byPosition(at(connection, columns, positions, ExtraRow::read));
@@ -255,9 +255,8 @@ final class MysqlQueries implements PartitionQueries {
   }
 
   private static StoredLease lease(ResultSet row) throws SQLException {
-    HeldItems held = HeldItems.decode(row.getBytes(5), row.getInt(4));
-    return new StoredLease(
-        row.getLong(1), row.getString(2), row.getLong(3), held.positions(), held.attempts());
+    return StoredLease.decode(
+        row.getLong(1), row.getString(2), row.getLong(3), row.getBytes(5), row.getInt(4));
   }
 
   /// Keys are indexed by minute first, so that new keys share pages. Only a few minutes are
@@ -395,16 +394,8 @@ final class MysqlQueries implements PartitionQueries {
   private static ItemHead head(ResultSet row) throws SQLException {
     long dueAt = row.getLong(5);
     boolean ready = row.wasNull();
-    return new ItemHead(
-        row.getLong(1),
-        row.getLong(2),
-        row.getLong(3),
-        row.getLong(4),
-        ready ? ItemHead.READY : dueAt,
-        row.getInt(6),
-        row.getInt(7),
-        ItemColumns.sourceId(row),
-        row.getLong(10));
+    return ItemColumns.head(
+        row, row.getLong(2), row.getLong(3), row.getLong(4), ready ? ItemHead.READY : dueAt);
   }
 
   private static StoredItem item(ResultSet row) throws SQLException {

@@ -163,6 +163,9 @@ final class TurnText {
   }
 
   /// Copies rows to their new positions. The old ones are removed with the others.
+  ///
+  /// The merge would replace an `extra` that is not a JSON object. Such a row gets NULL as its
+  /// `max_attempts`, so that the database rejects the turn instead.
   private void addMoves(List<Move> moves) {
     JsonText rows = new JsonText().begin();
     boolean grows = false;
@@ -182,7 +185,9 @@ final class TurnText {
     text.add(items).add(" (" + COLUMNS + ")");
     text.add(
         """
-         SELECT j.target, j.placed_at, q.created_at, COALESCE(j.expire_at, q.expire_at), j.due_at, j.attempts, q.max_attempts,
+         SELECT j.target, j.placed_at, q.created_at, COALESCE(j.expire_at, q.expire_at), j.due_at, j.attempts,
+          IF(q.extra IS NULL OR JSON_VALID(CONVERT(q.extra USING utf8mb4)) AND (ASCII(q.extra) = ASCII('{')
+            OR JSON_TYPE(CONVERT(q.extra USING utf8mb4)) = 'OBJECT'), q.max_attempts, NULL),
           COALESCE(j.source_id COLLATE utf8mb4_bin, q.source_id), q.kind, q.reference,
           q.encoding, q.payload,
           IF(j.latest IS NULL, q.extra, JSON_MERGE_PATCH(j.once, COALESCE(CONVERT(q.extra USING utf8mb4), '{}'), j.latest,

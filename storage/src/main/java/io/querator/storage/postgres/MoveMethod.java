@@ -25,11 +25,14 @@ enum MoveMethod {
   private static final String NAMES =
       "source, position, placed_at, due_at, attempts, source_id, expire_at, noted, releases";
 
-  /// Merges `extra` as [ItemExtra#addTo] does. For a row without one, no JSON is parsed.
+  /// Merges `extra` as [ItemExtra#addTo] does. For a row without one, no JSON is parsed. The cast
+  /// of the type's name fails on purpose, because the merge would alter a value that is not an
+  /// object.
   private static final String EXTRA =
       """
       CASE WHEN t.noted IS NULL OR m.extra IS NULL THEN coalesce(t.noted, m.extra) ELSE (
-          SELECT convert_to((j.noted || j.stored || (j.noted - '{%s}'::text[])
+          SELECT convert_to((j.noted || CASE jsonb_typeof(j.stored) WHEN 'object' THEN j.stored
+            ELSE to_jsonb(jsonb_typeof(j.stored)::integer) END || (j.noted - '{%s}'::text[])
             || CASE WHEN t.releases IS NULL THEN '{}' ELSE jsonb_build_object('releases',
               t.releases + coalesce((j.stored ->> 'releases')::integer, 0)) END)::text, 'UTF8')
           FROM (SELECT convert_from(t.noted, 'UTF8')::jsonb, convert_from(m.extra, 'UTF8')::jsonb OFFSET 0)

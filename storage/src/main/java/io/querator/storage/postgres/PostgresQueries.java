@@ -1,7 +1,6 @@
 package io.querator.storage.postgres;
 
 import io.querator.storage.PartitionKey;
-import io.querator.storage.encoding.HeldItems;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
 import io.querator.storage.item.ItemAttributes;
@@ -205,16 +204,12 @@ final class PostgresQueries implements PartitionQueries {
   }
 
   private static ItemHead head(ResultSet row) throws SQLException {
-    return new ItemHead(
-        row.getLong(1),
+    return ItemColumns.head(
+        row,
         Times.micros(row, 2),
         Times.micros(row, 3),
         Times.micros(row, 4),
-        Times.dueMicros(row, 5),
-        row.getInt(6),
-        row.getInt(7),
-        ItemColumns.sourceId(row),
-        row.getLong(10));
+        Times.dueMicros(row, 5));
   }
 
   private static StoredItem item(ResultSet row) throws SQLException {
@@ -232,9 +227,8 @@ final class PostgresQueries implements PartitionQueries {
   }
 
   private static StoredLease lease(ResultSet row) throws SQLException {
-    HeldItems held = HeldItems.decode(row.getBytes(5), row.getInt(4));
-    return new StoredLease(
-        row.getLong(1), row.getString(2), Times.micros(row, 3), held.positions(), held.attempts());
+    return StoredLease.decode(
+        row.getLong(1), row.getString(2), Times.micros(row, 3), row.getBytes(5), row.getInt(4));
   }
 
   /// Keys are indexed by minute first, so that new keys share pages. There are few distinct

@@ -2,6 +2,7 @@ package io.querator.storage.sql;
 
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.SourceIds;
 import io.querator.storage.item.StoredItem;
 import java.sql.ResultSet;
@@ -11,8 +12,28 @@ import java.sql.SQLException;
 public final class ItemColumns {
   private ItemColumns() {}
 
+  /// Reads the other columns of a head, whose times each database stores in its own way.
+  public static ItemHead head(
+      ResultSet row, long placedAt, long createdAt, long expireAt, long dueAt) throws SQLException {
+    long position = row.getLong(1);
+    if (Position.isReady(position) != (dueAt == ItemHead.READY)) {
+      return ItemHead.unreadable(
+          position, placedAt, dueAt, "due_at must be set if, and only if, position is negative");
+    }
+    return new ItemHead(
+        position,
+        placedAt,
+        createdAt,
+        expireAt,
+        dueAt,
+        row.getInt(6),
+        row.getInt(7),
+        sourceId(row),
+        row.getLong(10));
+  }
+
   /// Column 8 has a short source id, or column 9 has the digest of a long one.
-  public static String sourceId(ResultSet row) throws SQLException {
+  private static String sourceId(ResultSet row) throws SQLException {
     String sourceId = row.getString(8);
     return sourceId == null ? SourceIds.ofDigest(row.getBytes(9)) : sourceId;
   }
@@ -21,7 +42,7 @@ public final class ItemColumns {
   /// them out.
   public static StoredItem item(ItemHead head, ResultSet row) throws SQLException {
     String sourceId = row.getString(11);
-    if (sourceId == null) {
+    if (sourceId == null || head.isUnreadable()) {
       return StoredItem.withoutContent(head);
     }
     return new StoredItem(

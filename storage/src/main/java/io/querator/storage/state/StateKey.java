@@ -29,4 +29,9 @@ public record StateKey(StateKind kind, String name) implements Comparable<StateK
   public int compareTo(StateKey other) {
     return ORDER.compare(this, other);
   }
+
+  /// Names the record by its columns, for operators.
+  public String describe() {
+    return "kind %d (%s) and key '%s'".formatted(kind.number(), kind, name);
+  }
 }

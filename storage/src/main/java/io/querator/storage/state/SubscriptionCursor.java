@@ -26,6 +26,10 @@ public record SubscriptionCursor(
     boolean ended,
     @Nullable Instant until) {
   public StateKey key() {
+    return key(id);
+  }
+
+  public static StateKey key(long id) {
     return new StateKey(StateKind.SUBSCRIPTION_CURSOR, HexFormat.of().toHexDigits(id));
   }
 

@@ -16,7 +16,7 @@ public record TransferReceipt(TransferSender sender, BatchDecision decision, lon
   }
 
   public StateKey key() {
-    return new StateKey(StateKind.TRANSFER_RECEIPT, sender.source().stateName(sender.partition()));
+    return sender.receiptKey();
   }
 
   public StateEntry encode() {

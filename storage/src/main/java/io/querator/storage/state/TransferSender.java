@@ -14,4 +14,9 @@ public record TransferSender(String queue, PartitionKey partition, TransferSourc
     requireNonNull(partition, "partition");
     requireNonNull(source, "source");
   }
+
+  /// Returns the key of this sender's [TransferReceipt] in a target partition.
+  public StateKey receiptKey() {
+    return new StateKey(StateKind.TRANSFER_RECEIPT, source.stateName(partition));
+  }
 }

@@ -163,4 +163,19 @@ public record CheckpointIndex(
   public static CheckpointIndex decode(StateEntry entry) {
     return StoredJson.read(entry.value(), CheckpointIndex.class);
   }
+
+  /// Returns the first id of the job to which an index, a page or a checkpoint belongs.
+  public static String originOf(StateKey key) {
+    return key.name().split("/", 2)[0];
+  }
+
+  /// Whether a stored index or page has as many ids as it should.
+  public static boolean isComplete(StateEntry entry) {
+    if (entry.key().kind() == StateKind.CHECKPOINT_IDS) {
+      return entry.value().length == PAGE_IDS * ID_LENGTH;
+    }
+    CheckpointIndex index = decode(entry);
+    return index.origin.equals(entry.key().name())
+        && index.recent.length() == index.end % PAGE_IDS * ID_LENGTH;
+  }
 }

@@ -13,16 +13,20 @@ import io.querator.storage.state.StateKind;
 ///
 /// @param redrive the id of the redrive
 public record RefusedResumes(String redrive, Kept counts) {
-  private static final StateKey KEY = new StateKey(StateKind.REFUSED_RESUMES, "latest");
+  public static final StateKey KEY = new StateKey(StateKind.REFUSED_RESUMES, "latest");
 
   public StateEntry encode() {
     return new StateEntry(KEY, StoredJson.write(this));
   }
 
+  public static RefusedResumes decode(StateEntry entry) {
+    return StoredJson.read(entry.value(), RefusedResumes.class);
+  }
+
   /// Reads the counts of one redrive. Blocks.
   public static Kept read(PartitionStore store, Opened partition, String redrive) {
     return store.state(partition, KEY.kind(), "", 1).stream()
-        .map(entry -> StoredJson.read(entry.value(), RefusedResumes.class))
+        .map(RefusedResumes::decode)
         .filter(stored -> stored.redrive.equals(redrive))
         .map(RefusedResumes::counts)
         .findAny()
