@@ -70,7 +70,9 @@ function compareSingle(old, now, isInput) {
 
 function publicProperties(type) {
   const all = type.getProperties().filter((property) => !hasModifier(property, ts.ModifierFlags.Private));
-  return new Map(all.filter(({ name }) => !/^(#|prototype$)/.test(name)).map((property) => [property.name, property]));
+  const shown = all.filter(({ name }) => !/^(#|prototype$)/.test(name));
+  // The name of a symbol key ends with a number, which differs between the two copies of its declaration.
+  return new Map(shown.map((property) => [property.name.replace(/^(__@.+)@\d+$/, "$1"), property]));
 }
 
 function compareProperties(old, now, isInput) {
