@@ -1,5 +1,6 @@
 package io.querator.queue;
 
+import io.querator.storage.BackupProblem;
 import io.querator.storage.Claim;
 import io.querator.storage.Counting;
 import io.querator.storage.Epoch;
@@ -79,6 +80,11 @@ public abstract class ForwardingStore implements PartitionStore {
   @Override
   public Optional<String> newPartitionWarning() {
     return store.newPartitionWarning();
+  }
+
+  @Override
+  public Optional<BackupProblem> backupProblem() {
+    return store.backupProblem();
   }
 
   @Override

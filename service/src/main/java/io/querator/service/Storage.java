@@ -66,7 +66,7 @@ public record Storage(
   }
 
   /// Asks the store for a problem, or returns empty if the store is not open yet.
-  Optional<String> problem(Function<PartitionStore, Optional<String>> question) {
+  <T> Optional<T> problem(Function<PartitionStore, Optional<T>> question) {
     try {
       return question.apply(store());
     } catch (StorageException.Unavailable notOpenYet) {

@@ -1,5 +1,6 @@
 package io.querator.service;
 
+import io.querator.service.stats.Finding;
 import io.querator.storage.PartitionStore;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,16 @@ public final class Storages {
             .problem(PartitionStore::cleanupProblem)
             .ifPresent(problem -> problems.put(name, problem)));
     return problems;
+  }
+
+  List<Finding> backupFindings() {
+    return all().stream()
+        .flatMap(one ->
+            one.problem(PartitionStore::backupProblem).stream()
+                .map(problem ->
+                    Finding.warning("backup_at_risk", problem.cause(), problem.remedy())
+                        .inStorage(one.name())))
+        .toList();
   }
 
   /// Returns the [PartitionStore#newPartitionWarning] of each storage that has one.

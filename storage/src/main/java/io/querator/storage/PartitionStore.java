@@ -195,6 +195,11 @@ public interface PartitionStore extends AutoCloseable {
     return Optional.empty();
   }
 
+  /// Returns what endangers the database's backups, as of the last check. Does not block.
+  default Optional<BackupProblem> backupProblem() {
+    return Optional.empty();
+  }
+
   /// Those of `mine` that are no longer held under that epoch.
   Set<PartitionKey> superseded(Map<PartitionKey, Epoch> mine);
 

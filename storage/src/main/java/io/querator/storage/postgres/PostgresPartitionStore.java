@@ -1,11 +1,12 @@
 package io.querator.storage.postgres;
 
-import static java.util.Objects.requireNonNull;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.querator.storage.AccessLog;
+import io.querator.storage.BackupProblem;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
+import io.querator.storage.postgres.check.BackupLocks;
+import io.querator.storage.postgres.check.Publications;
 import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Hosts;
 import io.querator.storage.sql.ServerWatch;
@@ -29,6 +30,7 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   private final Tables tables;
   private final ConnectionPool control;
   private final Publications publications;
+  private volatile @Nullable BackupLocks backupLocks;
 
   private PostgresPartitionStore(
       Tables tables, Connections connections, Publications publications, Duration commitTimeout) {
@@ -50,7 +52,7 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   ///   describes
   public static PostgresPartitionStore open(
       PostgresSettings settings, @Nullable MeterRegistry meters) {
-    Publications publications = new Publications(requireNonNull(settings, "settings"));
+    Publications publications = new Publications(settings.name(), settings.schema());
     PostgresSettings prepared = prepare(settings, publications);
     PostgresPartitionStore store =
         new PostgresPartitionStore(
@@ -58,6 +60,7 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
             connections(prepared, meters),
             publications,
             prepared.commitTimeout());
+    store.countTables();
     store.warmUp(prepared.name());
     return store;
   }
@@ -132,8 +135,27 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   public Instant databaseTime() {
     if (publications.isDue()) {
       control.repeatable("read the publications", publications::refresh);
+      countTables();
     }
     return super.databaseTime();
+  }
+
+  /// A failure keeps the previous count, because a warning must not stop a start or a heartbeat.
+  private void countTables() {
+    try {
+      backupLocks =
+          control.repeatable(
+              "count the tables", connection -> BackupLocks.read(connection, tables.schema()));
+    } catch (StorageException e) {
+      log.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot check whether a backup has enough locks; trying again in a minute");
+    }
+  }
+
+  @Override
+  public Optional<BackupProblem> backupProblem() {
+    return Optional.ofNullable(backupLocks).flatMap(BackupLocks::problem);
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.querator.storage.TestDirectories;
 import io.querator.storage.TestMysql;
 import io.querator.storage.TestMysql.Kind;
 import io.querator.storage.TestPostgres;
+import io.querator.storage.TestPostgresServer;
 import io.querator.storage.embedded.TestPrograms;
 import io.querator.storage.embedded.TestServerData;
 import java.io.IOException;
@@ -33,6 +34,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,11 +63,58 @@ final class BackupPagesIT {
   @Test
   void postgresql() throws Exception {
     List<String> commands = blocks("postgresql.md", SECTION, "sh");
-    try (TestServer server = TestServer.on(preparePostgres())) {
-      restoresTheBackup(server, () -> dump(commands.getFirst()), commands.getLast());
+    try (TestServer server = TestServer.on(preparePostgres(TestPostgres.database()))) {
+      restoresTheBackup(server, () -> dump(commands.getFirst()), commands.get(1));
+      shell.run(commands.getLast());
 
-      failedRestoreChangesNothing(server, "querator.dump", commands.getLast());
+      failedRestoreChangesNothing(server, "querator.dump", commands.get(1));
     }
+  }
+
+  @Test
+  @Tag("long")
+  void restoresAThousandQueuesWithTheDefaultLockTable() throws Exception {
+    List<String> commands = blocks("postgresql.md", SECTION, "sh");
+    try (TestPostgresServer postgres = TestPostgres.ownServer()) {
+      setLockTable(postgres, 64, 100);
+      try (TestServer server = TestServer.on(preparePostgres(postgres.database()))) {
+        List<TestQueue> queues = Stream.generate(server::queue).limit(1_000).toList();
+        queues.getLast().produce("before");
+        shell.run(commands.getFirst());
+        queues.getLast().produce("after");
+
+        server.restart(() -> shell.run(commands.get(1)));
+        shell.run(commands.getLast());
+
+        assertThat(TestQueue.payloads(queues.getLast().lease(10))).containsExactly("before");
+        assertThat(server.api().get("/cluster").text()).doesNotContain("backup_at_risk");
+      }
+    }
+  }
+
+  @Test
+  void warnsAboutTheLockTableWhileADumpStillWorks() throws Exception {
+    try (TestPostgresServer postgres = TestPostgres.ownServer()) {
+      setLockTable(postgres, 10, 40);
+      try (TestServer server = TestServer.on(preparePostgres(postgres.database()))) {
+        assertThat(server.api().get("/cluster").text()).doesNotContain("backup_at_risk");
+        server.queue(info -> info.setRequestedPartitions(90));
+
+        server.restart(); // A running node counts its tables only once a minute.
+
+        assertThat(server.api().get("/cluster").text())
+            .contains("backup_at_risk", "max_locks_per_transaction from 10");
+        dump(blocks("postgresql.md", SECTION, "sh").getFirst());
+      }
+    }
+  }
+
+  private static void setLockTable(TestPostgresServer postgres, int locks, int connections)
+      throws SQLException {
+    execute(postgres.database().connect(), "ALTER SYSTEM SET max_locks_per_transaction = " + locks);
+    execute(postgres.database().connect(), "ALTER SYSTEM SET max_connections = " + connections);
+    postgres.stop();
+    postgres.start();
   }
 
   @ParameterizedTest
@@ -94,14 +144,14 @@ final class BackupPagesIT {
 
   @Test
   void movesTheEmbeddedDatabaseToAnExternalServer() throws Exception {
-    TestPostgres.Database external = preparePostgres();
+    TestPostgres.Database external = preparePostgres(TestPostgres.database());
     String queue;
     try (TestServer server = embeddedServer()) {
       queue = filled(server).name();
       dump(blocks("embedded.md", "Move to an external PostgreSQL", "sh").getFirst());
     }
 
-    shell.run(blocks("postgresql.md", SECTION, "sh").getLast());
+    shell.run(blocks("postgresql.md", SECTION, "sh").get(1));
 
     try (TestServer server = TestServer.on(external)) {
       holdsWhatWasFilled(server, new TestQueue(server.api(), queue));
@@ -196,15 +246,15 @@ final class BackupPagesIT {
     return TestServer.embedded(folder.resolve("data"));
   }
 
-  private TestPostgres.Database preparePostgres() throws IOException, SQLException {
+  private TestPostgres.Database preparePostgres(TestPostgres.Database database)
+      throws IOException, SQLException {
     shell.assume("pg_dump --version | grep -E '\\) (1[7-9]|[2-9][0-9])'", "pg_dump 17 or newer");
-    TestPostgres.Database database = TestPostgres.database();
     URI uri = URI.create(database.jdbcUrl().substring("jdbc:".length()));
     String databaseName = uri.getPath().substring(1);
     String sql = blocks("postgresql.md", "Prepare the database", "sql").getFirst();
     execute(
         database.connect(),
-        sql.replace("DATABASE app", "DATABASE " + databaseName).replace("querator", name));
+        sql.replace("querator", name).replace("DATABASE app", "DATABASE " + databaseName));
     shell.set("PGHOST", requireNonNull(uri.getHost()));
     shell.set("PGPORT", Integer.toString(uri.getPort()));
     shell.set("PGDATABASE", databaseName);

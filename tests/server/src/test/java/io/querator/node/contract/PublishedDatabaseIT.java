@@ -39,6 +39,16 @@ final class PublishedDatabaseIT {
           .hasMessageContainingAll("publication 'shop'", "no table was created");
       checkReplication(shop, replica, 2);
 
+      // Only a role that may see the subscriber's session knows which publication it reads.
+      execute(shop, "CREATE PUBLICATION unrelated FOR TABLE public.orders");
+      assertThatThrownBy(() -> TestServer.on(forNodes).close())
+          .hasMessageContainingAll(
+              "publication 'shop'", "no table was created", "pg_read_all_stats");
+      execute(shop, "GRANT pg_read_all_stats TO plain");
+      assertThatThrownBy(() -> TestServer.on(forNodes).close())
+          .hasMessageContainingAll("publication 'shop'", "no table was created")
+          .hasMessageNotContaining("pg_read_all_stats");
+
       execute(shop, "DROP PUBLICATION shop; CREATE PUBLICATION shop FOR TABLES IN SCHEMA public");
       try (TestServer server = TestServer.on(forNodes)) {
         server.queue().produce("not published");
@@ -56,6 +66,12 @@ final class PublishedDatabaseIT {
         checkReplication(shop, replica, 4);
       }
       checkReplication(shop, replica, 5);
+
+      execute(shop, "CREATE PUBLICATION unsubscribed FOR ALL TABLES");
+      try (TestServer server = TestServer.on(forNodes, "--storages-0-schema=captured")) {
+        server.queue().produce("not subscribed");
+      }
+      checkReplication(shop, replica, 6);
     }
   }
 
