@@ -37,6 +37,10 @@ data: ./data
 # that it is ready. A mistake in the file stops the node from starting. See docs/guides/apply.md.
 apply:
 
+# Whether this node holds push delivery, schedules and outboxes. Set it on every node that runs on a restored backup or a
+# staging copy, which would otherwise send production's webhooks. See docs/operations/backup.md.
+hold: false
+
 # How long a starting node tries to reach its databases before it exits. /health/ready fails during that time.
 # Range: 1s to 1h.
 start-timeout: 5m

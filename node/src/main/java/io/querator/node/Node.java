@@ -158,10 +158,11 @@ public final class Node implements AutoCloseable {
       definitions.ifPresent(file -> file.apply(calls.whileStarting(), stop));
       state.advance(Phase.SERVING);
       outboxes.start();
-      if (!pushing.local().allowed().isNone()) {
-        PushTask.schedule(core.service(), queue -> pushing.start(calls, queue));
+      if (settings.hold()) {
+        HoldNotice.report(core.service().findings());
+      } else {
+        startPushing(core.service(), pushing, calls);
       }
-      core.service().schedule(new PushWatch(core.service(), pushing.local()));
       logAddress("ready");
     } finally {
       startEnded.countDown();
@@ -216,7 +217,8 @@ public final class Node implements AutoCloseable {
     resources.push(quotas::close);
     NodeService.Setup setup =
         Services.setup(settings, databases, clock, metrics.turns(), connection.membership());
-    NodeService opened = new NodeService(setup, queues, new AdmissionRules(quotas::of));
+    NodeService opened =
+        new NodeService(setup, queues, new AdmissionRules(quotas::of, settings.hold()));
     opened.findings().add(findings::current);
     service = opened;
     allowed.onLoss(() -> opened.losses().ofAccessData(settings.storages().getFirst().name()));
@@ -244,6 +246,13 @@ public final class Node implements AutoCloseable {
         new Pushers(PushStart.settings(settings), pushes.andThen(tracing.pushes()), clock);
     pushes.observe(pushing);
     return pushing;
+  }
+
+  private static void startPushing(NodeService opened, Pushers pushing, Api calls) {
+    if (!pushing.local().allowed().isNone()) {
+      PushTask.schedule(opened, queue -> pushing.start(calls, queue));
+    }
+    opened.schedule(new PushWatch(opened, pushing.local()));
   }
 
   /// Gives both listeners their handlers. Clients' calls are refused until [Phase#SERVING].

@@ -6,7 +6,13 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether a queue accepts new items. Every source of items asks [#decide], so a new rule
 /// belongs there, and its differences between the sources belong in [Source]. Thread-safe. It must
 /// not block, because partition loops call it.
-public record AdmissionRules(ItemQuotas quotas) {
+///
+/// @param isOnHold whether this node has the setting `hold`, and so starts no work by itself
+public record AdmissionRules(ItemQuotas quotas, boolean isOnHold) {
+  public AdmissionRules(ItemQuotas quotas) {
+    this(quotas, false);
+  }
+
   /// Where items come from, and how each rule treats them. Dead letters and the reports of a
   /// split's parts are always accepted, because they only end work that has begun.
   public enum Source {

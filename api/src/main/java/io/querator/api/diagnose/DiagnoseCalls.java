@@ -50,6 +50,7 @@ public final class DiagnoseCalls {
             summaries,
             outboxes,
             pushes,
+            new HoldReasons(service, routes, new ShownSchedules(schedules)),
             new MemoryReasons(service.member().node(), routes, pools));
     FailuresHandler failures =
         new FailuresHandler(service, queues, deadlines, routes, FAILURES_TIMEOUT);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Handles `queue.explain`, which says why a queue or one of its items is not being delivered.
 ///
@@ -48,6 +49,7 @@ public record ExplainHandler(
     FailuresHandler failures,
     OutboxReports outboxes,
     PushReports pushes,
+    HoldReasons holds,
     MemoryReasons memory)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(1_000, 5);
@@ -71,12 +73,14 @@ public record ExplainHandler(
     answer.addAllReasons(ChainReasons.ofQueue(condition.stats().chains(), service.queues()));
     new SubscriptionReasons(service.queues(), queue, condition).write(answer);
     answer.addAllReasons(memory.of(queue, condition.stats(), context));
+    holds.of(queue, condition, context).ifPresent(answer::addReasons);
     DrainReason.of(queue).ifPresent(answer::addReasons);
     Optional<PushStatus> pushed = pushes.of(queue, context);
     PushTarget target = queue.record().definition().push();
     if (target != null) {
       new PushReasons(target, pushed.orElse(null), condition).write(answer);
     }
+    answer.addAllReasons(HoldReasons.ofOutboxes(queue, tables));
     Set<String> resting = PushReports.isUrlResting(queue, pushed) ? Set.of(queue.name()) : Set.of();
     new QueueDetails(queue, condition, service.router(), service.member().node())
         .write(
@@ -100,7 +104,7 @@ public record ExplainHandler(
   }
 
   /// The part that another node asks for: the location of one item, or this node's lineup, push
-  /// status and waits for memory.
+  /// status, hold and waits for memory.
   QueueExplainResponse part(QueueExplainRequest request, RequestContext context) {
     if (!request.getId().isEmpty()) {
       return item.part().handle(request, context);
@@ -110,6 +114,7 @@ public record ExplainHandler(
         QueueExplainResponse.newBuilder()
             .setLineup(lineups.here(queue))
             .addAllReasons(memory.here(queue));
+    holds.here(queue).ifPresent(answer::addReasons);
     pushes.here(queue).ifPresent(answer::setPush);
     return answer.build();
   }
@@ -188,10 +193,13 @@ public record ExplainHandler(
     List<QueueReason> blocking =
         reasons(queue, condition, lineups.of(queue, condition.stats(), context)).blockingItem(free);
     PushTarget target = queue.record().definition().push();
-    return target == null
-        ? blocking
-        : new PushReasons(target, pushes.of(queue, context).orElse(null), condition)
-            .adapt(blocking);
+    if (target == null) {
+      return blocking;
+    }
+    return new PushReasons(target, pushes.of(queue, context).orElse(null), condition)
+        .adapt(
+            Stream.concat(blocking.stream(), holds.of(queue, condition, context).stream())
+                .toList());
   }
 
   private static Reasons reasons(ServedQueue queue, QueueCondition condition, QueueLineup lineup) {

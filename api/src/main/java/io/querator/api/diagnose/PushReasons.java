@@ -25,7 +25,7 @@ record PushReasons(PushTarget target, @Nullable PushStatus status, QueueConditio
       answer.setPush(status);
     }
     if (reasons.stream().noneMatch(PushReasons::stopsQueue)) {
-      summary().ifPresent(answer::setAnswer);
+      hold(reasons).map(QueueReason::getText).or(this::summary).ifPresent(answer::setAnswer);
     }
   }
 
@@ -33,18 +33,22 @@ record PushReasons(PushTarget target, @Nullable PushStatus status, QueueConditio
     List<QueueReason> reasons = new ArrayList<>();
     given.stream().filter(PushReasons::stopsQueue).forEach(reasons::add);
     if (status == null) {
-      reasons.add(notPushed());
+      reasons.add(hold(given).orElseGet(this::notPushed));
     } else {
       status.getEndpointsList().forEach(endpoint -> reasons.add(failing(endpoint)));
     }
     for (QueueReason reason : given) {
       if (reason.getCode().equals(Reasons.NO_CONSUMER) || reason.getCode().equals(Reasons.BUSY)) {
         ready(reason).ifPresent(reasons::add);
-      } else if (!stopsQueue(reason)) {
+      } else if (!stopsQueue(reason) && !reason.getCode().equals(HoldReasons.CODE)) {
         reasons.add(reason);
       }
     }
     return reasons;
+  }
+
+  private static Optional<QueueReason> hold(List<QueueReason> reasons) {
+    return reasons.stream().filter(reason -> reason.getCode().equals(HoldReasons.CODE)).findAny();
   }
 
   private static boolean stopsQueue(QueueReason reason) {

@@ -77,9 +77,7 @@ record StallReasons(QueueRecord queue, QueueCondition condition, List<Outbox> ou
   /// The error itself is not shown, because only callers of `outboxes.list` may see it.
   private Optional<QueueReason> of(Outbox outbox) {
     String problem;
-    if (isDown(outbox)
-        && matches(outbox.getNamespacesList(), queue.namespace())
-        && matches(outbox.getQueuesList(), queue.name())) {
+    if (isDown(outbox) && mayFeed(outbox, queue)) {
       problem = "is not being drained, so any rows for this queue make no progress";
     } else if (outbox.getStalledQueuesList().contains(queue.name())) {
       problem = "has rows for this queue, but they make no progress";
@@ -97,8 +95,14 @@ record StallReasons(QueueRecord queue, QueueCondition condition, List<Outbox> ou
   /// An error has no duration if no node is trying to drain the outbox.
   static boolean isDown(Outbox outbox) {
     return !outbox.getError().isEmpty()
+        && !outbox.getError().equals(OutboxTable.ON_HOLD)
         && !outbox.getError().endsWith(OutboxTable.STILL_DRAINED)
         && (outbox.getErrorSeconds() == 0 || outbox.getErrorSeconds() >= STALLED_SECONDS);
+  }
+
+  static boolean mayFeed(Outbox outbox, QueueRecord queue) {
+    return matches(outbox.getNamespacesList(), queue.namespace())
+        && matches(outbox.getQueuesList(), queue.name());
   }
 
   private static boolean matches(List<String> patterns, String name) {

@@ -8,6 +8,7 @@ import io.querator.client.message.StorageNotice;
 import io.querator.cluster.NodeId;
 import io.querator.service.NodeService;
 import io.querator.service.stats.StorageTrouble;
+import io.querator.storage.outbox.OutboxTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -53,7 +54,7 @@ final class StorageNotices {
 
   private static void addOutbox(
       Outbox outbox, StorageNotice.Builder notice, List<StorageNotice> notices) {
-    if (!outbox.getError().isEmpty()) {
+    if (!outbox.getError().isEmpty() && !outbox.getError().equals(OutboxTable.ON_HOLD)) {
       notices.add(notice.setNotice("outbox_away").setSeconds(outbox.getErrorSeconds()).build());
     }
     if (outbox.getError().isEmpty() && outbox.getStalledQueuesCount() > 0) {

@@ -72,6 +72,11 @@ public final class OutboxCalls implements OutboxTargets {
     service.transfers().askOutboxesBy(isClosed);
   }
 
+  /// Whether this node must not connect to any outbox.
+  public boolean isOnHold() {
+    return service.admission().isOnHold();
+  }
+
   @Override
   public void checkName(String queue) {
     QueueChecks.name(queue);

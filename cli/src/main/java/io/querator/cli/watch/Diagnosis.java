@@ -8,6 +8,7 @@ import io.querator.client.GoDuration;
 import io.querator.client.message.AccessMeResponse;
 import io.querator.client.message.Outbox;
 import io.querator.client.message.QueuesOverviewResponse;
+import io.querator.storage.outbox.OutboxTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -162,6 +163,9 @@ final class Diagnosis {
 
   static Finding ofOutbox(Outbox outbox) {
     String name = outbox.getName() + ": ";
+    if (outbox.getError().equals(OutboxTable.ON_HOLD)) {
+      return new Finding("outbox", Severity.WARNING, name + outbox.getError());
+    }
     if (!outbox.getError().isEmpty() || outbox.getNode().isEmpty()) {
       String error = outbox.getError().isEmpty() ? "no node drains it" : outbox.getError();
       return new Finding("outbox", Severity.CRITICAL, name + error);

@@ -56,7 +56,9 @@ public final class Outboxes implements AutoCloseable {
   }
 
   public void start() {
-    threads.values().forEach(DrainThread::start);
+    if (!calls.isOnHold()) {
+      threads.values().forEach(DrainThread::start);
+    }
   }
 
   /// Returns the name of the node that drains an outbox, or an empty string if none does.
@@ -74,7 +76,7 @@ public final class Outboxes implements AutoCloseable {
   private boolean isClosed(String outbox, BatchId batch) {
     OutboxSource named = sources.get(outbox);
     Collection<OutboxSource> candidates = named == null ? sources.values() : List.of(named);
-    return candidates.stream().allMatch(source -> isClosed(source, batch));
+    return candidates.stream().allMatch(source -> !calls.isOnHold() && isClosed(source, batch));
   }
 
   private static boolean isClosed(OutboxSource source, BatchId batch) {
@@ -94,6 +96,8 @@ public final class Outboxes implements AutoCloseable {
         node.equals(calls.node()) ? thread(source.name()).status() : Outbox.newBuilder();
     if (node.isEmpty()) {
       status.setError(calls.isSupported() ? "this node has not joined its cluster yet" : TOO_OLD);
+    } else if (calls.isOnHold() && node.equals(calls.node())) {
+      status.clear().setError(OutboxTable.ON_HOLD);
     }
     source.rules().namespaces().forEach(pattern -> status.addNamespaces(pattern.text()));
     source.rules().queues().forEach(pattern -> status.addQueues(pattern.text()));

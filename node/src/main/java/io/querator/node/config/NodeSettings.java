@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param listen where clients connect to
 /// @param data the folder of the embedded database and of this node's part of the ownership table
 /// @param apply a file of queue definitions that the node applies when it starts
+/// @param hold whether the node runs no push delivery, schedules and outboxes
 /// @param startTimeout how long startup tries to reach the storages before it fails
 /// @param shutdownTimeout how long shutdown waits for requests in flight
 /// @param storages one or more
@@ -30,6 +31,7 @@ public record NodeSettings(
     HostPort listen,
     Path data,
     @Nullable Path apply,
+    boolean hold,
     @Range(min = "1s", max = "1h") Duration startTimeout,
     @Range(min = "1s", max = "10m") Duration shutdownTimeout,
     AccessSettings access,
@@ -56,6 +58,7 @@ public record NodeSettings(
           new HostPort("localhost", 2319),
           Path.of("./data"),
           null,
+          false,
           Duration.ofMinutes(5),
           Duration.ofSeconds(30),
           AccessSettings.DEFAULT,

@@ -17,7 +17,7 @@ public record QueueRuns(Queues queues, AdmissionRules admission) implements RunT
   @Override
   public boolean admits(String name) {
     ServedQueue queue = queues.find(name);
-    return queue != null && admission.accepts(queue, Source.SCHEDULE, 1);
+    return queue != null && !admission.isOnHold() && admission.accepts(queue, Source.SCHEDULE, 1);
   }
 
   @Override

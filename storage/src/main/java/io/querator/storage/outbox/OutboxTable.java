@@ -27,6 +27,9 @@ public interface OutboxTable extends AutoCloseable {
   /// The end of every [#setupProblem] that keeps no row from being read, and so is not a stall.
   String STILL_DRAINED = "; the table is still being drained";
 
+  /// The error of an outbox that is deliberately not drained. Nodes and commands compare this text.
+  String ON_HOLD = "on hold, because its node was started with the setting 'hold'";
+
   /// The result of a read.
   ///
   /// @param rows the rows of each queue are in the order of their ids, and skip no waiting row
