@@ -335,7 +335,8 @@ public final class MongoPartitionStore implements PartitionStore {
           return result;
         }
       } catch (StorageException.Corrupt e) {
-        if (!restores.checkMissing(key)) {
+        // A collection that a late insert has created again has no indexes.
+        if (collections.hasIndexes(key) || !restores.checkMissing(key)) {
           throw e;
         }
       }
