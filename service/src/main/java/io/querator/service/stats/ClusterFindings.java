@@ -62,7 +62,8 @@ public final class ClusterFindings {
   public void begin() {
     service.findings().add(this::outages);
     service.findings().add(() -> partitions);
-    thread.runOnBeat(INTERVAL, this::check);
+    // A node that has not joined knows no owners, and would report partitions that are served.
+    service.member().whenAdmitted().thenRun(() -> thread.runOnBeat(INTERVAL, this::check));
   }
 
   /// Returns the findings of all nodes, the critical ones first. Those of other nodes are a few

@@ -50,8 +50,9 @@ final class PartitionCheck {
 
   /// Returns null if nothing is known to be wrong. The finding does not name the partition yet.
   @Nullable Finding of(PartitionSlot slot) {
-    NodeId owner = slot.owner();
-    if (owner != null) {
+    Ownership entry = member.view().partitions().find(slot.key());
+    NodeId owner = entry == null ? null : entry.owner();
+    if (owner != null && slot.isOwnedElsewhere()) {
       return elsewhere(slot, owner);
     }
     Finding ofStorage = byStorage.get(slot.record().storage());
@@ -60,7 +61,7 @@ final class PartitionCheck {
     }
     Partition partition = slot.partitionNow();
     if (partition == null) {
-      return notOpen(slot);
+      return notOpen(slot, member.node().equals(owner));
     }
     String problem = partition.problem();
     return problem == null ? null : failing(problem);
@@ -88,9 +89,7 @@ final class PartitionCheck {
             "Read that node's log.");
   }
 
-  private Finding notOpen(PartitionSlot slot) {
-    Ownership entry = member.view().partitions().find(slot.key());
-    boolean assignedHere = entry != null && member.node().equals(entry.owner());
+  private Finding notOpen(PartitionSlot slot, boolean assignedHere) {
     String error = slot.openError();
     if (assignedHere && error != null) {
       return failing("The owner cannot open it: " + error);

@@ -147,7 +147,7 @@ final class DoctorIT {
       TestQueue queue = server.queue();
       queue.produce("kept");
 
-      sql.execute("LOCK TABLES querator_" + table(server.api(), queue) + " WRITE");
+      sql.execute("LOCK TABLES " + table(server.api(), queue) + " WRITE");
       awaitDiagnosis(server.api(), server.uri(), queue, "is locked by");
 
       sql.execute("UNLOCK TABLES");
