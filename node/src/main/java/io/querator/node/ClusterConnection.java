@@ -1,5 +1,6 @@
 package io.querator.node;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.querator.access.AccessData;
 import io.querator.api.Api;
 import io.querator.api.CallHandlers;
@@ -25,6 +26,7 @@ import io.querator.cluster.member.ClusterMember;
 import io.querator.cluster.member.MemberSettings;
 import io.querator.cluster.member.OwnershipHost;
 import io.querator.node.access.AuditLog;
+import io.querator.node.check.ClusterChecks;
 import io.querator.node.config.ClusterSettings;
 import io.querator.node.config.HostPort;
 import io.querator.node.config.NodeSettings;
@@ -40,6 +42,7 @@ import io.querator.node.peer.PeerAuthenticator;
 import io.querator.node.peer.PeerClient;
 import io.querator.node.peer.QueuePeers;
 import io.querator.node.peer.QueueServer;
+import io.querator.node.peer.message.Wire;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.NodeService;
@@ -59,6 +62,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// This node's connection to its cluster: the listener for other nodes, the client to them, and the
@@ -70,6 +74,7 @@ final class ClusterConnection implements AutoCloseable {
   static final int FEATURE_LEVEL =
       Integer.getInteger("querator.feature-level", Release.CURRENT.featureLevel());
 
+  private static final Duration CALL_BACK_TIMEOUT = Duration.ofSeconds(1);
   private static final HostPort LOOPBACK = new HostPort("127.0.0.1", 0);
 
   private final NodeSettings settings;
@@ -77,6 +82,11 @@ final class ClusterConnection implements AutoCloseable {
   private final RaftFolder folder;
   private final UUID incarnation = UUID.randomUUID();
   private final Map<NodeId, HostPort> seeds = new HashMap<>();
+
+  /// The addresses of nodes that want to join, while this node is calling them back.
+  private final Map<NodeId, String> joining = new ConcurrentHashMap<>();
+
+  private final ClusterChecks checks;
   private final PeerClient client;
   private final Forwarding forwarding;
   private final QueuePeers peers;
@@ -123,6 +133,7 @@ final class ClusterConnection implements AutoCloseable {
             this::address,
             callsMax,
             certificates == null ? null : certificates::context);
+    checks = new ClusterChecks(node, seeds.keySet(), client, () -> view().members(), clock);
     forwarding = new HttpForwarding(client, clients.memory().pool(), observer);
     peers =
         new QueuePeers(
@@ -175,6 +186,10 @@ final class ClusterConnection implements AutoCloseable {
     if (seed != null) {
       return Optional.of(seed.toString());
     }
+    String advertised = joining.get(other);
+    if (advertised != null) {
+      return Optional.of(advertised);
+    }
     return view().members().stream()
         .filter(one -> one.id().equals(other))
         .map(Member::peer)
@@ -218,6 +233,8 @@ final class ClusterConnection implements AutoCloseable {
   private static Set<String> subjects() {
     Set<String> subjects = new HashSet<>(ClusterMember.subjects());
     subjects.addAll(QueueServer.subjects());
+    subjects.addAll(ClusterChecks.SUBJECTS);
+    subjects.add(ClusterChecks.CALL_BACK);
     return subjects;
   }
 
@@ -235,7 +252,12 @@ final class ClusterConnection implements AutoCloseable {
       if (joined == null) {
         throw notYet();
       }
-      return joined.answer(from, subject, message);
+      if (subject.equals(ClusterChecks.CALL_BACK)) {
+        return callBack(from, Wire.CallBack.parseFrom(message)).toByteArray();
+      }
+      return ClusterChecks.SUBJECTS.contains(subject)
+          ? checks.answer(from, subject, message)
+          : joined.answer(from, subject, message);
     } catch (PeerException e) {
       Outcome outcome =
           e.kind() == PeerException.Kind.UNKNOWN ? Outcome.UNKNOWN : Outcome.NOT_EXECUTED;
@@ -243,9 +265,24 @@ final class ClusterConnection implements AutoCloseable {
           ReplyCode.RETRY_REQUEST,
           String.valueOf(e.getMessage()),
           Map.of(Outcome.DETAIL, outcome.text()));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
       throw new ReplyException(ReplyCode.BAD_REQUEST, String.valueOf(e.getMessage()));
     }
+  }
+
+  /// Calls a node at the address that this node would use if it were a member.
+  private Wire.CallBackResult callBack(NodeId other, Wire.CallBack request) {
+    joining.put(other, request.getAddress());
+    Wire.CallBackResult.Builder result = Wire.CallBackResult.newBuilder();
+    try {
+      address(other).ifPresent(result::setAddress);
+      member().ping(other, CALL_BACK_TIMEOUT);
+    } catch (PeerException e) {
+      result.setError(String.valueOf(e.getMessage()));
+    } finally {
+      joining.remove(other);
+    }
+    return result.build();
   }
 
   private static Duration time(Caller caller) {
@@ -314,13 +351,28 @@ final class ClusterConnection implements AutoCloseable {
         host);
   }
 
-  /// Starts voting in Raft and answering the queue messages of other nodes.
+  /// Starts voting in Raft, and starts the [#checks].
   ///
   /// @return completes when this node has found the others
-  CompletableFuture<?> vote(NodeService opened, AccessData access, Quotas quotas) {
+  CompletableFuture<?> vote() {
+    if (seeds.keySet().equals(Set.of(node))) {
+      // A single seed node must first learn from its Raft log which nodes may still be serving.
+      member().whenLeading().thenRun(() -> checks.start(peerAddress));
+    } else if (!seeds.isEmpty()) {
+      member().leadOnlyIf(checks::mayLead);
+      checks.start(peerAddress);
+    }
+    return member().vote();
+  }
+
+  ClusterChecks checks() {
+    return checks;
+  }
+
+  /// Starts answering the queue messages of other nodes.
+  void answerFor(NodeService opened, AccessData access, Quotas quotas) {
     service = opened;
     queues = new QueueServer(opened, peers, access, quotas);
-    return member().vote();
   }
 
   Forwarding forwarding() {
@@ -362,6 +414,7 @@ final class ClusterConnection implements AutoCloseable {
   /// Disconnects from the cluster, and stops answering other nodes.
   @Override
   public void close() {
+    checks.close();
     ClusterMember joined = member;
     if (joined != null) {
       joined.close();

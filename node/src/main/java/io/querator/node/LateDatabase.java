@@ -1,6 +1,7 @@
 package io.querator.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.querator.node.check.ClusterChecks;
 import io.querator.node.config.StorageSettings;
 import io.querator.storage.StorageException;
 import io.querator.storage.database.Database;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,7 @@ final class LateDatabase implements AutoCloseable {
   private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
   private volatile @Nullable StorageException refusal;
   private volatile @Nullable StorageException problem;
+  private volatile Supplier<Database> source = this::connected;
 
   /// Completes exceptionally if this object is closed before the database has been opened.
   private final CompletableFuture<Database> database = new CompletableFuture<>();
@@ -66,8 +69,17 @@ final class LateDatabase implements AutoCloseable {
     return problem;
   }
 
+  /// From now on, [#opened] returns a database that is unavailable unless it is the cluster's.
+  void guardWith(ClusterChecks checks) {
+    source = checks.guard(settings.name(), this::connected);
+  }
+
   /// @throws StorageException.Unavailable if it is not open yet
   Database opened() {
+    return source.get();
+  }
+
+  private Database connected() {
     if (database.state() == Future.State.SUCCESS) {
       return database.resultNow();
     }

@@ -19,6 +19,7 @@ import io.querator.dashboard.Dashboard;
 import io.querator.node.access.AuditLog;
 import io.querator.node.access.GuardedPage;
 import io.querator.node.access.KeyAuthenticator;
+import io.querator.node.check.ClusterChecks;
 import io.querator.node.config.AccessMode;
 import io.querator.node.config.NodeSettings;
 import io.querator.node.health.HealthReporter;
@@ -209,6 +210,7 @@ public final class Node implements AutoCloseable {
   }
 
   private Core createCore(HttpServer server, Databases databases, ClusterConnection connection) {
+    guard(databases, connection.checks());
     AccessData allowed = connection.access(databases.accessLog(), clock.calendar());
     access = allowed;
     resources.push(allowed::close);
@@ -232,10 +234,20 @@ public final class Node implements AutoCloseable {
     return new Core(server, connection, opened, allowed, quotas);
   }
 
+  private void guard(Databases databases, ClusterChecks checks) {
+    if (settings.cluster().seeds() != null) {
+      databases.all().forEach(database -> database.guardWith(checks));
+      findings.add(checks::findings);
+      health.unreadyIf(() -> checks.failures().stream().map(Finding::kind).findFirst());
+    }
+  }
+
   private Outboxes createOutboxes(Core core, Databases databases) {
     OutboxCalls calls = new OutboxCalls(core.service(), core.quotas());
     MemoryPool pool = core.server().memory().pool();
-    Outboxes outboxes = new Outboxes(OutboxSources.of(settings, databases), calls, pool, clock);
+    Outboxes outboxes =
+        new Outboxes(
+            OutboxSources.of(settings, databases, core.cluster().checks()), calls, pool, clock);
     metrics.observe(outboxes);
     return outboxes;
   }
@@ -283,11 +295,14 @@ public final class Node implements AutoCloseable {
     return calls;
   }
 
-  private void joinCluster(Core core, long deadlineNanos) {
+  private void joinCluster(Core core, long firstDeadlineNanos) {
     state.advance(Phase.JOINING);
     ClusterMember member = core.cluster().member();
+    CompletableFuture<?> found = core.cluster().vote();
+    StartChecks checks = new StartChecks(settings, core.cluster().checks(), stop);
+    long deadlineNanos = checks.awaitDatabase(firstDeadlineNanos);
     CompletableFuture<?> opened = core.service().start();
-    CompletableFuture<?> found = core.cluster().vote(core.service(), core.access(), core.quotas());
+    core.cluster().answerFor(core.service(), core.access(), core.quotas());
     // A member gets partitions at once, so it first loads what their calls need.
     boolean _ = stop.await(core.service().whenQueuesKnown(), remaining(deadlineNanos));
     findings.add(() ->
@@ -297,8 +312,11 @@ public final class Node implements AutoCloseable {
     boolean _ = stop.await(core.access().start(), remaining(deadlineNanos));
     AccessStart.begin(settings, core.access(), member.node().value());
     awaitWarmUp(core.service(), deadlineNanos);
+    deadlineNanos = checks.awaitCallBack(deadlineNanos);
     member.join();
-    awaitOthers(found, deadlineNanos);
+    if (!stop.await(found, remaining(deadlineNanos))) {
+      throw checks.noMajority();
+    }
     // Only members are notified of changes, such as a deleted API key.
     if (!stop.await(member.whenAdmitted(), ADMISSION)) {
       log.atWarn().log("serving, although the cluster has not admitted this node yet");
@@ -340,16 +358,6 @@ public final class Node implements AutoCloseable {
     Duration patience = Collections.min(List.of(WARM_UP, remaining(deadlineNanos).dividedBy(2)));
     if (!stop.await(opened.warmUp(), patience)) {
       log.atInfo().log("joining the cluster although the warm-up has not ended");
-    }
-  }
-
-  /// Waits until a majority of the seed nodes can be reached.
-  private void awaitOthers(CompletableFuture<?> found, long deadlineNanos) {
-    if (!stop.await(found, remaining(deadlineNanos))) {
-      throw new StartException(
-          "most of the nodes in cluster.seeds cannot be reached, or have another cluster.secret or cluster.tls-authority: "
-              + settings.cluster().seeds(),
-          null);
     }
   }
 

@@ -3,6 +3,7 @@ package io.querator.node;
 import io.querator.connectors.outbox.OptionsDecoder;
 import io.querator.connectors.outbox.OutboxRules;
 import io.querator.connectors.outbox.OutboxSource;
+import io.querator.node.check.ClusterChecks;
 import io.querator.node.config.NodeSettings;
 import io.querator.node.config.OutboxSettings;
 import io.querator.storage.database.Database;
@@ -16,7 +17,7 @@ final class OutboxSources {
   private OutboxSources() {}
 
   /// @throws StartException if a password file cannot be read
-  static List<OutboxSource> of(NodeSettings settings, Databases databases) {
+  static List<OutboxSource> of(NodeSettings settings, Databases databases, ClusterChecks checks) {
     List<OutboxSource> sources = new ArrayList<>();
     for (OutboxSettings outbox : settings.outboxes()) {
       if (outbox.url() == null) {
@@ -34,7 +35,14 @@ final class OutboxSources {
               OptionsDecoder::decode);
       sources.add(
           new OutboxSource(
-              rules, table, outbox.interval(), () -> Database.outbox(database, table)));
+              rules,
+              table,
+              outbox.interval(),
+              () -> {
+                // An outbox often shares a storage's host name, and then leads to the same copy.
+                checks.requireRightDatabases();
+                return Database.outbox(database, table);
+              }));
     }
     return sources;
   }

@@ -9,6 +9,7 @@ import io.querator.api.work.ItemHeaders;
 import io.querator.api.work.ProduceHandler;
 import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueProduceItem;
+import io.querator.cluster.Member;
 import io.querator.cluster.Release;
 import io.querator.queue.Command;
 import io.querator.queue.Outcome;
@@ -51,11 +52,12 @@ public final class OutboxCalls implements OutboxTargets {
     return service.member().node().value();
   }
 
-  /// The names of the live nodes. It is empty until this node knows them and all queues.
+  /// The names of the live nodes that can use their storages, or of all live nodes if none can. It
+  /// is empty until this node knows them and all queues.
   public List<String> nodes() {
-    return service.queues().isLoaded()
-        ? service.member().view().members().stream().map(one -> one.id().value()).toList()
-        : List.of();
+    List<Member> live = service.queues().isLoaded() ? service.member().view().members() : List.of();
+    List<Member> able = live.stream().filter(Member::storageReachable).toList();
+    return (able.isEmpty() ? live : able).stream().map(one -> one.id().value()).toList();
   }
 
   /// Whether every node of the cluster can accept the batches of an outbox.

@@ -6,6 +6,7 @@ import io.atomix.protocols.raft.protocol.RaftResponse;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class Polls {
 
   private final long validNanos;
   private final LongSupplier clock;
+  private volatile BooleanSupplier allowed = () -> true;
 
   // These are guarded by this object.
   private @Nullable PollRequest sent;
@@ -46,6 +48,11 @@ final class Polls {
     this.validNanos = valid.toNanos();
     this.clock = clock;
     acceptedUntilNanos = clock.getAsLong() - FREE_TIMEOUTS * validNanos;
+  }
+
+  /// While `condition` is false, this seed does not poll, and so holds back no other seed.
+  void sendOnlyIf(BooleanSupplier condition) {
+    allowed = condition;
   }
 
   /// Sends this seed's poll, unless another seed is about to become a candidate.
@@ -65,7 +72,7 @@ final class Polls {
 
   private synchronized boolean maySend(PollRequest own) {
     long now = clock.getAsLong();
-    if (now - acceptedUntilNanos < 0) {
+    if (now - acceptedUntilNanos < 0 || !allowed.getAsBoolean()) {
       return false;
     }
     sent = own;

@@ -25,6 +25,7 @@ import io.querator.cluster.OwnershipCommand;
 import io.querator.cluster.OwnershipTable;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.link.ControlPlane;
+import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -39,6 +40,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +107,8 @@ public final class RaftGroup implements AutoCloseable {
   private final ExecutorService sessions =
       Executors.newSingleThreadExecutor(ControlPlane.threads("raft-session"));
 
+  private final Polls polls;
+  private volatile BooleanSupplier mayLead = () -> true;
   private volatile boolean started;
   private volatile OwnershipView view = new OwnershipTable().view();
   private volatile boolean atRest;
@@ -136,7 +140,8 @@ public final class RaftGroup implements AutoCloseable {
       RaftSettings settings, PeerLink link, Consumer<OwnershipView> follower, Runnable elected) {
     this.settings = settings;
     this.elected = elected;
-    messages = new RaftMessages(settings.node(), link);
+    polls = new Polls(settings.electionTimeout(), System::nanoTime);
+    messages = new RaftMessages(settings.node(), silentUnlessFit(link));
     type =
         new OwnershipService.Type(table -> {
           OwnershipView latest = table.view();
@@ -145,6 +150,24 @@ public final class RaftGroup implements AutoCloseable {
           follower.accept(latest);
         });
     server = server();
+  }
+
+  /// While `condition` is false, this seed sends no requests to other seeds. It therefore wins no
+  /// election, and is replaced if it leads. It still votes and stores the leader's entries.
+  ///
+  /// @param condition must return quickly
+  public void leadOnlyIf(BooleanSupplier condition) {
+    mayLead = condition;
+    polls.sendOnlyIf(condition);
+  }
+
+  private PeerLink silentUnlessFit(PeerLink link) {
+    return (to, subject, message, timeout) -> {
+      if (!mayLead.getAsBoolean()) {
+        throw new PeerException(PeerException.Kind.NOT_EXECUTED, "this seed must not lead", null);
+      }
+      return link.call(to, subject, message, timeout);
+    };
   }
 
   /// All subjects of messages between seeds.
@@ -225,7 +248,6 @@ public final class RaftGroup implements AutoCloseable {
 
   private RaftServer server() {
     List<MemberId> seeds = List.copyOf(seeds());
-    Polls polls = new Polls(settings.electionTimeout(), System::nanoTime);
     return RaftServer.builder(member(settings.node()))
         .withName(NAME)
         .withMembershipService(new FixedMembership(member(settings.node()), seeds))

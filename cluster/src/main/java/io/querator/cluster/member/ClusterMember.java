@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ public final class ClusterMember implements AutoCloseable {
   private final @Nullable RaftGroup group;
   private final @Nullable Leadership leadership;
   private final List<Consumer<OwnershipView>> followers = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Boolean> hasLed = new CompletableFuture<>();
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /// Creates a member that answers messages, but does not vote or send heartbeats yet.
@@ -115,7 +117,7 @@ public final class ClusterMember implements AutoCloseable {
 
   private void connect(NodeId seed) {
     try {
-      link.call(seed, PING, NO, COMMAND_TIMEOUT);
+      ping(seed, COMMAND_TIMEOUT);
     } catch (PeerException e) {
       log.atDebug().addKeyValue("node", seed).setCause(e).log("no connection to a seed node");
     }
@@ -137,7 +139,25 @@ public final class ClusterMember implements AutoCloseable {
     return admitted;
   }
 
+  /// @throws PeerException if the node does not answer
+  public void ping(NodeId node, Duration timeout) {
+    link.call(node, PING, NO, timeout);
+  }
+
+  /// See [RaftGroup#leadOnlyIf].
+  public void leadOnlyIf(BooleanSupplier condition) {
+    if (group != null) {
+      group.leadOnlyIf(condition);
+    }
+  }
+
+  /// Completes when this node first becomes the leader. It has applied the whole Raft log by then.
+  public CompletableFuture<?> whenLeading() {
+    return hasLed;
+  }
+
   private void elected() {
+    hasLed.complete(true);
     Leadership leading = leadership;
     if (leading != null) {
       leading.elected();
@@ -221,7 +241,7 @@ public final class ClusterMember implements AutoCloseable {
 
   private boolean refuses(NodeId node) {
     try {
-      link.call(node, PING, NO, PING_TIMEOUT);
+      ping(node, PING_TIMEOUT);
       return false;
     } catch (PeerException e) {
       return e.kind() == Kind.REFUSED;

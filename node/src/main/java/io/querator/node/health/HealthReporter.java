@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,6 +40,7 @@ public final class HealthReporter {
   private volatile List<StorageProbe> probes = List.of();
   private final List<Supplier<Map<String, String>>> problems = new CopyOnWriteArrayList<>();
   private volatile Supplier<Map<String, String>> reasons = Map::of;
+  private volatile Supplier<Optional<String>> unready = Optional::empty;
   private final List<Supplier<List<String>>> notes = new CopyOnWriteArrayList<>();
 
   public HealthReporter(
@@ -73,6 +75,11 @@ public final class HealthReporter {
   /// @param known reasons by the name of the storage
   public void explain(Supplier<Map<String, String>> known) {
     reasons = known;
+  }
+
+  /// Makes the readiness check fail while `reason` returns a value.
+  public void unreadyIf(Supplier<Optional<String>> reason) {
+    unready = reason;
   }
 
   /// Adds a permanent note to the health report.
@@ -145,6 +152,10 @@ public final class HealthReporter {
 
   /// The readiness check, which fails while the node is starting, drained, leaving or stopping.
   public HealthAnswer ready() {
+    Optional<String> reason = unready.get();
+    if (reason.isPresent()) {
+      return HealthAnswer.of(FAIL, reason.get());
+    }
     Phase phase = state.phase();
     if (phase != Phase.SERVING) {
       return HealthAnswer.of(FAIL, phase.name().toLowerCase(Locale.ROOT));

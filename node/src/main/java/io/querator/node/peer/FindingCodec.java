@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.List;
 
 /// Converts findings to and from the messages of `peer.proto`.
-final class FindingCodec {
+public final class FindingCodec {
   private FindingCodec() {}
 
-  static Wire.FindingsAnswer message(List<Finding> findings) {
+  public static Wire.FindingsAnswer message(List<Finding> findings) {
     return Wire.FindingsAnswer.newBuilder()
         .addAllFindings(findings.stream().map(FindingCodec::message).toList())
         .build();
@@ -28,7 +28,7 @@ final class FindingCodec {
         .build();
   }
 
-  static List<Finding> findings(Wire.FindingsAnswer message) {
+  public static List<Finding> findings(Wire.FindingsAnswer message) {
     return message.getFindingsList().stream().map(FindingCodec::finding).toList();
   }
 

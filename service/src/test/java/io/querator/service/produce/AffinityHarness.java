@@ -39,6 +39,7 @@ import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.memory.MemoryAccessLog;
 import io.querator.storage.memory.MemoryCatalogue;
+import io.querator.storage.memory.MemoryMarkers;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -85,7 +86,10 @@ final class AffinityHarness implements AutoCloseable {
             clock,
             _ ->
                 new Database(
-                    new MemoryPartitionStore(clock), new MemoryCatalogue(), new MemoryAccessLog()));
+                    new MemoryPartitionStore(clock),
+                    new MemoryCatalogue(),
+                    new MemoryAccessLog(),
+                    new MemoryMarkers()));
   }
 
   private TestService start() {

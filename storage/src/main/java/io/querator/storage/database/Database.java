@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.querator.storage.AccessLog;
+import io.querator.storage.Markers;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.memory.MemoryAccessLog;
 import io.querator.storage.memory.MemoryCatalogue;
+import io.querator.storage.memory.MemoryMarkers;
 import io.querator.storage.memory.MemoryPartitionStore;
 import io.querator.storage.outbox.OutboxName;
 import io.querator.storage.outbox.OutboxTable;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An open database of any kind. The catalogue and the access log are used only in the first
 /// storage, and are closed with the store.
-public record Database(PartitionStore store, Catalogue catalogue, AccessLog accessLog)
+public record Database(
+    PartitionStore store, Catalogue catalogue, AccessLog accessLog, Markers markers)
     implements AutoCloseable {
   /// A pseudo-URL that selects in-memory storage.
   public static final String MEMORY = "memory";
@@ -27,6 +30,7 @@ public record Database(PartitionStore store, Catalogue catalogue, AccessLog acce
     requireNonNull(store, "store");
     requireNonNull(catalogue, "catalogue");
     requireNonNull(accessLog, "accessLog");
+    requireNonNull(markers, "markers");
   }
 
   /// Lists the supported URL schemes, for messages.
@@ -67,7 +71,8 @@ public record Database(PartitionStore store, Catalogue catalogue, AccessLog acce
       return new Database(
           new MemoryPartitionStore(InstantSource.system()),
           new MemoryCatalogue(),
-          new MemoryAccessLog());
+          new MemoryAccessLog(),
+          new MemoryMarkers());
     }
     return DatabaseKind.of(settings.url()).open(settings, meters);
   }

@@ -36,7 +36,7 @@ enum DatabaseKind {
     @Override
     Database open(DatabaseSettings settings, @Nullable MeterRegistry meters) {
       PostgresPartitionStore store = PostgresPartitionStore.open(postgres(settings), meters);
-      return new Database(store, store.catalogue(), store.accessLog());
+      return new Database(store, store.catalogue(), store.accessLog(), store.markers());
     }
 
     @Override
@@ -77,7 +77,7 @@ enum DatabaseKind {
     @Override
     Database open(DatabaseSettings settings, @Nullable MeterRegistry meters) {
       MysqlPartitionStore store = MysqlPartitionStore.open(mysql(settings), meters);
-      return new Database(store, store.catalogue(), store.accessLog());
+      return new Database(store, store.catalogue(), store.accessLog(), store.markers());
     }
 
     @Override
@@ -115,7 +115,7 @@ enum DatabaseKind {
     @Override
     Database open(DatabaseSettings settings, @Nullable MeterRegistry meters) {
       MongoPartitionStore store = MongoPartitionStore.open(mongo(settings), meters);
-      return new Database(store, store.catalogue(), store.accessLog());
+      return new Database(store, store.catalogue(), store.accessLog(), store.markers());
     }
 
     @Override

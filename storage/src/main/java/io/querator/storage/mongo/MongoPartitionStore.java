@@ -14,6 +14,7 @@ import io.querator.storage.CommitResult;
 import io.querator.storage.Counting;
 import io.querator.storage.Epoch;
 import io.querator.storage.Limits;
+import io.querator.storage.Markers;
 import io.querator.storage.Micros;
 import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
@@ -176,6 +177,11 @@ public final class MongoPartitionStore implements PartitionStore {
   /// The catalogue in the same database. It is closed with this store.
   public MongoCatalogue catalogue() {
     return new MongoCatalogue(collections, restores);
+  }
+
+  /// The markers in the same database. They are closed with this store.
+  public Markers markers() {
+    return new MongoMarkers(collections);
   }
 
   /// The access data in the same database. They are closed with this store.

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.querator.storage.AccessLog;
+import io.querator.storage.Markers;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Hosts;
 import io.querator.storage.sql.ServerWatch;
 import io.querator.storage.sql.SqlCatalogue;
+import io.querator.storage.sql.SqlMarkers;
 import io.querator.storage.sql.SqlPartitionStore;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -26,6 +28,7 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
 
   private final Catalogue catalogue;
   private final AccessLog accessLog;
+  private final Markers markers;
 
   private MysqlPartitionStore(
       MysqlSettings settings,
@@ -40,6 +43,7 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
         settings.commitTimeout());
     this.catalogue =
         new SqlCatalogue(connections.control(), tables.queue(), new MysqlQueueLayout());
+    this.markers = new SqlMarkers(connections.control(), tables.state(), "partition_key", "`key`");
     this.accessLog = new MysqlAccessLog(tables, connections.control());
   }
 
@@ -135,6 +139,11 @@ public final class MysqlPartitionStore extends SqlPartitionStore {
   /// The catalogue in the same database. It is closed with this store.
   public Catalogue catalogue() {
     return catalogue;
+  }
+
+  /// The markers in the same database. They are closed with this store.
+  public Markers markers() {
+    return markers;
   }
 
   /// The access data in the same database. They are closed with this store.

@@ -3,6 +3,7 @@ package io.querator.storage.postgres;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.querator.storage.AccessLog;
 import io.querator.storage.BackupProblem;
+import io.querator.storage.Markers;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.postgres.check.BackupLocks;
@@ -11,6 +12,7 @@ import io.querator.storage.sql.ConnectionPool;
 import io.querator.storage.sql.Hosts;
 import io.querator.storage.sql.ServerWatch;
 import io.querator.storage.sql.SqlCatalogue;
+import io.querator.storage.sql.SqlMarkers;
 import io.querator.storage.sql.SqlPartitionStore;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -166,6 +168,11 @@ public final class PostgresPartitionStore extends SqlPartitionStore {
   /// The catalogue in the same database. It is closed with this store.
   public Catalogue catalogue() {
     return new SqlCatalogue(control, tables.queue(), new PostgresQueueLayout());
+  }
+
+  /// The markers in the same database. They are closed with this store.
+  public Markers markers() {
+    return new SqlMarkers(control, tables.state(), "partition", "key");
   }
 
   /// The access data in the same database. They are closed with this store.

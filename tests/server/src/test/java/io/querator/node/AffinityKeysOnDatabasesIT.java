@@ -83,6 +83,7 @@ final class AffinityKeysOnDatabasesIT {
     Object store =
         Proxy.newProxyInstance(
             PartitionStore.class.getClassLoader(), new Class<?>[] {PartitionStore.class}, calls);
-    return new Database((PartitionStore) store, database.catalogue(), database.accessLog());
+    return new Database(
+        (PartitionStore) store, database.catalogue(), database.accessLog(), database.markers());
   }
 }

@@ -5,36 +5,36 @@ import java.util.List;
 import java.util.Locale;
 
 /// A database of a test that can be written down as text, and be filled with such text.
-interface TextDatabase {
+public interface TextDatabase {
   /// Which there are.
   enum Kind {
     POSTGRES {
       @Override
-      TextDatabase fresh() {
+      public TextDatabase fresh() {
         return new PostgresText();
       }
     },
     MYSQL {
       @Override
-      TextDatabase fresh() {
+      public TextDatabase fresh() {
         return new MysqlText(TestMysql.Kind.MYSQL);
       }
     },
     MARIADB {
       @Override
-      TextDatabase fresh() {
+      public TextDatabase fresh() {
         return new MysqlText(TestMysql.Kind.MARIADB);
       }
     },
     MONGODB {
       @Override
-      TextDatabase fresh() {
+      public TextDatabase fresh() {
         return new MongoText();
       }
     };
 
     /// An empty database.
-    abstract TextDatabase fresh();
+    public abstract TextDatabase fresh();
 
     /// How the names of its files begin.
     String file() {

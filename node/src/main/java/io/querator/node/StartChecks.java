@@ -1,0 +1,53 @@
+package io.querator.node;
+
+import io.querator.node.check.ClusterChecks;
+import io.querator.node.config.NodeSettings;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// Holds a node's start until it has passed its [ClusterChecks]. A node without seed nodes has
+/// nothing to prove.
+///
+/// A node that fails a check keeps waiting beyond `start-timeout`. The fix may be on other nodes,
+/// and `querator doctor` can name the node only while it runs. Each method therefore returns the
+/// deadline for the rest of the start, as a value of [System#nanoTime].
+record StartChecks(NodeSettings settings, ClusterChecks checks, StopRequest stop) {
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+
+  long awaitDatabase(long deadlineNanos) {
+    return isAlone() ? deadlineNanos : await(checks.whenConfirmed(), deadlineNanos);
+  }
+
+  long awaitCallBack(long deadlineNanos) {
+    return isAlone() ? deadlineNanos : await(checks.whenReached(), deadlineNanos);
+  }
+
+  private boolean isAlone() {
+    return settings.cluster().seeds() == null;
+  }
+
+  private long await(CompletableFuture<?> passed, long deadlineNanos) {
+    long deadline = deadlineNanos;
+    while (!stop.await(passed, REPORT_INTERVAL) || !checks.failures().isEmpty()) {
+      if (!checks.failures().isEmpty()) {
+        checks.reportFailures();
+        deadline = System.nanoTime() + settings.startTimeout().toNanos();
+        stop.await(passed.isDone() ? REPORT_INTERVAL : Duration.ZERO);
+      } else if (System.nanoTime() - deadline > 0) {
+        throw noMajority();
+      }
+    }
+    if (deadline != deadlineNanos) {
+      checks.reportFailures();
+    }
+    return deadline;
+  }
+
+  StartException noMajority() {
+    return new StartException(
+        "most of the nodes in cluster.seeds cannot be reached, or have another cluster.secret or cluster.tls-authority: "
+            + settings.cluster().seeds()
+            + (isAlone() || checks.whenConfirmed().isDone() ? "" : "; " + checks.obstacle()),
+        null);
+  }
+}

@@ -1,0 +1,120 @@
+package io.querator.node.check;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.querator.cluster.NodeId;
+import io.querator.cluster.link.PeerException;
+import io.querator.cluster.link.PeerLink;
+import io.querator.node.peer.message.Wire;
+import io.querator.service.stats.Finding;
+import io.querator.storage.Parallel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks that the running seed nodes can call this node, before it joins the cluster. Heartbeats
+/// prove only the other direction. One thread runs the check, and any thread may read its result.
+final class AddressCheck {
+  static final String SUBJECT = "cluster/call-back";
+
+  /// Twice the time that a seed node waits for this node.
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /// Fewer failures are not reported, because a starting node may be slow to accept connections.
+  private static final int FAILURES_MIN = 5;
+
+  private static final Logger log = LoggerFactory.getLogger(AddressCheck.class);
+
+  private final NodeId node;
+  private final List<NodeId> otherSeeds;
+  private final PeerLink link;
+  private final CompletableFuture<Boolean> reached = new CompletableFuture<>();
+  private volatile @Nullable Finding finding;
+  private volatile boolean closed;
+
+  AddressCheck(NodeId node, List<NodeId> otherSeeds, PeerLink link) {
+    this.node = node;
+    this.otherSeeds = otherSeeds;
+    this.link = link;
+  }
+
+  /// Asks until a seed node has reached this node and none has failed to, or [#close] is called.
+  ///
+  /// @param address the address that this node advertises
+  void run(String address) {
+    byte[] request = Wire.CallBack.newBuilder().setAddress(address).build().toByteArray();
+    int failedRounds = 0;
+    while (!closed) {
+      List<String> answers =
+          Parallel.map(otherSeeds, seed -> ask(seed, request)).stream()
+              .flatMap(Optional::stream)
+              .toList();
+      String failures =
+          answers.stream().filter(one -> !one.isEmpty()).collect(Collectors.joining(" and "));
+      if (failures.isEmpty() && (!answers.isEmpty() || otherSeeds.isEmpty())) {
+        finding = null;
+        reached.complete(true);
+        return;
+      }
+      if (!failures.isEmpty() && ++failedRounds >= FAILURES_MIN) {
+        report(failures, address);
+      }
+      LockSupport.parkNanos((finding == null ? FIRST_PAUSE : PAUSE).toNanos());
+    }
+  }
+
+  /// Returns a description of the seed node's failure, an empty text if it has no objection, or
+  /// nothing if it did not answer.
+  private Optional<String> ask(NodeId seed, byte[] request) {
+    try {
+      Wire.CallBackResult result =
+          Wire.CallBackResult.parseFrom(link.call(seed, SUBJECT, request, TIMEOUT));
+      return Optional.of(
+          result.getError().isEmpty()
+              ? ""
+              : "node %s at %s (%s)".formatted(seed, result.getAddress(), result.getError()));
+    } catch (PeerException e) {
+      boolean isOlder = e.kind() == PeerException.Kind.NOT_UNDERSTOOD;
+      return isOlder ? Optional.of("") : Optional.empty();
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a malformed answer from " + seed, e);
+    }
+  }
+
+  private void report(String failures, String address) {
+    Finding now =
+        Finding.critical(
+            "node_unreachable",
+            "Node %s cannot be reached by %s. It advertises %s, and gets no partitions."
+                .formatted(node, failures, address),
+            "If node %s is a seed node that has moved, put its new address into cluster.seeds on the other nodes, and restart them one at a time. Otherwise check its cluster.listen and cluster.address, and the firewall."
+                .formatted(node));
+    if (finding == null) {
+      log.atError()
+          .addKeyValue("cause", now.cause())
+          .addKeyValue("remedy", now.remedy())
+          .log("other nodes cannot reach this node");
+    }
+    finding = now;
+  }
+
+  CompletableFuture<?> whenReached() {
+    return reached;
+  }
+
+  Optional<Finding> failure() {
+    return Optional.ofNullable(finding);
+  }
+
+  void close() {
+    closed = true;
+  }
+}

@@ -1,0 +1,181 @@
+package io.querator.node.check;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.querator.cluster.Member;
+import io.querator.cluster.NodeId;
+import io.querator.cluster.link.ControlPlane;
+import io.querator.cluster.link.PeerException;
+import io.querator.cluster.link.PeerLink;
+import io.querator.node.peer.FindingCodec;
+import io.querator.node.peer.message.Wire;
+import io.querator.service.stats.Finding;
+import io.querator.storage.Markers.Marker;
+import io.querator.storage.Parallel;
+import io.querator.storage.StorageException;
+import io.querator.storage.database.Database;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs this node's [DatabaseCheck]s and its [AddressCheck], and answers those of other nodes.
+/// Thread-safe.
+public final class ClusterChecks implements AutoCloseable {
+  /// The subjects of the messages that [#answer] takes.
+  public static final Set<String> SUBJECTS = Set.of(Witnesses.SUBJECT, WaitingNodes.SUBJECT);
+
+  /// The subject of a [Wire.CallBack].
+  public static final String CALL_BACK = AddressCheck.SUBJECT;
+
+  /// The first storage has the queue definitions, so it is compared whatever a node calls it.
+  private static final String FIRST = "";
+
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Logger log = LoggerFactory.getLogger(ClusterChecks.class);
+
+  private final PeerLink link;
+  private final InstantSource clock;
+  private final Witnesses witnesses;
+  private final AddressCheck address;
+  private final WaitingNodes waiting;
+  private final Map<String, DatabaseCheck> databases = new ConcurrentSkipListMap<>();
+
+  /// @param members returns the current members of the cluster
+  public ClusterChecks(
+      NodeId node,
+      Set<NodeId> seeds,
+      PeerLink link,
+      Supplier<List<Member>> members,
+      InstantSource clock) {
+    this.link = link;
+    this.clock = clock;
+    List<NodeId> otherSeeds = seeds.stream().filter(seed -> !seed.equals(node)).sorted().toList();
+    witnesses = new Witnesses(node, Set.copyOf(seeds), link, members);
+    address = new AddressCheck(node, otherSeeds, link);
+    waiting = new WaitingNodes(clock);
+  }
+
+  /// Adds a storage. Call this for all storages in their configured order, before any other method.
+  ///
+  /// @param database throws a [StorageException] until the storage has been opened
+  /// @return the same database, which is unavailable unless it is the one that the cluster uses
+  public Supplier<Database> guard(String name, Supplier<Database> database) {
+    String wireName = databases.isEmpty() ? FIRST : name;
+    DatabaseCheck check = new DatabaseCheck(name, wireName, database, witnesses, clock);
+    databases.put(wireName, check);
+    return new GuardedDatabase(database, check);
+  }
+
+  /// @param advertised the address at which this node expects other nodes to call it
+  public void start(String advertised) {
+    databases.values().forEach(check -> ControlPlane.start("database-check", check::run));
+    ControlPlane.start("address-check", () -> address.run(advertised));
+  }
+
+  private DatabaseCheck first() {
+    return requireNonNull(databases.get(FIRST), "no storage is guarded");
+  }
+
+  /// Completes when the first storage has been confirmed.
+  public CompletableFuture<?> whenConfirmed() {
+    return first().whenConfirmed();
+  }
+
+  /// Says why [#whenConfirmed] is not complete yet.
+  public String obstacle() {
+    return first().obstacle();
+  }
+
+  /// Completes when the running seed nodes have reached this node.
+  public CompletableFuture<?> whenReached() {
+    return address.whenReached();
+  }
+
+  /// Blocks briefly after a change of a database server.
+  ///
+  /// @throws StorageException.Unavailable if the first storage is not accepted, or another storage
+  ///   is the wrong database
+  public void requireRightDatabases() {
+    databases.forEach((name, check) -> {
+      if (name.equals(FIRST) || check.mismatch().isPresent()) {
+        check.require();
+      }
+    });
+  }
+
+  /// Whether this node can do a leader's work, which is to read the queue definitions and to
+  /// receive heartbeats.
+  public boolean mayLead() {
+    return first().mismatch().isEmpty() && address.failure().isEmpty();
+  }
+
+  /// Returns the checks that this node currently fails.
+  public List<Finding> failures() {
+    return Stream.concat(
+            databases.values().stream().map(DatabaseCheck::mismatch), Stream.of(address.failure()))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /// Returns the failures of this node, and of the nodes that have reported that they cannot join.
+  public List<Finding> findings() {
+    return Stream.concat(failures().stream(), waiting.findings().stream()).toList();
+  }
+
+  /// Sends the current [#failures] to other nodes. Blocks for a second at most.
+  public void reportFailures() {
+    byte[] report = FindingCodec.message(failures()).toByteArray();
+    var _ = Parallel.map(witnesses.others(), other -> report(other, report));
+  }
+
+  private boolean report(NodeId other, byte[] report) {
+    try {
+      link.call(other, WaitingNodes.SUBJECT, report, REPORT_TIMEOUT);
+      return true;
+    } catch (PeerException e) {
+      log.atDebug().addKeyValue("node", other).setCause(e).log("cannot report to another node");
+      return false;
+    }
+  }
+
+  /// Answers a message with one of the [#SUBJECTS]. Blocks.
+  ///
+  /// @throws PeerException if this node's database is unavailable
+  public byte[] answer(NodeId from, String subject, byte[] message)
+      throws InvalidProtocolBufferException {
+    if (subject.equals(Witnesses.SUBJECT)) {
+      return testify(Wire.MarkerQuery.parseFrom(message)).toByteArray();
+    }
+    waiting.heard(from, FindingCodec.findings(Wire.FindingsAnswer.parseFrom(message)));
+    return Wire.Done.getDefaultInstance().toByteArray();
+  }
+
+  private Wire.MarkerAnswer testify(Wire.MarkerQuery query) {
+    DatabaseCheck check = databases.get(query.getStorage());
+    if (check == null) {
+      return Wire.MarkerAnswer.newBuilder().setLacksStorage(true).build();
+    }
+    try {
+      return check.testify(new Marker(UUID.fromString(query.getId()), query.getMillis()));
+    } catch (StorageException e) {
+      throw new PeerException(PeerException.Kind.NOT_EXECUTED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    databases.values().forEach(DatabaseCheck::close);
+    address.close();
+  }
+}

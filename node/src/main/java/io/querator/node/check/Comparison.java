@@ -1,0 +1,68 @@
+package io.querator.node.check;
+
+import io.querator.cluster.NodeId;
+import io.querator.node.check.Testimony.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Decides from the answers of other nodes whether this node uses the cluster's database.
+///
+/// The node that has been confirmed for the longest time prevails. If no node is confirmed, as
+/// after a start of the whole cluster or a database failover, a majority of the seed nodes decides.
+///
+/// @param testimonies the answers by node, including this node's own [Kind#SAME]
+record Comparison(Set<NodeId> seeds, Map<NodeId, Testimony> testimonies) {
+  enum Verdict {
+    CONFIRMED,
+    /// The nodes that prevail use a different database.
+    OVERRULED,
+    /// The nodes use different databases, and neither side prevails yet.
+    DISPUTED,
+    /// Too few nodes have answered.
+    UNDECIDED
+  }
+
+  Verdict verdict() {
+    long same = longestConfirmed(Kind.SAME);
+    long different = longestConfirmed(Kind.DIFFERENT);
+    if (same > 0 || different > 0) {
+      return same > different ? Verdict.CONFIRMED : Verdict.OVERRULED;
+    }
+    if (isMajority(votes(Kind.DIFFERENT))) {
+      return Verdict.OVERRULED;
+    }
+    if (votes(Kind.DIFFERENT) > 0) {
+      return isMajority(votes(Kind.SAME)) ? Verdict.CONFIRMED : Verdict.DISPUTED;
+    }
+    // Abstentions count here, so that the first node with a new version or storage can start.
+    return isMajority(votes(Kind.SAME) + votes(Kind.ABSTAINS))
+        ? Verdict.CONFIRMED
+        : Verdict.UNDECIDED;
+  }
+
+  /// Returns the nodes that gave this kind of answer, sorted by name.
+  List<NodeId> nodes(Kind kind) {
+    return testimonies.entrySet().stream()
+        .filter(entry -> entry.getValue().kind() == kind)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  long longestConfirmed(Kind kind) {
+    return testimonies.values().stream()
+        .filter(one -> one.kind() == kind)
+        .mapToLong(Testimony::confirmedMillis)
+        .max()
+        .orElse(0);
+  }
+
+  private long votes(Kind kind) {
+    return nodes(kind).stream().filter(seeds::contains).count();
+  }
+
+  private boolean isMajority(long votes) {
+    return 2 * votes > seeds.size();
+  }
+}

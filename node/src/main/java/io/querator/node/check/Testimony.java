@@ -1,0 +1,24 @@
+package io.querator.node.check;
+
+/// What another node has said about a marker that this node has just written.
+///
+/// @param confirmedMillis for how long that node has used its database without a break since it was
+///   confirmed, or 0 if it is not confirmed
+record Testimony(Kind kind, long confirmedMillis) {
+  enum Kind {
+    /// The node has read the marker.
+    SAME,
+    /// The node's database accepts writes, but does not have the marker.
+    DIFFERENT,
+    /// The node runs an older version, or does not have the storage.
+    ABSTAINS,
+    /// The node or its database did not answer.
+    UNKNOWN,
+    /// The node's port refuses connections.
+    DOWN
+  }
+
+  Testimony(Kind kind) {
+    this(kind, 0);
+  }
+}

@@ -1,0 +1,81 @@
+package io.querator.node.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.cluster.NodeId;
+import io.querator.node.check.Comparison.Verdict;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class StandingTest {
+  private static final Standing STARTING = new Standing.Unproven();
+  private static final Standing SERVING = new Standing.Confirmed(0);
+
+  /// @param answers those of the seed nodes a, b and c, and then of other members. A number after a
+  ///   colon says for how long the node has been confirmed
+  private static Comparison of(String answers) {
+    Map<NodeId, Testimony> testimonies = new HashMap<>();
+    for (String answer : answers.split(" ", -1)) {
+      String[] parts = (answer + ":0").split(":", -1);
+      testimonies.put(
+          new NodeId(Character.toString('a' + testimonies.size())),
+          new Testimony(Testimony.Kind.valueOf(parts[0]), Long.parseLong(parts[1])));
+    }
+    return new Comparison(Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c")), testimonies);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SAME SAME DOWN, CONFIRMED",
+    "SAME SAME DIFFERENT, CONFIRMED",
+    "SAME:5 DIFFERENT DIFFERENT, CONFIRMED",
+    "SAME:5 UNKNOWN DOWN, CONFIRMED",
+    "SAME DOWN DOWN SAME:5, CONFIRMED",
+    "SAME ABSTAINS DOWN, CONFIRMED",
+    "SAME SAME DIFFERENT:5, OVERRULED",
+    "SAME:5 SAME:5 DIFFERENT:9, OVERRULED",
+    "SAME SAME SAME DIFFERENT:5, OVERRULED",
+    "SAME DIFFERENT DIFFERENT SAME SAME, OVERRULED",
+    "SAME DIFFERENT DOWN, DISPUTED",
+    "SAME DIFFERENT ABSTAINS, DISPUTED",
+    "SAME UNKNOWN DOWN SAME, UNDECIDED"
+  })
+  void letsServingNodesPrevailAndOtherwiseMostSeeds(String answers, Verdict expected) {
+    assertThat(of(answers).verdict()).isEqualTo(expected);
+  }
+
+  @Test
+  void servesWithoutProofOnlyIfItHasServedBefore() {
+    Comparison silence = of("SAME UNKNOWN UNKNOWN");
+    long later = Standing.PROOF_WAIT.toNanos();
+    Standing waiting = SERVING.interrupted().after(silence, 0);
+
+    assertThat(waiting.after(silence, later - 1).isUsable()).isFalse();
+    assertThat(waiting.after(silence, later).isUsable()).isTrue();
+    assertThat(waiting.after(silence, later).confirmedMillis(later)).isZero();
+    assertThat(SERVING.interrupted().after(of("SAME DOWN DOWN"), 0).isUsable()).isTrue();
+    assertThat(STARTING.interrupted().after(silence, 0).after(silence, later).isUsable()).isFalse();
+  }
+
+  @Test
+  void endsAMismatchOnlyWithProof() {
+    Standing wrong = STARTING.after(of("SAME DIFFERENT:5 DIFFERENT:5"), 0);
+
+    assertThat(wrong.interrupted().after(of("SAME DOWN DOWN"), 1).isUsable()).isFalse();
+    assertThat(wrong.interrupted().after(of("SAME SAME:4 UNKNOWN"), 1).isUsable()).isTrue();
+  }
+
+  @Test
+  void doesNotOutvoteAServingNodeThatIsSlow() {
+    Standing wrong = STARTING.after(of("SAME SAME DIFFERENT:5"), 0);
+    Comparison slow = of("SAME SAME UNKNOWN");
+
+    assertThat(wrong.after(slow, 1).isUsable()).isFalse();
+    assertThat(wrong.after(slow, Standing.OVERRULING_KEPT.toNanos()).isUsable()).isTrue();
+    assertThat(wrong.after(of("SAME SAME DOWN"), 1).isUsable()).isTrue();
+  }
+}
