@@ -20,7 +20,7 @@ ROLLBACK;
 START TRANSACTION;
 SELECT IF((SELECT epoch FROM `querator`.`fence` WHERE partition_key = 7 AND incarnation = X'00000000000000000000000000000001' LOCK IN SHARE MODE) = 1 AND @querator_server = ?, 1, (SELECT 1 UNION ALL SELECT 2));
 INSERT INTO `querator`.`q_aaaaaaaaaaaah` (position, placed_at, created_at, expire_at, due_at, attempts, max_attempts, source_id, kind, reference, encoding, payload, extra, bytes) SELECT j.target, j.placed_at, q.created_at, COALESCE(j.expire_at, q.expire_at), j.due_at, j.attempts,
-  IF(q.extra IS NULL OR JSON_VALID(CONVERT(q.extra USING utf8mb4)) AND (ASCII(q.extra) = ASCII('{')
+  IF(j.latest IS NULL OR q.extra IS NULL OR JSON_VALID(CONVERT(q.extra USING utf8mb4)) AND (ASCII(q.extra) = ASCII('{')
     OR JSON_TYPE(CONVERT(q.extra USING utf8mb4)) = 'OBJECT'), q.max_attempts, NULL),
   COALESCE(j.source_id COLLATE utf8mb4_bin, q.source_id), q.kind, q.reference,
   q.encoding, q.payload,

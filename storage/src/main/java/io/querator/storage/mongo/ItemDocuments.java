@@ -118,9 +118,12 @@ final class ItemDocuments {
   }
 
   /// Whether [#move] can be applied without overwriting anything that is damaged.
-  static boolean isMovable(BsonDocument document, List<byte[]> parts) {
+  static boolean isMovable(BsonDocument document, List<byte[]> parts, Move move) {
     try {
-      var _ = ItemExtra.decode(extra(document));
+      byte[] extra = extra(document);
+      if (move.noted() != null) {
+        var _ = ItemExtra.decode(extra);
+      }
       return parts.size() == parts(document)
           && document.isBinary("payload")
           && !head(document).isUnreadable();

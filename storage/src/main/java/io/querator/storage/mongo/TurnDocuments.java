@@ -161,7 +161,7 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
         if (move == null || parts == null) {
           continue; // a later owner removed it: this turn will be fenced
         }
-        if (!ItemDocuments.isMovable(document, parts)) {
+        if (!ItemDocuments.isMovable(document, parts, move)) {
           throw new DamagedItemException(move.from());
         }
         moved.add(move.from());

@@ -186,7 +186,7 @@ final class TurnText {
     text.add(
         """
          SELECT j.target, j.placed_at, q.created_at, COALESCE(j.expire_at, q.expire_at), j.due_at, j.attempts,
-          IF(q.extra IS NULL OR JSON_VALID(CONVERT(q.extra USING utf8mb4)) AND (ASCII(q.extra) = ASCII('{')
+          IF(j.latest IS NULL OR q.extra IS NULL OR JSON_VALID(CONVERT(q.extra USING utf8mb4)) AND (ASCII(q.extra) = ASCII('{')
             OR JSON_TYPE(CONVERT(q.extra USING utf8mb4)) = 'OBJECT'), q.max_attempts, NULL),
           COALESCE(j.source_id COLLATE utf8mb4_bin, q.source_id), q.kind, q.reference,
           q.encoding, q.payload,
