@@ -336,6 +336,8 @@ class NodeIT {
     NodeProcess node = start("--config=" + file, "--storage=memory").awaitReady();
 
     assertThat(node.output()).contains(warning).doesNotContain("CLUSTER_SECRET");
+    assertThat(run("doctor", "--url=" + node.uri(), "-o", "json").output())
+        .contains("setting_placeholder", warning);
   }
 
   @Test
