@@ -73,6 +73,7 @@ final class ClockJumpIT {
       assertThat(server.api().json("/v1/access.me", "{}", "Authorization", key).status())
           .isEqualTo(401);
       assertThat(waitingWithKey.join().status()).isEqualTo(401);
+      assertReportsTheJump(server.api());
       assertUsesTheRightTime(server.queue());
 
       queue.produce(TestQueue.item("delayed").toBuilder().setDelay("30m").build());
@@ -138,6 +139,7 @@ final class ClockJumpIT {
         queue.imported(partition, 1);
         assertLeasesAtTheRightTime(queue);
       }
+      assertReportsTheJump(cluster.api("d"));
     }
   }
 
@@ -154,6 +156,15 @@ final class ClockJumpIT {
             Thread::startVirtualThread);
     queue.awaitWaiting(1);
     return answer;
+  }
+
+  private static void assertReportsTheJump(ApiClient node) {
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThat(node.get("/cluster").text())
+                .contains("clock_jumped")
+                .doesNotContain("clock_skew"));
   }
 
   private static void assertUsesTheRightTime(TestQueue queue) {
