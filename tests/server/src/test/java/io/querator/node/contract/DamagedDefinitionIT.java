@@ -54,6 +54,35 @@ final class DamagedDefinitionIT {
     }
   }
 
+  @Test
+  @Tag("long")
+  void keepsTheTableOfALostDefinitionUntilTheOperatorDropsIt() throws SQLException {
+    try (TestServer node = TestServer.start();
+        Connection connection = node.database().connect()) {
+      connection.setSchema("querator");
+      node.queue();
+      node.queue(info -> info, "lost").produce("kept");
+      String name =
+          Query.of("DELETE FROM queue WHERE name = 'lost' RETURNING partition_names[1]")
+              .single(connection, row -> row.getString(1));
+      Query.of("UPDATE fence SET created_at = now() - interval '2 hours' WHERE name = ?", name)
+          .execute(connection);
+
+      node.restart();
+
+      soon()
+          .untilAsserted(() ->
+              assertThat(node.api().get("/cluster").text())
+                  .contains("definition_missing", "q_" + name));
+      assertThat(Query.of("SELECT FROM q_" + name).exists(connection)).isTrue();
+
+      Query.of("DROP TABLE q_" + name).execute(connection);
+      node.restart();
+
+      soon().until(() -> !Query.of("SELECT FROM fence WHERE name = ?", name).exists(connection));
+    }
+  }
+
   private static void onSql(TestServer node, Connection connection, String firstPartition)
       throws SQLException {
     staysLocal(
@@ -118,6 +147,11 @@ final class DamagedDefinitionIT {
                 .status())
         .isEqualTo(400);
     assertThat(api.get("/health/ready").status()).isEqualTo(200);
+    soon()
+        .untilAsserted(() ->
+            assertThat(api.get("/cluster").text())
+                .contains("definition_damaged", "does not exist")
+                .doesNotContain("secret"));
 
     correct.run();
     api.ok(
