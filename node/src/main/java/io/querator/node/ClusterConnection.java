@@ -133,7 +133,8 @@ final class ClusterConnection implements AutoCloseable {
             this::address,
             callsMax,
             certificates == null ? null : certificates::context);
-    checks = new ClusterChecks(node, seeds.keySet(), client, () -> view().members(), clock);
+    checks =
+        new ClusterChecks(node, seeds.keySet(), client, () -> view().members(), clock.calendar());
     forwarding = new HttpForwarding(client, clients.memory().pool(), observer);
     peers =
         new QueuePeers(
