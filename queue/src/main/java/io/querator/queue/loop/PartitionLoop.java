@@ -14,7 +14,6 @@ import io.querator.queue.damage.Damage;
 import io.querator.queue.damage.DamageFilter;
 import io.querator.queue.memory.ItemCounts;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.queue.time.LoopClock;
 import io.querator.queue.turn.LeaseAssigner;
 import io.querator.queue.turn.Turn;
 import io.querator.queue.turn.TurnBudget;
