@@ -182,12 +182,14 @@ final class RestoreWatch {
         .collect(Collectors.toSet());
   }
 
-  /// A further turn would create the collection again, without the earlier items.
+  /// A further turn would create the collection again, without the earlier items. A pending
+  /// deletion would remove documents that a restore brings back.
   private void stopWriting(PartitionKey key) {
     missing.add(key);
     OpenEpoch holding = holdings.get(key);
     if (holding != null) {
       holding.breakOff();
+      holding.cleanUp().close();
     }
   }
 

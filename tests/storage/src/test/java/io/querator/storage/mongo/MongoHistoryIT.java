@@ -247,6 +247,30 @@ final class MongoHistoryIT {
   }
 
   @Test
+  void deletesNothingFromABackupThatIsLoadedAfterADrop() {
+    MongoSettings settings = TestMongo.settings();
+    try (MongoPartitionStore store = store(settings, background::add);
+        Connections other = new Connections(settings, null)) {
+      Collections raw = other.collections(other.server(), collection -> collection);
+      Opened opened = withOneItem(store, KEY);
+      runBackground();
+      List<BsonDocument> backup = raw.items(KEY).list(Query.of(Filters.empty()));
+      Move retry = new Move(at(opened, 1), at(opened, 2), NOW, ItemHead.READY, 1, null);
+      committed(store, batch(opened).moves(retry));
+
+      raw.drop(Ids.collection(KEY));
+      assertThatThrownBy(() -> store.reopen(opened)).hasMessageContaining("does not exist");
+      raw.items(KEY).insert(backup);
+      runBackground(); // would delete the item at its old position
+
+      awaitUnusable(store, "is being restored");
+      raw.create(KEY);
+      awaitUsable(store);
+      assertThat(stored(store, (Opened) store.reopen(opened))).containsExactly(at(opened, 1));
+    }
+  }
+
+  @Test
   void servesOtherPartitionsWhileACollectionIsDropped() {
     MongoSettings settings = TestMongo.settings();
     try (MongoPartitionStore store = MongoPartitionStore.open(settings, null);
