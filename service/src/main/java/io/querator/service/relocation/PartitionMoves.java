@@ -18,8 +18,10 @@ import io.querator.storage.catalog.Relocation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Requests moves of partitions between storages, by recording the target in the catalogue. The
 /// partitions' owners then carry out the moves, see [Relocations]. Thread-safe.
@@ -80,8 +82,8 @@ public final class PartitionMoves {
   /// storages by affinity. This does not prevent new partitions from being created on the storage.
   ///
   /// @return false if no other storage accepts partitions
-  /// @throws StorageException if the catalogue is unavailable. The moves that were already
-  ///   requested continue
+  /// @throws StorageException if the catalogue is unavailable or a definition is damaged. The moves
+  ///   that were already requested continue
   public boolean drain(String storage) {
     List<Storage> others =
         storages.all().stream()
@@ -91,7 +93,11 @@ public final class PartitionMoves {
       return false;
     }
     Map<String, Integer> onNode = queues.partitionsByStorage();
-    catalogue.queues().forEach(queue -> drain(queue.name(), storage, others, onNode));
+    Set<String> names = new LinkedHashSet<>();
+    catalogue.queues().forEach(queue -> names.add(queue.name()));
+    // Queues with damaged definitions come last, so that they fail after all others have begun.
+    names.addAll(catalogue.versions().keySet());
+    names.forEach(name -> drain(name, storage, others, onNode));
     return true;
   }
 

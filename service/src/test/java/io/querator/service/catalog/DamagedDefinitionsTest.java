@@ -1,6 +1,7 @@
 package io.querator.service.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.queue.transfer.TransferTargets.Availability;
 import io.querator.service.TestService;
@@ -22,12 +23,32 @@ class DamagedDefinitionsTest {
             Catalogue.class.getClassLoader(),
             new Class<?>[] {Catalogue.class},
             (_, method, arguments) -> {
-              if (isDamaged && method.getName().equals("queue")) {
+              if (isDamaged && method.getName().equals("queues")) {
+                return stored.queues().stream().filter(one -> !one.name().equals("q")).toList();
+              }
+              if (isDamaged && method.getName().equals("queue") && arguments[0].equals("q")) {
                 throw new StorageException.DamagedDefinition(
                     "q", "memory", new IllegalArgumentException("secret"));
               }
               return method.invoke(stored, arguments);
             });
+  }
+
+  /// An operator could otherwise remove a storage that still has the queue's items.
+  @Test
+  void failsTheDrainOfAStorageButMovesTheOtherQueues() {
+    var storages = List.of(TestService.memory("first", 1), TestService.memory("second", 1));
+    try (TestService service = new TestService(storages, catalogue()).started()) {
+      service.create("q", TestService.partitions(2));
+      service.create("sound", TestService.partitions(2));
+      isDamaged = true;
+
+      assertThatThrownBy(() -> service.node.moves().drain("second"))
+          .isInstanceOf(StorageException.DamagedDefinition.class);
+
+      assertThat(stored.queue("sound").orElseThrow().partitions())
+          .allMatch(partition -> partition.goal().equals("first"));
+    }
   }
 
   /// Senders would delete or dead-letter their items if the queue seemed to be gone.
