@@ -581,7 +581,6 @@ calls:
       - 400 to is invalid; no such queue named '<q>'
       - 400 to is invalid; '<q>' is a topic
       - 400 to is invalid; a queue is copied into itself only with an until in the past
-      - 400 until cannot be changed; a node of the cluster is too old
       - 400 to queue name is invalid; cannot be greater than '512' bytes
       - 400 to queue name is invalid; cannot contain a NUL character
       - 400 name is invalid; cannot be greater than '512' bytes

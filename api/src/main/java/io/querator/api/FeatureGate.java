@@ -320,8 +320,7 @@ public final class FeatureGate {
     }
   }
 
-  /// Returns the error for a feature that some node does not have yet.
-  public static ReplyException tooOld(String refusal) {
+  private static ReplyException tooOld(String refusal) {
     return Refusals.invalid(RefusalCode.TOO_OLD, refusal + "; a node of the cluster is too old");
   }
 }

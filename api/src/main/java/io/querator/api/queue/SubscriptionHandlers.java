@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.api.CallAccess;
 import io.querator.api.CallHandlers;
-import io.querator.api.FeatureGate;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
@@ -42,7 +41,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 
 final class SubscriptionHandlers {
   private static final Duration CATALOGUE_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A subscription that ends within this time may end before its partitions learn of a change.
+  private static final Duration END_MARGIN = Duration.ofMinutes(1);
 
   private final NodeService service;
   private final QueueLookup queues;
@@ -89,7 +90,7 @@ final class SubscriptionHandlers {
         SubscriptionFields.of(
             request, target.record(), random.nextLong(), service.calendar().instant());
     recordOldEnd(queue, wanted, request, context);
-    AtomicBoolean applied = new AtomicBoolean();
+    AtomicReference<Subscription> stored = new AtomicReference<>(wanted);
     AtomicReference<@Nullable Subscription> old = new AtomicReference<>();
     DefinitionResult result =
         SubscriptionChanges.apply(
@@ -100,19 +101,20 @@ final class SubscriptionHandlers {
               KeepFields.checkKeeps(record.name(), record.definition().keeping());
               old.set(all.get(wanted.name()));
               put(wanted, all, record, context.access());
-              applied.set(requireNonNull(all.get(wanted.name())).applied());
+              stored.set(requireNonNull(all.get(wanted.name())));
             });
     if (result == DefinitionResult.UNCHANGED) {
       // This keeps the audit log from getting a line each time that a process starts.
       context.access().markDryRun();
     }
     Reply reply = Refusals.changed(queue.name(), result, "");
-    if (!applied.get()) {
+    Subscription changed = requireNonNull(stored.get());
+    if (!changed.applied()) {
       applyEverywhere(queue, request, context);
     }
     SubscriptionWarnings warnings =
         new SubscriptionWarnings(service.queues(), queue, service.calendar().instant());
-    return reply.toBuilder().addAllWarnings(warnings.ofPut(old.get(), wanted)).build();
+    return reply.toBuilder().addAllWarnings(warnings.ofPut(old.get(), changed)).build();
   }
 
   /// Makes the checks of `subscriptions.put`, and changes only `draft`.
@@ -137,8 +139,9 @@ final class SubscriptionHandlers {
             queue.definition().withKeeping(keeping.with(List.copyOf(all.values()))));
     SubscriptionWarnings warnings =
         new SubscriptionWarnings(draft::find, after, service.calendar().instant());
-    return compare(queue.name(), old, requireNonNull(all.get(wanted.name()))).toBuilder()
-        .addAllWarnings(warnings.ofPut(old, wanted))
+    Subscription changed = requireNonNull(all.get(wanted.name()));
+    return compare(queue.name(), old, changed).toBuilder()
+        .addAllWarnings(warnings.ofPut(old, changed))
         .build();
   }
 
@@ -223,10 +226,7 @@ final class SubscriptionHandlers {
   private void put(
       Subscription wanted, Map<String, Subscription> all, QueueRecord queue, CallAccess access) {
     Subscription old = all.get(wanted.name());
-    if (old != null && old.hasSameStart(wanted)) {
-      if (old.isEndChangedBy(wanted) && !service.clusterSupports(Release.V0_5)) {
-        throw FeatureGate.tooOld("until cannot be changed");
-      }
+    if (old != null && canContinue(old, wanted)) {
       all.put(old.name(), old.continuedAs(wanted));
       return;
     }
@@ -236,6 +236,15 @@ final class SubscriptionHandlers {
       throw Refusals.invalid("subscription is invalid; a queue can have at most 100");
     }
     all.put(wanted.name(), wanted);
+  }
+
+  /// Nodes before version 0.5.0 cannot resume a cursor that has ended. While one of them runs, a
+  /// new `until` therefore replaces a subscription that may have ended, as it does on those nodes.
+  private boolean canContinue(Subscription old, Subscription wanted) {
+    if (old.isEndChangedBy(wanted) && !service.clusterSupports(Release.V0_5)) {
+      return !old.isOver(service.calendar().instant().plus(END_MARGIN));
+    }
+    return old.hasSameStart(wanted);
   }
 
   private Reply delete(SubscriptionsDeleteRequest request, RequestContext context) {

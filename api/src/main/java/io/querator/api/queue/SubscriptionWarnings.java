@@ -47,14 +47,19 @@ public record SubscriptionWarnings(
   /// Returns the warnings for the response of `subscriptions.put`.
   ///
   /// @param old the subscription that had the same name before the call
+  /// @param wanted the subscription after the call, which has the id of `old` if it continues it
   List<String> ofPut(@Nullable Subscription old, Subscription wanted) {
     List<String> warnings = new ArrayList<>();
-    if (old == null || !old.hasSameStart(wanted)) {
+    if (old == null || old.id() != wanted.id() || !old.hasSameStart(wanted)) {
       if (old != null) {
         warnings.add(
             about(
                 wanted,
-                "has replaced one with the same name but another to or since. The old subscription"
+                "has replaced one with the same name but another "
+                    + (old.hasSameStart(wanted)
+                        ? "until, because a node is older than version 0.5.0"
+                        : "to or since")
+                    + ". The old subscription"
                     + " copies nothing more, not even the items that it was behind with. To have both, give them different names."));
       }
       period(wanted).ifPresent(warnings::add);
@@ -67,7 +72,7 @@ public record SubscriptionWarnings(
                       old.kinds().isEmpty() ? "all kinds" : "the kinds " + old.kinds(),
                       wanted.kinds())));
     }
-    if (old != null && old.isEndChangedBy(wanted)) {
+    if (old != null && old.id() == wanted.id() && old.isEndChangedBy(wanted)) {
       changedEnd(old, wanted).ifPresent(warnings::add);
     }
     warnings.addAll(of(wanted));

@@ -181,14 +181,26 @@ class SubscriptionStartTest {
   }
 
   @Test
-  void refusesToChangeAnEndWhileANodeWouldLoseThePlace() {
+  void replacesOnlyAnEndedSubscriptionWhileAnOlderNodeRuns() {
     try (TestNode mixed = new TestNode(Release.V0_4)) {
       mixed.post("/v1/queues.put", "{'queue_name':'events','topic':true}");
       mixed.post("/v1/queues.put", "{'queue_name':'mail'}");
+      warningsOfPut(mixed, TO_MAIL.formatted(""));
 
-      assertThat(mixed.post("/v1/subscriptions.put", WITH_END).status()).isEqualTo(200);
-      assertThat(mixed.post("/v1/subscriptions.put", TO_MAIL.formatted("")).message())
-          .isEqualTo("until cannot be changed; a node of the cluster is too old");
+      assertThat(warningsOfPut(mixed, WITH_END)).doesNotContain("has replaced");
+      assertThat(warningsOfPut(mixed, WITH_END.replace("2099", "2020")))
+          .contains("It still copies")
+          .doesNotContain("has replaced");
+      assertThat(warningsOfPut(mixed, WITH_END))
+          .contains("has replaced", "older than version 0.5.0")
+          .doesNotContain("continues");
     }
+  }
+
+  private static String warningsOfPut(TestNode node, String json) {
+    TestNode.Answer answer =
+        node.postWith("/v1/subscriptions.put", json, "Accept", "application/json;fields=all");
+    assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
+    return answer.body().path("warnings").toString();
   }
 }

@@ -313,7 +313,6 @@ class ContractIT {
           "newer_than and the state kept cannot be used; a node of the cluster is too old",
           "split, parts and wait cannot be used; a node of the cluster is too old",
           "subscriptions cannot be used; a node of the cluster is too old",
-          "until cannot be changed; a node of the cluster is too old",
           "subscription is invalid; a queue can have at most 100",
           "name is invalid; an item cannot have more than '10000' checkpoints and signals",
           "value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes",
