@@ -47,8 +47,8 @@ record MessageReader(YamlValues values) {
 
   private Lines set(Entry entry, FieldDescriptor field, Message.Builder message) {
     Lines lines = new Lines(entry.line());
-    if (field.isRepeated() && lacksValue(entry, field.isMapField() ? "{}" : "[]")) {
-      return lines;
+    if (field.isRepeated()) {
+      checkHasValue(entry, field.isMapField() ? "{}" : "[]");
     }
     if (field.isMapField()) {
       List<FieldDescriptor> pair = field.getMessageType().getFields();
@@ -83,20 +83,22 @@ record MessageReader(YamlValues values) {
     return lines;
   }
 
-  /// Reports a key whose entries are missing, as when they are commented out. An empty list or
-  /// mapping would remove a filter or a limit.
-  private boolean lacksValue(Entry entry, String empty) {
-    boolean lacks = YamlValues.isEmpty(entry.value());
-    if (lacks) {
-      values.report(
-          entry,
-          "%s has no value; give one, write %s %s, or remove the line"
-              .formatted(
-                  entry.key(),
-                  empty,
-                  entry.key().equals("kinds") ? "for all kinds" : "for an empty one"));
+  /// Reports a list or mapping whose entries are missing, as when they are commented out. For
+  /// `kinds` this is a mistake, because no kinds mean all kinds. Other keys only cause a warning,
+  /// because files for version 0.4.0 may rely on their being empty.
+  private void checkHasValue(Entry entry, String empty) {
+    if (!YamlValues.isEmpty(entry.value())) {
+      return;
     }
-    return lacks;
+    if (entry.key().equals("kinds")) {
+      values.report(
+          entry, "kinds has no value; give one, write [] for all kinds, or remove the line");
+    } else {
+      values.warn(
+          entry,
+          "%s has no value, and counts as empty. Write %s if you mean that, or remove the line."
+              .formatted(entry.key(), empty));
+    }
   }
 
   private void warnIfSeveral(Entry element, String text) {
@@ -138,9 +140,7 @@ record MessageReader(YamlValues values) {
       return parse(
           entry, "a time with its zone, such as 2030-01-31T08:00:00Z", MessageReader::time);
     }
-    if (lacksValue(entry, "{}")) {
-      return Optional.empty();
-    }
+    checkHasValue(entry, "{}");
     Lines below =
         message instanceof StringMap.Builder
             ? set(entry, StringMap.getDescriptor().getFields().getFirst(), message)

@@ -80,12 +80,6 @@ final class DefinitionsFileTest {
         "keep: 2h|given twice, first in line 3",
         "dead_queue:|has no value",
         "subscriptions: [{to: b, kinds: }]|write [] for all kinds",
-        "flow:|flow has no value",
-        "flow: {tenants: ~}|tenants has no value",
-        "tags:|tags has no value",
-        "push: {url: a, headers: }|headers has no value",
-        "push: {url: a, secrets: }|secrets has no value",
-        "schedules: {s: {every: 1h, item: }}|item has no value",
         "reference: {{ name }}|render the template",
         "reference: {{ name }}-a|render the template",
         "{{ name }}: 1|render the template",
@@ -131,6 +125,31 @@ final class DefinitionsFileTest {
     assertThat(file.warnings())
         .hasSize(count)
         .allMatch(warning -> warning.startsWith("f:3: ") && !warning.contains("TOKEN"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "flow: %s|flow|{}",
+        "flow: {tenants: %s}|tenants|[]",
+        "tags: %s|tags|{}",
+        "push: {url: a, headers: %s}|headers|{}",
+        "push: {url: a, secrets: %s}|secrets|[]",
+        "schedules: {s: {every: 1h, item: %s}}|item|{}"
+      })
+  void readsAListOrMappingWithoutAValueAsEmptyAndWarns(String line, String key, String empty) {
+    String template = "queues:\n  a:\n    " + line;
+    for (String nothing : List.of("", "~")) {
+      byte[] text = template.formatted(nothing).getBytes(UTF_8);
+
+      assertThat(read(text)).isEqualTo(read(template.formatted(empty)));
+      assertThat(
+              DefinitionsFile.read("f", () -> new ByteArrayInputStream(text), Map.of()).warnings())
+          .singleElement()
+          .asString()
+          .contains("f:3: " + key + " has no value", empty);
+    }
   }
 
   @Test
