@@ -120,7 +120,7 @@ final class Receivers implements AutoCloseable {
           (onlyPublic ? senders.publicOnly() : senders.anyAllowed())
               .send(request, new Exchange(timeout));
       return new Result.Answered(
-          Redaction.hide(proxyCredentials, WebhookAnswer.of(response, clock.instant())));
+          Redaction.hideInError(proxyCredentials, WebhookAnswer.of(response, clock.instant())));
     } catch (TimeoutException e) {
       return new Result.Unanswered("timeout", "no answer within " + GoDuration.format(timeout));
     } catch (IOException e) {

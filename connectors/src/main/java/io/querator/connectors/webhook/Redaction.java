@@ -47,7 +47,18 @@ final class Redaction {
         pair.endsWith(":")
             ? pair.substring(0, pair.length() - 1)
             : pair.substring(pair.indexOf(':') + 1);
-    return toHide(List.of(header, token.replace("=", ""), pair, secret));
+    return Stream.of(header, token.replace("=", ""), pair, secret)
+        .filter(value -> !value.isBlank())
+        .flatMap(Redaction::spellings)
+        .distinct()
+        .sorted(Comparator.comparingInt(String::length).reversed())
+        .toList();
+  }
+
+  /// Hides a proxy's [#credentials] in an error. An accepted answer stays as it is: it comes from
+  /// the receiver, which never sees them, and its result may contain the same text by chance.
+  static WebhookAnswer hideInError(List<String> credentials, WebhookAnswer answer) {
+    return answer.meaning() == WebhookAnswer.Meaning.ACCEPTED ? answer : hide(credentials, answer);
   }
 
   /// Returns a value as it is, and as it appears in a link and in JSON.
@@ -105,14 +116,19 @@ final class Redaction {
     return hide(toHide(values), answer);
   }
 
-  static WebhookAnswer hide(List<String> hidden, WebhookAnswer answer) {
+  private static WebhookAnswer hide(List<String> hidden, WebhookAnswer answer) {
     return new WebhookAnswer(answer.status(), hide(hidden, answer.body()), answer.retryAfter());
   }
 
   static String hide(List<String> hidden, String text) {
     String body = text;
     for (String value : hidden) {
-      body = body.replace(value, value.startsWith("/") ? "/" + MARK : MARK);
+      if (value.length() < CHARS_MIN) {
+        // A short password may also be a part of ordinary words.
+        body = body.replaceAll("(?<!\\p{Alnum})" + Pattern.quote(value) + "(?!\\p{Alnum})", MARK);
+      } else {
+        body = body.replace(value, value.startsWith("/") ? "/" + MARK : MARK);
+      }
     }
     for (String value : hidden) {
       body = withoutBeginningOf(value, body);

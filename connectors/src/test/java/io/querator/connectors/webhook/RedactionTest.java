@@ -3,6 +3,7 @@ package io.querator.connectors.webhook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.api.push.PushRoutes.Destination;
+import io.querator.client.http.HttpProxy;
 import io.querator.client.push.PushUrl;
 import io.querator.client.push.WebhookAnswer;
 import io.querator.storage.catalog.PushTarget;
@@ -44,6 +45,23 @@ class RedactionTest {
   })
   void hidesCredentials(String body, String expected) {
     assertThat(redaction.of(new WebhookAnswer(500, body, null), CUSTOMER).body())
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "u:pass@, 407, wrong password 'pass'., wrong password '[hidden]'.",
+    "u:p@, 502, got dTpw as u:p or u%3Ap, got [hidden] as [hidden] or [hidden]",
+    "key@, 403, unknown: key, unknown: [hidden]",
+    "'', 502, no route: a.test, no route: a.test",
+    "u:querator@, 200, sent by querator, sent by querator"
+  })
+  void hidesAProxyLoginOfAnyLengthButKeepsResults(
+      String login, int status, String body, String expected) {
+    List<String> credentials =
+        Redaction.credentials(HttpProxy.parse("http://" + login + "proxy.test:3128", false));
+
+    assertThat(Redaction.hideInError(credentials, new WebhookAnswer(status, body, null)).body())
         .isEqualTo(expected);
   }
 }
