@@ -63,10 +63,23 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
     ServedQueue queue = queues.find(request.getDeadQueue(), context.access());
     checkTargets(request, queue, context.access());
     var _ = redrive(request, context); // Refuses an invalid request before any item is looked up.
+    awaitDrift();
     DeadLetterIds.Resolved resolved = new DeadLetterIds(service, queue, context).resolve(request);
     return execute(queue, resolved.request(), context).toBuilder()
         .addAllNotFound(resolved.notFound())
         .build();
+  }
+
+  /// Waits until the creation times of the items that were just produced have passed. A cutoff in
+  /// the future would need no wait, but would also select the items that die again during the
+  /// redrive.
+  private void awaitDrift() {
+    try {
+      Thread.sleep(service.clock().drift());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Refusals.shutdown();
+    }
   }
 
   private QueueRedriveResponse execute(

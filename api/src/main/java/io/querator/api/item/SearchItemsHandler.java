@@ -172,7 +172,8 @@ final class SearchItemsHandler
       PartitionSlot slot,
       StorageItemsSearchRequest request,
       RequestContext context) {
-    ItemQuery query = ItemQuery.of(request, deadlines.calendar().instant());
+    ItemQuery query =
+        ItemQuery.of(request, deadlines.calendar().instant().plus(deadlines.clock().drift()));
     if (query.isSorted()) {
       return sortIn(queue, slot, query, context);
     }

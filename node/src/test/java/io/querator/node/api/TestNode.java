@@ -125,7 +125,35 @@ final class TestNode implements AutoCloseable {
       KeyRules rules,
       CallFilter filter,
       Release oldest) {
-    NodeClock clock = new NodeClock(new SteadyClock(InstantSource.system()));
+    this(
+        settings,
+        storages,
+        catalogue,
+        rules,
+        filter,
+        oldest,
+        new NodeClock(new SteadyClock(InstantSource.system())));
+  }
+
+  TestNode(NodeClock clock) {
+    this(
+        ServiceSettings.DEFAULT,
+        List.of(memory("default")),
+        new MemoryCatalogue(),
+        KeyRules.OPEN,
+        CallFilter.NONE,
+        Release.CURRENT,
+        clock);
+  }
+
+  private TestNode(
+      ServiceSettings settings,
+      List<Storage> storages,
+      Catalogue catalogue,
+      KeyRules rules,
+      CallFilter filter,
+      Release oldest,
+      NodeClock clock) {
     Queues queues = new Queues();
     quotas = new Quotas(access, queues, clock, Map::of);
     service =

@@ -51,6 +51,14 @@ public final class NodeClock implements InstantSource {
     return system;
   }
 
+  /// Returns how far the system clock has drifted ahead of calendar time, or zero if it is behind
+  /// or has jumped. An item's creation time can be ahead by that much, because it is never before
+  /// the system time at which its request arrived.
+  public Duration drift() {
+    long lead = Micros.of(system.instant()) - Micros.of(calendar.instant());
+    return lead > 0 && lead <= TOLERANCE_MICROS ? Micros.duration(lead) : Duration.ZERO;
+  }
+
   /// Returns calendar time minus monotonic time. It never decreases.
   public long jumpedMicros() {
     return jumpedMicros;
