@@ -45,7 +45,7 @@ final class DatabaseCheck {
   /// The age at which a marker must belong to a process that has ended.
   private static final Duration MARKER_AGE_MAX = Duration.ofDays(1);
 
-  private static final String NO_WITNESS = "too few other nodes have answered";
+  private static final String NO_WITNESS = "too few seed nodes answer and can use this database";
   private static final Logger log = LoggerFactory.getLogger(DatabaseCheck.class);
 
   /// @param server the database server to which the standing applies
@@ -210,6 +210,7 @@ final class DatabaseCheck {
     }
     return Wire.MarkerAnswer.newBuilder()
         .setFound(found)
+        .setOverruled(known.standing().isOverruledByAConfirmedNode())
         .setConfirmedMillis(unbroken ? known.standing().confirmedMillis(System.nanoTime()) : 0)
         .build();
   }

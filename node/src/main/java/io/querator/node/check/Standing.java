@@ -34,6 +34,11 @@ sealed interface Standing {
     return this instanceof Confirmed || this instanceof Presumed;
   }
 
+  default boolean isOverruledByAConfirmedNode() {
+    return this instanceof Mismatch mismatch
+        && mismatch.evidence().longestConfirmed(Kind.DIFFERENT) > 0;
+  }
+
   /// See [Testimony#confirmedMillis].
   default long confirmedMillis(long now) {
     return this instanceof Confirmed(var since)

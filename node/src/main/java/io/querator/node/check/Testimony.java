@@ -12,7 +12,7 @@ record Testimony(Kind kind, long confirmedMillis) {
     DIFFERENT,
     /// The node runs an older version, or does not have the storage.
     ABSTAINS,
-    /// The node or its database did not answer.
+    /// The node or its database did not answer, or the answer proves nothing.
     UNKNOWN,
     /// The node's port refuses connections.
     DOWN

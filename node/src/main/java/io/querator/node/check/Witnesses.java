@@ -69,7 +69,7 @@ final class Witnesses {
     for (NodeId other : others) {
       answers.put(other, new Testimony(Kind.UNKNOWN));
       callers.execute(() -> {
-        Testimony answer = ask(other, query);
+        Testimony answer = ask(other, query, own);
         answers.put(other, answer);
         if (open.decrementAndGet() == 0
             || (urgent && answer.kind() == Kind.SAME && answer.confirmedMillis() > 0)) {
@@ -94,9 +94,9 @@ final class Witnesses {
     return Stream.concat(seeds.stream(), oldest).filter(id -> !id.equals(node)).toList();
   }
 
-  private Testimony ask(NodeId other, byte[] query) {
+  private Testimony ask(NodeId other, byte[] query, Standing own) {
     try {
-      return decode(Wire.MarkerAnswer.parseFrom(link.call(other, SUBJECT, query, TIMEOUT)));
+      return decode(Wire.MarkerAnswer.parseFrom(link.call(other, SUBJECT, query, TIMEOUT)), own);
     } catch (PeerException e) {
       return new Testimony(
           switch (e.kind()) {
@@ -109,7 +109,11 @@ final class Witnesses {
     }
   }
 
-  private static Testimony decode(Wire.MarkerAnswer answer) {
+  private static Testimony decode(Wire.MarkerAnswer answer, Standing own) {
+    // A starting node knows no members, so it may not have asked the node that prevails.
+    if (own instanceof Standing.Unproven && answer.getFound() && answer.getOverruled()) {
+      return new Testimony(Kind.UNKNOWN);
+    }
     return answer.getLacksStorage()
         ? new Testimony(Kind.ABSTAINS)
         : new Testimony(

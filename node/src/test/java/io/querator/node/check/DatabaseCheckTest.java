@@ -51,14 +51,19 @@ final class DatabaseCheckTest {
 
   private Witnesses witnesses(String node) {
     return new Witnesses(
-        new NodeId(node), Set.of(new NodeId("a")), (_, _, message, _) -> answer(message), List::of);
+        new NodeId(node),
+        Set.of(new NodeId("a")),
+        (_, _, message, _) -> answer(a, message),
+        List::of);
   }
 
-  private byte[] answer(byte[] message) {
+  private byte[] answer(DatabaseCheck witness, byte[] message) {
     beforeAnswer.run();
     try {
       Wire.MarkerQuery query = Wire.MarkerQuery.parseFrom(message);
-      return a.testify(new Marker(UUID.fromString(query.getId()), query.getMillis())).toByteArray();
+      return witness
+          .testify(new Marker(UUID.fromString(query.getId()), query.getMillis()))
+          .toByteArray();
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }
@@ -89,6 +94,28 @@ final class DatabaseCheckTest {
     usedByB = real;
     b.round();
     assertThat(b.mismatch()).isEmpty();
+  }
+
+  @Test
+  void doesNotStartOnADatabaseThatOnlyAnOverruledSeedUses() {
+    Witnesses onlyB =
+        new Witnesses(
+            new NodeId("c"),
+            Set.of(new NodeId("b")),
+            (_, _, message, _) -> answer(b, message),
+            List::of);
+    DatabaseCheck starting = new DatabaseCheck("default", "", () -> usedByB, onlyB, CLOCK);
+    usedByB = database();
+    b.round();
+
+    starting.round();
+
+    assertThat(starting.whenConfirmed()).isNotDone();
+
+    usedByB = real;
+    b.round();
+    starting.round();
+    assertThat(starting.whenConfirmed()).isDone();
   }
 
   @Test
