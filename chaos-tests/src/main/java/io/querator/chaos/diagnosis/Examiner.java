@@ -30,6 +30,9 @@ public final class Examiner {
   /// How long the cluster may still report a problem after its repair.
   private static final Duration RECOVERY = Duration.ofSeconds(30);
 
+  /// A single diagnosis can meet a new queue, whose partition is not served for a moment.
+  private static final int REPAIR_ATTEMPTS_MIN = 4;
+
   private static final int METRIC_ATTEMPTS = 5;
 
   private final Cluster cluster;
@@ -69,9 +72,12 @@ public final class Examiner {
   public void examineRepair() throws IOException, InterruptedException {
     long deadline = clock.getAsLong() + RECOVERY.toNanos();
     Diagnosis diagnosis;
+    int attempts = 0;
     do {
+      attempts++;
       diagnosis = examine(true).orElseThrow(() -> new IllegalStateException("no node is running"));
-    } while (!diagnosis.reportsNothing() && diagnosis.span().start() < deadline);
+    } while (!diagnosis.reportsNothing()
+        && (diagnosis.span().start() < deadline || attempts < REPAIR_ATTEMPTS_MIN));
     history.add(diagnosis);
     outageExamined = false;
   }

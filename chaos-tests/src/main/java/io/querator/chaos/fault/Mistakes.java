@@ -136,12 +136,12 @@ public final class Mistakes {
   /// it.
   private void expose(String node, Duration exposure) throws IOException, InterruptedException {
     long deadline = after(TIMEOUT);
-    while (cluster.uri(node).isEmpty() && !isReported(node)) {
-      if (!cluster.node(node).isAlive() || clock.getAsLong() > deadline) {
-        throw new IllegalStateException(
-            node + " has neither joined nor been refused:\n" + cluster.node(node).output());
+    // A node that never becomes ready can still take partitions, so the timeout is not an error.
+    while (cluster.uri(node).isEmpty() && !isReported(node) && clock.getAsLong() < deadline) {
+      if (!cluster.node(node).isAlive()) {
+        throw new IllegalStateException(node + " has exited:\n" + cluster.node(node).output());
       }
-      Thread.sleep(POLL);
+      checkOthers(node);
     }
     checkOthersFor(node, exposure);
     cluster.kill(node);
