@@ -18,8 +18,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class WrongDatabaseIT {
   private static final String MISMATCH = "database_mismatch";
 
+  @Test
+  void keepsOutANodeOnARestoredCopyOfPostgres() throws IOException {
+    keepsOutANodeOnARestoredCopy(TextDatabase.Kind.POSTGRES);
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @Tag("long")
+  @EnumSource(names = {"MYSQL", "MARIADB", "MONGODB"})
   void keepsOutANodeOnARestoredCopy(TextDatabase.Kind kind) throws IOException {
     TextDatabase real = kind.fresh();
     TextDatabase copy = kind.fresh();
