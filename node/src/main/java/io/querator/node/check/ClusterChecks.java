@@ -11,7 +11,6 @@ import io.querator.cluster.link.PeerLink;
 import io.querator.node.peer.FindingCodec;
 import io.querator.node.peer.message.Wire;
 import io.querator.service.stats.Finding;
-import io.querator.storage.Markers.Marker;
 import io.querator.storage.Parallel;
 import io.querator.storage.StorageException;
 import io.querator.storage.database.Database;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
@@ -87,7 +85,7 @@ public final class ClusterChecks implements AutoCloseable {
     return requireNonNull(databases.get(FIRST), "no storage is guarded");
   }
 
-  /// Completes when the first storage has been confirmed.
+  /// Completes when the first storage has been accepted.
   public CompletableFuture<?> whenConfirmed() {
     return first().whenConfirmed();
   }
@@ -167,7 +165,7 @@ public final class ClusterChecks implements AutoCloseable {
       return Wire.MarkerAnswer.newBuilder().setLacksStorage(true).build();
     }
     try {
-      return check.testify(new Marker(UUID.fromString(query.getId()), query.getMillis()));
+      return check.answer(query);
     } catch (StorageException e) {
       throw new PeerException(PeerException.Kind.NOT_EXECUTED, String.valueOf(e.getMessage()), e);
     }

@@ -5,6 +5,7 @@ import io.querator.node.check.Testimony.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Decides from the answers of other nodes whether this node uses the cluster's database.
 ///
@@ -39,6 +40,29 @@ record Comparison(Set<NodeId> seeds, Map<NodeId, Testimony> testimonies) {
     return isMajority(votes(Kind.SAME) + votes(Kind.ABSTAINS))
         ? Verdict.CONFIRMED
         : Verdict.UNDECIDED;
+  }
+
+  /// Whether the other nodes have lost their database, and this one has all their last markers.
+  /// That is weaker than a confirmation, because a very recent copy has those markers too.
+  boolean continuesALostDatabase() {
+    return Stream.of(Kind.DIFFERENT, Kind.LAST_MARKER_MISSING, Kind.UNKNOWN)
+            .allMatch(kind -> nodes(kind).isEmpty())
+        && isMajority(votes(Kind.SAME) + votes(Kind.ABSTAINS) + votes(Kind.LAST_MARKER_FOUND));
+  }
+
+  /// Whether no node is confirmed, but one that prevailed in `earlier` runs and has not agreed.
+  boolean upholds(Comparison earlier) {
+    return longestConfirmed(Kind.SAME) == 0
+        && longestConfirmed(Kind.DIFFERENT) == 0
+        && nodes(Kind.SAME).stream().noneMatch(earlier::isConfirmedElsewhere)
+        && Stream.of(Kind.DIFFERENT, Kind.LAST_MARKER_FOUND, Kind.LAST_MARKER_MISSING)
+            .flatMap(kind -> nodes(kind).stream())
+            .anyMatch(earlier::isConfirmedElsewhere);
+  }
+
+  private boolean isConfirmedElsewhere(NodeId node) {
+    Testimony answer = testimonies.get(node);
+    return answer != null && answer.kind() == Kind.DIFFERENT && answer.confirmedMillis() > 0;
   }
 
   /// Returns the nodes that gave this kind of answer, sorted by name.

@@ -45,6 +45,9 @@ final class DatabaseCheck {
   /// The age at which a marker must belong to a process that has ended.
   private static final Duration MARKER_AGE_MAX = Duration.ofDays(1);
 
+  /// How old the last confirmed marker must be before a failing database counts as lost.
+  static final Duration LOST_AFTER = Duration.ofSeconds(15);
+
   private static final String NO_WITNESS = "too few seed nodes answer and can use this database";
   private static final Logger log = LoggerFactory.getLogger(DatabaseCheck.class);
 
@@ -61,6 +64,8 @@ final class DatabaseCheck {
   private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
   private volatile State state = new State(new Standing.Unproven(), "", new CompletableFuture<>());
   private volatile @Nullable Marker written;
+  private volatile @Nullable Marker lastConfirmed;
+  private volatile boolean failing;
   private volatile String obstacle = NO_WITNESS;
   private volatile boolean closed;
 
@@ -108,6 +113,7 @@ final class DatabaseCheck {
       compare(database.get());
       obstacle = NO_WITNESS;
     } catch (StorageException e) {
+      failing = true;
       obstacle = String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
       // If this thread ended, the storage would stay unusable after its next failover.
@@ -125,7 +131,8 @@ final class DatabaseCheck {
     }
     long began = System.nanoTime();
     Marker marker = write(open.markers());
-    Comparison comparison = witnesses.compare(wireName, marker, state.standing());
+    failing = false;
+    Comparison comparison = witnesses.compare(wireName, marker, state.standing(), open.markers());
     // A failover during the round can lose the marker, and the answers then prove nothing.
     if (!open.markers().contains(marker) || !open.store().server().equals(state.server())) {
       publish(state.standing().interrupted(), open.store().server());
@@ -134,7 +141,10 @@ final class DatabaseCheck {
     Standing before = state.standing();
     publish(before.after(comparison, began), state.server());
     logChange(before, state.standing());
-    if (state.standing() instanceof Confirmed && confirmed.complete(true)) {
+    boolean isConfirmed = state.standing() instanceof Confirmed;
+    lastConfirmed = isConfirmed ? marker : null;
+    // Without a confirmation, the next node to start may still need the old markers.
+    if (state.standing().isUsable() && confirmed.complete(true) && isConfirmed) {
       open.markers().deleteBefore(clock.millis() - MARKER_AGE_MAX.toMillis());
     }
   }
@@ -183,6 +193,21 @@ final class DatabaseCheck {
     } else if (now instanceof Confirmed && before instanceof Mismatch) {
       log.atInfo().addKeyValue("storage", name).log("this node now uses the cluster's database");
     }
+  }
+
+  /// As [#testify], but a node that has lost its database answers with its own last marker.
+  Wire.MarkerAnswer answer(Wire.MarkerQuery query) {
+    Marker last = lastConfirmed;
+    if (query.getAcceptsLastMarker()
+        && failing
+        && last != null
+        && clock.millis() - last.millis() >= LOST_AFTER.toMillis()) {
+      return Wire.MarkerAnswer.newBuilder()
+          .setLastId(last.id().toString())
+          .setLastMillis(last.millis())
+          .build();
+    }
+    return testify(new Marker(UUID.fromString(query.getId()), query.getMillis()));
   }
 
   /// Looks for another node's marker. Blocks.
@@ -245,7 +270,7 @@ final class DatabaseCheck {
     return "cannot confirm that storage " + name + " is the cluster's database: " + obstacle;
   }
 
-  /// Completes when the database has been confirmed for the first time.
+  /// Completes when the database has been accepted for the first time.
   CompletableFuture<?> whenConfirmed() {
     return confirmed;
   }

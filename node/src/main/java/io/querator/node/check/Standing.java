@@ -52,6 +52,9 @@ sealed interface Standing {
   }
 
   default Standing after(Comparison comparison, long now) {
+    if (this instanceof Mismatch mismatch && comparison.upholds(mismatch.evidence())) {
+      return new Mismatch(mismatch.evidence(), now);
+    }
     return switch (comparison.verdict()) {
       case CONFIRMED ->
           this instanceof Confirmed || isStillOverruled(comparison, now)
@@ -75,7 +78,8 @@ sealed interface Standing {
       case Changed() ->
           comparison.nodes(Kind.UNKNOWN).isEmpty() ? new Presumed() : new Waiting(now);
       case Waiting(var since) -> now - since < PROOF_WAIT.toNanos() ? this : new Presumed();
-      case Unproven _, Presumed _, Confirmed _, Mismatch _ -> this;
+      case Unproven() -> comparison.continuesALostDatabase() ? new Presumed() : this;
+      case Presumed _, Confirmed _, Mismatch _ -> this;
     };
   }
 }

@@ -10,6 +10,10 @@ record Testimony(Kind kind, long confirmedMillis) {
     SAME,
     /// The node's database accepts writes, but does not have the marker.
     DIFFERENT,
+    /// The node has lost its database, and this node's database has its last confirmed marker.
+    LAST_MARKER_FOUND,
+    /// The node has lost its database, and this node's database lacks its last confirmed marker.
+    LAST_MARKER_MISSING,
     /// The node runs an older version, or does not have the storage.
     ABSTAINS,
     /// The node or its database did not answer, or the answer proves nothing.

@@ -8,17 +8,20 @@ import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerLink;
 import io.querator.node.check.Testimony.Kind;
 import io.querator.node.peer.message.Wire;
+import io.querator.storage.Markers;
 import io.querator.storage.Markers.Marker;
+import io.querator.storage.StorageException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -28,6 +31,9 @@ final class Witnesses {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /// How long a serving node waits for a node whose last answer has timed out.
+  private static final Duration HANGING_WAIT = Duration.ofMillis(250);
+
   /// How many members are asked besides the seed nodes. The oldest ones are chosen.
   private static final int MEMBERS_MAX = 4;
 
@@ -35,6 +41,7 @@ final class Witnesses {
   private final Set<NodeId> seeds;
   private final PeerLink link;
   private final Supplier<List<Member>> members;
+  private final Map<String, Set<NodeId>> hangingByStorage = new ConcurrentHashMap<>();
   private final Executor callers = ControlPlane.pool("marker-message");
 
   Witnesses(NodeId node, Set<NodeId> seeds, PeerLink link, Supplier<List<Member>> members) {
@@ -52,34 +59,55 @@ final class Witnesses {
   /// result, the first confirmed node that has read the marker is enough.
   ///
   /// @param storage as in [Wire.MarkerQuery]
-  Comparison compare(String storage, Marker marker, Standing own) {
+  /// @param markers those of this node's database
+  Comparison compare(String storage, Marker marker, Standing own, Markers markers) {
+    boolean serves = !(own instanceof Standing.Unproven || own instanceof Standing.Mismatch);
     byte[] query =
         Wire.MarkerQuery.newBuilder()
             .setStorage(storage)
             .setId(marker.id().toString())
             .setMillis(marker.millis())
+            .setAcceptsLastMarker(!serves)
             .build()
             .toByteArray();
     boolean urgent = !own.isUsable() && !(own instanceof Standing.Mismatch);
     List<NodeId> others = others();
     Map<NodeId, Testimony> answers = new ConcurrentHashMap<>();
     answers.put(node, new Testimony(Kind.SAME, own.confirmedMillis(System.nanoTime())));
-    AtomicInteger open = new AtomicInteger(others.size());
+    Set<NodeId> hanging =
+        hangingByStorage.computeIfAbsent(storage, _ -> ConcurrentHashMap.newKeySet());
+    hanging.retainAll(others);
+    Map<NodeId, CompletableFuture<Boolean>> waits = new HashMap<>();
     CompletableFuture<Boolean> enough = new CompletableFuture<>();
     for (NodeId other : others) {
+      Duration limit = serves && hanging.contains(other) ? HANGING_WAIT : TIMEOUT;
+      CompletableFuture<Boolean> answered = new CompletableFuture<>();
+      waits.put(other, answered.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS));
       answers.put(other, new Testimony(Kind.UNKNOWN));
       callers.execute(() -> {
-        Testimony answer = ask(other, query, own);
+        long asked = System.nanoTime();
+        Testimony answer = ask(other, query, own, markers);
+        if (answer.kind() == Kind.UNKNOWN && System.nanoTime() - asked > TIMEOUT.toNanos() / 2) {
+          hanging.add(other);
+        } else {
+          hanging.remove(other);
+        }
         answers.put(other, answer);
-        if (open.decrementAndGet() == 0
-            || (urgent && answer.kind() == Kind.SAME && answer.confirmedMillis() > 0)) {
+        answered.complete(true);
+        if (urgent && answer.kind() == Kind.SAME && answer.confirmedMillis() > 0) {
           enough.complete(true);
         }
       });
     }
-    if (!others.isEmpty()) {
-      enough.completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
-    }
+    CompletableFuture.anyOf(
+            enough, CompletableFuture.allOf(waits.values().toArray(CompletableFuture<?>[]::new)))
+        .join();
+    // The next round can begin just before a call of this round reports its timeout.
+    waits.forEach((other, answered) -> {
+      if (!answered.getNow(true) && new Testimony(Kind.UNKNOWN).equals(answers.get(other))) {
+        hanging.add(other);
+      }
+    });
     return new Comparison(seeds, Map.copyOf(answers));
   }
 
@@ -94,9 +122,18 @@ final class Witnesses {
     return Stream.concat(seeds.stream(), oldest).filter(id -> !id.equals(node)).toList();
   }
 
-  private Testimony ask(NodeId other, byte[] query, Standing own) {
+  private Testimony ask(NodeId other, byte[] query, Standing own, Markers markers) {
     try {
-      return decode(Wire.MarkerAnswer.parseFrom(link.call(other, SUBJECT, query, TIMEOUT)), own);
+      Wire.MarkerAnswer answer =
+          Wire.MarkerAnswer.parseFrom(link.call(other, SUBJECT, query, TIMEOUT));
+      if (answer.getLastId().isEmpty()) {
+        return decode(answer, own);
+      }
+      Marker last = new Marker(UUID.fromString(answer.getLastId()), answer.getLastMillis());
+      return new Testimony(
+          markers.contains(last) ? Kind.LAST_MARKER_FOUND : Kind.LAST_MARKER_MISSING);
+    } catch (StorageException reportedByTheRound) {
+      return new Testimony(Kind.UNKNOWN);
     } catch (PeerException e) {
       return new Testimony(
           switch (e.kind()) {

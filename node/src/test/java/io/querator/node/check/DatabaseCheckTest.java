@@ -1,15 +1,18 @@
 package io.querator.node.check;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.querator.cluster.NodeId;
+import io.querator.cluster.link.PeerException;
 import io.querator.node.peer.message.Wire;
 import io.querator.storage.AccessChange;
 import io.querator.storage.AccessLog;
 import io.querator.storage.Markers.Marker;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.database.Database;
 import io.querator.storage.memory.MemoryAccessLog;
@@ -23,6 +26,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,10 +66,9 @@ final class DatabaseCheckTest {
   private byte[] answer(DatabaseCheck witness, byte[] message) {
     beforeAnswer.run();
     try {
-      Wire.MarkerQuery query = Wire.MarkerQuery.parseFrom(message);
-      return witness
-          .testify(new Marker(UUID.fromString(query.getId()), query.getMillis()))
-          .toByteArray();
+      return witness.answer(Wire.MarkerQuery.parseFrom(message)).toByteArray();
+    } catch (StorageException e) {
+      throw new PeerException(PeerException.Kind.NOT_EXECUTED, "no database", e);
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }
@@ -116,6 +121,64 @@ final class DatabaseCheckTest {
     b.round();
     starting.round();
     assertThat(starting.whenConfirmed()).isDone();
+  }
+
+  @Test
+  void startsOnTheDatabaseThatTheRunningNodesHaveLost() {
+    AtomicBoolean lost = new AtomicBoolean();
+    AtomicReference<Instant> now = new AtomicReference<>(CLOCK.instant());
+    DatabaseCheck seed =
+        new DatabaseCheck(
+            "default",
+            "",
+            () -> {
+              if (lost.get()) {
+                throw new StorageException.Unavailable("wrong password", null);
+              }
+              return real;
+            },
+            witnesses("a"),
+            () -> requireNonNull(now.get()));
+    Witnesses onlySeed =
+        new Witnesses(
+            new NodeId("c"),
+            Set.of(new NodeId("a")),
+            (_, _, message, _) -> answer(seed, message),
+            List::of);
+    Database other = database();
+    DatabaseCheck right = new DatabaseCheck("default", "", () -> real, onlySeed, CLOCK);
+    DatabaseCheck wrong = new DatabaseCheck("default", "", () -> other, onlySeed, CLOCK);
+    seed.round();
+    lost.set(true);
+    seed.round();
+    right.round();
+    assertThat(right.whenConfirmed()).isNotDone();
+
+    now.updateAndGet(time -> time.plus(DatabaseCheck.LOST_AFTER));
+    right.round();
+    wrong.round();
+
+    assertThat(wrong.whenConfirmed()).isNotDone();
+    assertThat(right.whenConfirmed()).isDone();
+    right.round();
+    right.require();
+    assertThat(right.testify(new Marker(UUID.randomUUID(), 1)).getConfirmedMillis()).isZero();
+  }
+
+  @Test
+  void waitsTheFullTimeOnlyOnceForANodeThatHangs() {
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    beforeAnswer = resumed::join;
+    try {
+      b.round();
+      long began = System.nanoTime();
+
+      b.round();
+
+      assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(2));
+    } finally {
+      resumed.complete(true);
+    }
   }
 
   @Test

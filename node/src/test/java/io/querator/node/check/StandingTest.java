@@ -61,6 +61,34 @@ final class StandingTest {
     assertThat(STARTING.interrupted().after(silence, 0).after(silence, later).isUsable()).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SAME LAST_MARKER_FOUND LAST_MARKER_FOUND, true",
+    "SAME LAST_MARKER_FOUND DOWN, true",
+    "SAME LAST_MARKER_FOUND UNKNOWN, false",
+    "SAME LAST_MARKER_FOUND LAST_MARKER_MISSING, false",
+    "SAME DOWN DOWN, false"
+  })
+  void startsOnLastMarkersOnlyIfNoRunningNodeCouldObject(String answers, boolean starts) {
+    assertThat(STARTING.after(of(answers), 0).isUsable()).isEqualTo(starts);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SAME SAME DIFFERENT",
+    "SAME SAME LAST_MARKER_MISSING",
+    "SAME SAME LAST_MARKER_FOUND"
+  })
+  void staysOverruledWhileTheRightDatabaseRestartsOrIsDown(String answers) {
+    long later = 2 * Standing.OVERRULING_KEPT.toNanos();
+    Standing wrong = STARTING.after(of("SAME SAME DIFFERENT:5"), 0).after(of(answers), later);
+
+    assertThat(wrong.isOverruledByAConfirmedNode()).isTrue();
+    assertThat(wrong.after(of("SAME SAME UNKNOWN"), later + 1).isUsable()).isFalse();
+    assertThat(wrong.after(of("SAME SAME SAME"), later + 1).isUsable()).isTrue();
+    assertThat(wrong.after(of("SAME SAME DOWN"), later + 1).isUsable()).isTrue();
+  }
+
   @Test
   void endsAMismatchOnlyWithProof() {
     Standing wrong = STARTING.after(of("SAME DIFFERENT:5 DIFFERENT:5"), 0);
