@@ -276,8 +276,9 @@ final class ClusterConnection implements AutoCloseable {
     joining.put(other, request.getAddress());
     Wire.CallBackResult.Builder result = Wire.CallBackResult.newBuilder();
     try {
-      address(other).ifPresent(result::setAddress);
-      member().ping(other, CALL_BACK_TIMEOUT);
+      NodeId called = request.getSeed().isEmpty() ? other : new NodeId(request.getSeed());
+      address(called).ifPresent(result::setAddress);
+      member().ping(called, CALL_BACK_TIMEOUT);
     } catch (PeerException e) {
       result.setError(String.valueOf(e.getMessage()));
     } finally {

@@ -33,6 +33,12 @@ final class AddressCheck {
 
   private static final Logger log = LoggerFactory.getLogger(AddressCheck.class);
 
+  private record Answer(NodeId seed, String failure) {
+    boolean failed() {
+      return !failure.isEmpty();
+    }
+  }
+
   private final NodeId node;
   private final List<NodeId> otherSeeds;
   private final PeerLink link;
@@ -46,20 +52,30 @@ final class AddressCheck {
     this.link = link;
   }
 
-  /// Asks until a seed node has reached this node and none has failed to, or [#close] is called.
+  /// Asks until a seed node has reached this node and none has failed to, or [#close] is called. A
+  /// seed node's failure does not count if it cannot call another seed node either.
   ///
   /// @param address the address that this node advertises
   void run(String address) {
-    byte[] request = Wire.CallBack.newBuilder().setAddress(address).build().toByteArray();
+    Wire.CallBack request = Wire.CallBack.newBuilder().setAddress(address).build();
     int failedRounds = 0;
+    int seedFaultRounds = 0;
     while (!closed) {
-      List<String> answers =
-          Parallel.map(otherSeeds, seed -> ask(seed, request)).stream()
-              .flatMap(Optional::stream)
-              .toList();
+      List<Answer> answers = ask(otherSeeds, request);
       String failures =
-          answers.stream().filter(one -> !one.isEmpty()).collect(Collectors.joining(" and "));
-      if (failures.isEmpty() && (!answers.isEmpty() || otherSeeds.isEmpty())) {
+          answers.stream()
+              .filter(Answer::failed)
+              .map(Answer::failure)
+              .collect(Collectors.joining(" and "));
+      seedFaultRounds = areSeedsAtFault(answers, request) ? seedFaultRounds + 1 : 0;
+      boolean excused = seedFaultRounds >= FAILURES_MIN;
+      if (excused) {
+        log.atWarn()
+            .addKeyValue("failures", failures)
+            .addKeyValue("remedy", "Check the firewall and cluster.seeds of those seed nodes.")
+            .log("ignoring seed nodes that can call neither this node nor another seed node");
+      }
+      if (excused || (failures.isEmpty() && (!answers.isEmpty() || otherSeeds.isEmpty()))) {
         finding = null;
         reached.complete(true);
         return;
@@ -69,6 +85,26 @@ final class AddressCheck {
       }
       LockSupport.parkNanos((finding == null ? FIRST_PAUSE : PAUSE).toNanos());
     }
+  }
+
+  /// Whether every seed node that has failed also fails to call one that has reached this node.
+  private boolean areSeedsAtFault(List<Answer> answers, Wire.CallBack request) {
+    List<NodeId> failed = answers.stream().filter(Answer::failed).map(Answer::seed).toList();
+    Optional<Answer> working = answers.stream().filter(one -> !one.failed()).findFirst();
+    if (failed.isEmpty() || working.isEmpty()) {
+      return false;
+    }
+    Wire.CallBack control = request.toBuilder().setSeed(working.get().seed().value()).build();
+    return ask(failed, control).stream().filter(Answer::failed).count() == failed.size();
+  }
+
+  private List<Answer> ask(List<NodeId> seeds, Wire.CallBack request) {
+    return Parallel.map(
+            seeds,
+            seed -> ask(seed, request.toByteArray()).map(failure -> new Answer(seed, failure)))
+        .stream()
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   /// Returns a description of the seed node's failure, an empty text if it has no objection, or
@@ -95,7 +131,7 @@ final class AddressCheck {
             "node_unreachable",
             "Node %s cannot be reached by %s. It advertises %s, and gets no partitions."
                 .formatted(node, failures, address),
-            "If node %s is a seed node that has moved, put its new address into cluster.seeds on the other nodes, and restart them one at a time. Otherwise check its cluster.listen and cluster.address, and the firewall."
+            "If node %s is a seed node that has moved, put its new address into cluster.seeds on the other nodes, and restart them one at a time. Otherwise check its cluster.listen and cluster.address, and the firewalls on both sides."
                 .formatted(node));
     if (finding == null) {
       log.atError()
