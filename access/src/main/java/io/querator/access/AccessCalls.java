@@ -21,6 +21,11 @@ public final class AccessCalls {
 
     /// Checks the queues in the database. Blocks.
     boolean hasQueuesNow(String namespace);
+
+    /// Whether a queue's definition is damaged, so that its namespace is unknown.
+    default boolean hasDamagedQueues() {
+      return false;
+    }
   }
 
   /// Registers the handler of each call.
@@ -84,14 +89,20 @@ public final class AccessCalls {
     Function<Asking, Decision<Reply>> deletion =
         asking -> {
           Decision<Reply> decision = NamespaceCalls.delete(name, use::hasQueues, asking);
+          if (use.hasDamagedQueues()) {
+            throw NamespaceCalls.mayHoldDamagedQueue(name);
+          }
           made.clear();
           made.addAll(decision.edits());
           return decision;
         };
     Reply reply = data.change(who, deletion);
-    if (use.hasQueuesNow(name)) {
+    boolean hasQueues = use.hasQueuesNow(name);
+    if (hasQueues || use.hasDamagedQueues()) {
       data.change(Who.NODE, asking -> NamespaceCalls.restore(made, asking));
-      throw NamespaceCalls.holds(name, "queues");
+      throw hasQueues
+          ? NamespaceCalls.holds(name, "queues")
+          : NamespaceCalls.mayHoldDamagedQueue(name);
     }
     return reply;
   }

@@ -4,6 +4,7 @@ import io.querator.storage.AccessChange;
 import io.querator.storage.StorageException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -127,17 +128,34 @@ final class AccessHistory {
 
   /// Applies a change again if it was damaged, and an operator has edited it since.
   synchronized void reapply(AccessChange stored) {
-    AccessChange known = damaged.get(Subject.of(stored));
-    if (known != null && known.revision() == stored.revision() && !known.equals(stored)) {
+    if (damaged.values().stream().anyMatch(known -> isEdited(known, stored))) {
       apply(stored);
     }
   }
 
+  private static boolean isEdited(AccessChange known, AccessChange stored) {
+    return known.revision() == stored.revision()
+        && known.id().equals(stored.id())
+        && (known.kind().equals(stored.kind()) || hasUnknownKind(known))
+        && !known.equals(stored);
+  }
+
+  private static boolean hasUnknownKind(AccessChange change) {
+    return AccessKind.of(change.kind()).isEmpty();
+  }
+
   private void apply(AccessChange change) {
     damaged.remove(Subject.of(change));
+    damaged.values().removeIf(known -> known.id().equals(change.id()) && hasUnknownKind(known));
     AccessKind kind = AccessKind.of(change.kind()).orElse(null);
     if (kind == null) {
-      return; // Only a later version knows this kind.
+      // A later version may know this kind, so the record with the same id is not removed.
+      if (change.record() == null
+          && Arrays.stream(AccessKind.values())
+              .anyMatch(one -> book.ids(one).contains(change.id()))) {
+        report(change);
+      }
+      return;
     }
     String json = change.record();
     if (json == null) {
@@ -160,6 +178,10 @@ final class AccessHistory {
     } else {
       book.remove(kind, change.id());
     }
+    report(change);
+  }
+
+  private void report(AccessChange change) {
     damaged.put(Subject.of(change), change);
     log.atError()
         .addKeyValue("cause", describe(change).cause())

@@ -92,6 +92,12 @@ final class NamespaceCalls {
         taken ? List.of() : removed.stream().map(edit -> Edit.put(edit.record())).toList());
   }
 
+  static AccessRefusal mayHoldDamagedQueue(String name) {
+    return AccessRefusal.invalid(
+        "namespace may have queues; a queue with a damaged definition may belong to '%s', run `querator doctor` and correct it first"
+            .formatted(name));
+  }
+
   static AccessRefusal holds(String name, String what) {
     return AccessRefusal.invalid(
         "namespace has %2$s; '%1$s' has %2$s, delete %2$s first".formatted(name, what));

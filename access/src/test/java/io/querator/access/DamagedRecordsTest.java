@@ -1,7 +1,10 @@
 package io.querator.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.querator.client.Call;
+import io.querator.client.message.NamespacesDeleteRequest;
 import io.querator.storage.AccessChange;
 import io.querator.storage.memory.MemoryAccessLog;
 import java.time.Instant;
@@ -64,6 +67,40 @@ final class DamagedRecordsTest {
 
       assertThat(node.data.book().keys()).isEmpty();
       assertThat(node.data.damaged()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void reportsADeletionWithADamagedKindUntilItIsRepairedOrRepeated(boolean repaired) {
+    history.read(
+        List.of(
+            role(1, ROLE),
+            new AccessChange(2, "rolx", "r", null, Instant.EPOCH),
+            new AccessChange(3, "later", "other", null, Instant.EPOCH)));
+
+    assertThat(history.damaged()).containsExactly(new DamagedRecord(2, "rolx", "r"));
+
+    if (repaired) {
+      history.reapply(role(2, null));
+    } else {
+      history.read(List.of(role(4, null)));
+    }
+
+    assertThat(history.damaged()).isEmpty();
+    assertThat(history.book().roles()).isEmpty();
+  }
+
+  @Test
+  void deletesNoNamespaceWhileAQueueDefinitionIsDamaged() {
+    try (TestAccess node = new TestAccess()) {
+      node.namespace("shop");
+      node.hasDamagedQueues = true;
+      var request = NamespacesDeleteRequest.newBuilder().setName("shop").build();
+
+      assertThatThrownBy(() -> node.call(Call.NAMESPACES_DELETE, request))
+          .hasMessageContaining("damaged definition");
+      assertThat(node.data.book().hasNamespace("shop")).isTrue();
     }
   }
 }

@@ -37,6 +37,8 @@ final class TestAccess implements AutoCloseable {
   /// Namespaces in which a queue is being made, so that only the storage has it.
   final Set<String> usedNow = new HashSet<>();
 
+  volatile boolean hasDamagedQueues;
+
   private final Map<String, BiFunction<?, Who, ?>> calls = new HashMap<>();
 
   TestAccess() {
@@ -56,6 +58,11 @@ final class TestAccess implements AutoCloseable {
           @Override
           public boolean hasQueuesNow(String namespace) {
             return usedNow.contains(namespace);
+          }
+
+          @Override
+          public boolean hasDamagedQueues() {
+            return hasDamagedQueues;
           }
         };
     new AccessCalls(data, use)

@@ -55,4 +55,9 @@ public record Namespaces(AccessData access, NodeService service) implements Name
     }
     return hasQueues(namespace);
   }
+
+  @Override
+  public boolean hasDamagedQueues() {
+    return !service.queues().damaged().names().isEmpty();
+  }
 }
