@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -114,7 +115,7 @@ public final class CatalogueFollower {
   ///   It does not wait for the partitions of other nodes
   public CompletableFuture<?> start() {
     CompletableFuture<Boolean> loaded = new CompletableFuture<>();
-    read(thread::readCatalogue, catalogue::queues, records -> loaded(records, loaded));
+    read(thread::readCatalogue, this::readAll, contents -> loaded(contents, loaded));
     checkPeriodically();
     return loaded;
   }
@@ -129,8 +130,29 @@ public final class CatalogueFollower {
     return known;
   }
 
-  private void loaded(List<QueueRecord> records, CompletableFuture<Boolean> loaded) {
-    updater.load(records).thenRun(() -> loaded.complete(true));
+  /// @param damaged the cause of each damaged definition, by the name of its queue
+  private record Contents(List<QueueRecord> records, Map<String, String> damaged) {}
+
+  /// [Catalogue#queues] leaves out damaged definitions, whose queues must not seem to be deleted.
+  private Contents readAll() {
+    List<QueueRecord> records = new ArrayList<>(catalogue.queues());
+    Set<String> others = new HashSet<>(catalogue.versions().keySet());
+    records.forEach(record -> others.remove(record.name()));
+    Map<String, String> damaged = new HashMap<>();
+    for (String name : others) {
+      try {
+        catalogue.queue(name).ifPresent(records::add);
+      } catch (StorageException.DamagedDefinition e) {
+        damaged.put(name, String.valueOf(e.getMessage()));
+      }
+    }
+    return new Contents(records, damaged);
+  }
+
+  private void loaded(Contents contents, CompletableFuture<Boolean> loaded) {
+    // The early time makes the first version check announce the damage to the other nodes.
+    contents.damaged().forEach((name, cause) -> queues.damaged().add(name, cause, Instant.EPOCH));
+    updater.load(contents.records()).thenRun(() -> loaded.complete(true));
     known.complete(true);
   }
 

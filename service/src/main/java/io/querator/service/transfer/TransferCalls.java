@@ -72,8 +72,8 @@ public final class TransferCalls implements TransferTargets {
   @Override
   public boolean exists(TransferSender sender) {
     return !directory.queues().isLoaded()
-        || directory.queues().isDamaged(sender.queue())
-        || directory.find(sender.queue(), sender.partition()) != null;
+        || !directory.isAbsent(
+            sender.queue(), () -> directory.find(sender.queue(), sender.partition()) == null);
   }
 
   @Override

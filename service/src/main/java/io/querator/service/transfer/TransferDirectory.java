@@ -43,7 +43,7 @@ public record TransferDirectory(Queues queues, Predicate<Duration> catchUp) {
 
   /// A queue whose definition is damaged is not found, but still exists. That is checked on both
   /// sides of the lookup, because the damage may be found or corrected at this moment.
-  private boolean isAbsent(String queue, BooleanSupplier isNotFound) {
+  boolean isAbsent(String queue, BooleanSupplier isNotFound) {
     return !queues.isDamaged(queue) && isNotFound.getAsBoolean() && !queues.isDamaged(queue);
   }
 }

@@ -9,6 +9,8 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.memory.MemoryCatalogue;
+import io.querator.storage.state.TransferSender;
+import io.querator.storage.state.TransferSource;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -77,6 +79,26 @@ class DamagedDefinitionsTest {
 
       assertThat(service.node.transfers().availability("q", anchor)).isEqualTo(Availability.OPEN);
       assertThat(service.node.queues().damaged().findings()).isEmpty();
+    }
+  }
+
+  /// The receipts of a deleted sender are removed, after which its last batch could arrive again.
+  @Test
+  void knowsADamagedSenderFromTheStart() {
+    var storages = List.of(TestService.memory("first", 1));
+    TransferSender sender;
+    try (TestService service = new TestService(storages, catalogue()).started()) {
+      service.create("q", TestService.partitions(1));
+      sender = new TransferSender("q", service.find("q").anchor(), TransferSource.DEAD);
+    }
+    isDamaged = true;
+
+    try (TestService service = new TestService(storages, catalogue())) {
+      var exists =
+          service.node.whenQueuesKnown().thenApply(_ -> service.node.transfers().exists(sender));
+      var _ = service.started();
+
+      assertThat(exists.join()).isTrue();
     }
   }
 }
