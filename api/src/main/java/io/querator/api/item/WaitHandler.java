@@ -199,7 +199,7 @@ final class WaitHandler implements CallHandler<QueueWaitRequest, QueueItem> {
     Duration timeout = spent(context).plus(READ_TIMEOUT);
     return request.getAlias().isEmpty()
         ? jobs
-            .locate(queue, List.of(ItemSearches.id(request.getId())), context, timeout)
+            .locateUnlessDamaged(queue, List.of(ItemSearches.id(request.getId())), context, timeout)
             .values()
             .stream()
             .findAny()

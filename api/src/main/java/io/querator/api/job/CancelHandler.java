@@ -129,7 +129,8 @@ public record CancelHandler(NodeService service)
       Map<ItemId, ItemId> open = new HashMap<>();
       ids.forEach(id -> open.put(id, id));
       while (!open.isEmpty()) {
-        Map<ItemId, Job> jobs = routes.locate(queue, Set.copyOf(open.values()), context, timeout);
+        Map<ItemId, Job> jobs =
+            routes.locateUnlessDamaged(queue, Set.copyOf(open.values()), context, timeout);
         Map<ItemId, String> byRow = cancelRows(jobs.values());
         Map.copyOf(open)
             .forEach((id, wanted) -> {

@@ -36,7 +36,15 @@ public record JobRoutes(NodeService service) {
   /// Returns the jobs that exist, by the given origins or current ids.
   public Map<ItemId, Job> locate(
       ServedQueue queue, Collection<ItemId> ids, RequestContext context, Duration timeout) {
-    Placed<Map<ItemId, Job>> found = locate(queue, ids, deadline(context, timeout));
+    Placed<Map<ItemId, Job>> found = locate(queue, ids, false, deadline(context, timeout));
+    return value(found.partition(), found.outcome());
+  }
+
+  /// Like `locate`, for calls that report a missing job as gone. It fails if such a job may be in a
+  /// damaged row.
+  public Map<ItemId, Job> locateUnlessDamaged(
+      ServedQueue queue, Collection<ItemId> ids, RequestContext context, Duration timeout) {
+    Placed<Map<ItemId, Job>> found = locate(queue, ids, true, deadline(context, timeout));
     return value(found.partition(), found.outcome());
   }
 
@@ -45,7 +53,7 @@ public record JobRoutes(NodeService service) {
       ServedQueue queue, String id, String alias, RequestContext context, Duration timeout) {
     long deadline = deadline(context, timeout);
     if (alias.isEmpty()) {
-      Placed<Map<ItemId, Job>> found = locate(queue, List.of(ItemSearches.id(id)), deadline);
+      Placed<Map<ItemId, Job>> found = locate(queue, List.of(ItemSearches.id(id)), false, deadline);
       return ItemSearches.value(found.partition(), found.outcome(), LONGER_TIMEOUT)
           .values()
           .stream()
@@ -59,17 +67,17 @@ public record JobRoutes(NodeService service) {
   /// An unknown id may be from a partition that another node has just added. This node then reads
   /// the catalogue, as it does for an unknown queue.
   private Placed<Map<ItemId, Job>> locate(
-      ServedQueue queue, Collection<ItemId> ids, long deadline) {
+      ServedQueue queue, Collection<ItemId> ids, boolean failsOnDamage, long deadline) {
     List<ItemId> foreign =
         ids.stream().filter(id -> queue.partition(id.partition()) == null).toList();
-    Placed<Map<ItemId, Job>> found = service.jobs().locate(queue, ids, deadline);
+    Placed<Map<ItemId, Job>> found = service.jobs().locate(queue, ids, failsOnDamage, deadline);
     boolean hasNewPartition =
         found.outcome() instanceof Outcome.Done<Map<ItemId, Job>>(var jobs)
             && !jobs.keySet().containsAll(foreign)
             && !service.peers().others().isEmpty()
             && service.catchUp(CATALOGUE_TIMEOUT)
             && foreign.stream().anyMatch(id -> queue.partition(id.partition()) != null);
-    return hasNewPartition ? service.jobs().locate(queue, ids, deadline) : found;
+    return hasNewPartition ? service.jobs().locate(queue, ids, failsOnDamage, deadline) : found;
   }
 
   /// Returns the only partition that can have the job. The job need not exist there.

@@ -33,6 +33,7 @@ final class JobCodec {
         .addAllIds(query.ids().stream().map(ItemId::toString).toList())
         .setAlias(query.alias())
         .setScans(query.scans())
+        .setFailsOnDamage(query.failsOnDamage())
         .setTimeout(timeoutMicros)
         .build();
   }
@@ -41,7 +42,8 @@ final class JobCodec {
     return new JobQuery(
         message.getIdsList().stream().map(QueueCodec::id).toList(),
         message.getAlias(),
-        message.getScans());
+        message.getScans(),
+        message.getFailsOnDamage());
   }
 
   static Wire.CommandOutcome message(Outcome<Map<ItemId, Job>> outcome) {

@@ -10,7 +10,6 @@ import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
-/// The known damage of one partition, and the work that must wait because of it. Immutable.
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// The known damage of one partition, and the work that must wait because of it. Immutable.
 public final class Damage {
   static final Damage NONE = new Damage(Map.of(), Map.of(), Map.of());
 

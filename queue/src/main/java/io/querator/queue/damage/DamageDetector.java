@@ -22,13 +22,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-/// Checks what is read from one partition, and maintains its [Damage]. Any reader may find damage,
-/// so changes are made under a lock, which is never held during a read.
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Checks what is read from one partition, and maintains its [Damage]. Any reader may find damage,
+/// so changes are made under a lock, which is never held during a read.
 final class DamageDetector {
   /// With more damaged rows than this, the reads that find further ones fail.
   static final int ROWS_MAX = 1_000;

@@ -39,6 +39,8 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /// The store of one partition without its damaged rows. Thread-safe.
 ///
 /// A damaged row stays where it is. From the first read that finds it, all reads leave it out and
@@ -48,8 +50,6 @@ import java.util.stream.Stream;
 ///
 /// The result of a part is an exception, because a join without it would look complete. Its head
 /// stays visible, and a read of its content by position fails.
-import org.jspecify.annotations.Nullable;
-
 public final class DamageFilter extends ForwardingStore {
   private final DamageDetector detector;
 

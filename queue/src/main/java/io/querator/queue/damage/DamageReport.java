@@ -26,7 +26,8 @@ public record DamageReport(String cause, String remedy) {
           case DELAYED -> "The delayed item is not delivered.";
           case REDRIVEN, DEAD, OUTGOING -> "It is not sent to its target queue.";
           case PART_RESULT -> "Its job cannot read the results of its parts.";
-          case KEPT -> "The kept item is not shown, and subscriptions skip it.";
+          case KEPT ->
+              "The kept item is not shown, and subscriptions skip it, so replay it after a repair.";
           case CRON_SCHEDULE -> "The schedule does not run.";
         };
     return new DamageReport(

@@ -61,10 +61,16 @@ public final class JobLocator {
   ///
   /// @return the jobs that exist, in the order of `ids`, or the failure of one partition
   public Placed<Map<ItemId, Job>> locate(ServedQueue queue, Collection<ItemId> ids, long deadline) {
+    return locate(queue, ids, false, deadline);
+  }
+
+  /// @param failsOnDamage see [JobQuery]
+  public Placed<Map<ItemId, Job>> locate(
+      ServedQueue queue, Collection<ItemId> ids, boolean failsOnDamage, long deadline) {
     return LookupException.caught(() -> {
       Map<ItemId, Job> found = new LinkedHashMap<>();
       for (List<ItemId> page : JobSearch.pages(ids)) {
-        Map<ItemId, Job> jobs = locatePage(queue, page, deadline);
+        Map<ItemId, Job> jobs = locatePage(queue, page, failsOnDamage, deadline);
         page.forEach(id -> found.computeIfAbsent(id, jobs::get));
       }
       return found;
@@ -73,19 +79,22 @@ public final class JobLocator {
 
   /// Finds the newest job that has `alias`.
   public Placed<Optional<Job>> locate(ServedQueue queue, String alias, long deadline) {
-    JobQuery query = new JobQuery(List.of(), alias, true);
+    JobQuery query = new JobQuery(List.of(), alias, true, true);
     return LookupException.caught(
         () -> ask(queue, _ -> query, deadline).values().stream().reduce(Job::current));
   }
 
-  private Map<ItemId, Job> locatePage(ServedQueue queue, List<ItemId> ids, long deadline) {
-    Map<ItemId, Job> found = ask(queue, slot -> query(ids, id -> isFrom(slot, id), true), deadline);
+  private Map<ItemId, Job> locatePage(
+      ServedQueue queue, List<ItemId> ids, boolean failsOnDamage, long deadline) {
+    Map<ItemId, Job> found =
+        ask(queue, slot -> query(ids, id -> isFrom(slot, id), true, failsOnDamage), deadline);
     List<ItemId> missing = ids.stream().filter(id -> !found.containsKey(id)).toList();
     List<ItemId> dead = ids.stream().filter(id -> mayBeRedriven(id, found.get(id))).toList();
-    found.putAll(ask(queue, slot -> query(missing, id -> !isFrom(slot, id), true), deadline));
+    found.putAll(
+        ask(queue, slot -> query(missing, id -> !isFrom(slot, id), true, failsOnDamage), deadline));
     // With keep, a redrive records the job's location.
     boolean scansForDead = !queue.settings().keeping().keeps();
-    ask(queue, slot -> query(dead, id -> !isFrom(slot, id), scansForDead), deadline)
+    ask(queue, slot -> query(dead, id -> !isFrom(slot, id), scansForDead, failsOnDamage), deadline)
         .forEach((id, job) -> found.merge(id, job, Job::current));
     return found;
   }
@@ -98,8 +107,9 @@ public final class JobLocator {
     return id.partition().equals(slot.key());
   }
 
-  private static JobQuery query(List<ItemId> ids, Predicate<ItemId> selects, boolean scans) {
-    return new JobQuery(ids.stream().filter(selects).toList(), "", scans);
+  private static JobQuery query(
+      List<ItemId> ids, Predicate<ItemId> selects, boolean scans, boolean failsOnDamage) {
+    return new JobQuery(ids.stream().filter(selects).toList(), "", scans, failsOnDamage);
   }
 
   /// Asks the partitions whose queries are not empty in parallel, and merges their answers.

@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.damage.Damage;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
@@ -101,9 +103,42 @@ final class JobSearch {
         createdAt.put(
             new ItemId(one.second(), new PartitionKey(one.partition()), one.serial()),
             one.createdAt()));
-    return byIds(createdAt.keySet(), 0).entrySet().stream()
-        .map(one -> one.getValue().withAliasedAt(requireNonNull(createdAt.get(one.getKey()))))
-        .reduce(Job::current);
+    Optional<Job> newest =
+        byIds(createdAt.keySet(), 0).entrySet().stream()
+            .map(one -> one.getValue().withAliasedAt(requireNonNull(createdAt.get(one.getKey()))))
+            .reduce(Job::current);
+    long foundAt = newest.map(Job::aliasedAt).orElse(Long.MIN_VALUE);
+    createdAt.values().removeIf(at -> at <= foundAt);
+    checkUndamaged(createdAt.keySet());
+    return newest;
+  }
+
+  /// Fails the lookup if one of the jobs that were not found may be in a damaged row. The origin in
+  /// such a row is unreadable, so without `keep`, any later row may be a job that has moved.
+  void checkUndamaged(Collection<ItemId> missing) {
+    Damage damage = rows.partition.damage();
+    if (damage.isEmpty() || missing.isEmpty()) {
+      return;
+    }
+    if (missing.stream().anyMatch(id -> isOwn(id) && mayBeIn(damage, id))
+        || (rows.hasIndexes() && indexes.locations(missing).stream().anyMatch(damage::has))) {
+      throw new LookupException(rows.slot.index(), Reason.FAILING);
+    }
+  }
+
+  private boolean mayBeIn(Damage damage, ItemId id) {
+    return damage.find(id) != null || damage.heads().anyMatch(row -> mayHaveMovedTo(row, id));
+  }
+
+  private boolean mayHaveMovedTo(ItemHead row, ItemId origin) {
+    long number = Position.number(row.position());
+    boolean isLater = number > Position.number(origin.position());
+    return switch (row.state()) {
+      case KEPT -> ChainRows.isKeptFor(row, origin.position());
+      case QUEUED, DELAYED -> isLater && number <= lastUnindexed;
+      case DEAD, REDRIVEN -> isLater;
+      case OUTGOING, PART_RESULT, CRON_SCHEDULE -> false;
+    };
   }
 
   void checkTime() {

@@ -53,12 +53,20 @@ public final class PartitionJobs {
       return run(search -> {
         search.rows.checkStillOpen(); // A read would wait for a storage that is known to be down.
         return query.alias().isEmpty()
-            ? search.byIds(query.ids(), query.scans() ? 0 : JobSearch.NO_SCAN)
+            ? byIds(search, query)
             : search.byAlias(query.alias()).map(job -> Map.of(job.origin(), job)).orElse(Map.of());
       });
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
       return new NotExecuted<>(Reason.FAILING);
     }
+  }
+
+  private static Map<ItemId, Job> byIds(JobSearch search, JobQuery query) {
+    Map<ItemId, Job> found = search.byIds(query.ids(), query.scans() ? 0 : JobSearch.NO_SCAN);
+    if (query.failsOnDamage()) {
+      search.checkUndamaged(query.ids().stream().filter(id -> !found.containsKey(id)).toList());
+    }
+    return found;
   }
 
   /// Returns the job's live row with its content, or else its latest kept row.
@@ -145,6 +153,7 @@ public final class PartitionJobs {
     while (item.isEmpty()) {
       Job job = search.byIds(List.of(id), 0).get(id);
       if (job == null) {
+        search.checkUndamaged(List.of(id));
         break;
       }
       search.checkTime();

@@ -24,6 +24,7 @@ import io.querator.storage.item.ItemAlias;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.OriginPage;
+import io.querator.storage.item.StoredItem;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.memory.MemoryPartitionStore;
 import java.lang.reflect.Proxy;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts the reads of lookups, and checks those that need a scan.
@@ -54,6 +56,9 @@ class JobLocatorTest {
 
   private Cost cost = new Cost(0, 0);
   private Runnable afterRead = () -> {};
+
+  /// The position of the row that is read with an invalid `extra`.
+  private volatile long damagedAt;
 
   @AutoClose
   private final TestService service =
@@ -249,8 +254,16 @@ class JobLocatorTest {
                 cost = new Cost(cost.reads() + 1, cost.rows() + rows(result));
                 afterRead.run();
               }
-              return result;
+              return method.getName().equals("items")
+                  ? ((List<?>) result).stream().map(row -> withDamage((StoredItem) row)).toList()
+                  : result;
             });
+  }
+
+  private StoredItem withDamage(StoredItem row) {
+    return row.position() == damagedAt
+        ? new StoredItem(row.head(), new ItemContent("", "", "", new byte[0], new byte[] {'{'}))
+        : row;
   }
 
   private static int rows(Object result) {
@@ -278,5 +291,34 @@ class JobLocatorTest {
     assertThat(locate(queue, ids)).hasSameSizeAs(ids);
     value(service.node.jobs().in(queue, slot(queue), service.soon()).delete(ids));
     assertThat(store.keysAfter(partition.opened(), null, 1)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, queued", "true, delayed", "true, completed", "false, delayed"})
+  void doesNotTakeAJobWithADamagedRowForGone(boolean keeps, String state) {
+    ServedQueue queue = create(keeps ? KEEPING : PLAIN);
+    List<ItemId> ids = produce(queue, 1, "name");
+    if (state.equals("delayed")) {
+      delay(queue, ids);
+    } else if (state.equals("completed")) {
+      call(queue, new Command.Complete(List.of(service.lease(queue, 1).items().getFirst().id())));
+    }
+    List<ItemId> gone = produce(queue, 1, "");
+    call(queue, new Command.Delete(gone));
+    damagedAt = requireNonNull(locate(queue, ids).get(ids.getFirst())).id().position();
+    Partition partition = requireNonNull(slot(queue).partitionNow());
+    assertThat(partition.store().items(partition.opened(), new long[] {damagedAt})).isEmpty();
+
+    JobLocator jobs = service.node.jobs();
+    var failing = new NotExecuted<>(Reason.FAILING);
+    assertThat(value(jobs.locate(queue, gone, true, service.soon()).outcome())).isEmpty();
+    assertThat(locate(queue, ids)).isEmpty();
+    assertThat(jobs.locate(queue, ids, true, service.soon()).outcome()).isEqualTo(failing);
+    assertThat(
+            jobs.in(queue, slot(queue), service.soon()).watch(ids.getFirst(), service.node.items()))
+        .isEqualTo(failing);
+    if (keeps) {
+      assertThat(jobs.locate(queue, "name", service.soon()).outcome()).isEqualTo(failing);
+    }
   }
 }

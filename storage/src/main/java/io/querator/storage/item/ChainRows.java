@@ -65,4 +65,9 @@ public final class ChainRows {
     return new DueRange(
         new Due(partResult(join, 0) + from, Long.MIN_VALUE), partResult(join + 1, 0) - 1);
   }
+
+  /// Whether `row` is the kept row of a job whose origin has this position.
+  public static boolean isKeptFor(ItemHead row, long originPosition) {
+    return row.dueAt() == kept(originPosition);
+  }
 }

@@ -10,6 +10,7 @@ import io.querator.client.QueratorClient;
 import io.querator.client.message.NodeFinding;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsMoveRequest;
+import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueuePart;
@@ -18,6 +19,7 @@ import io.querator.client.message.QueuePauseRequest;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.QueueResumeRequest;
+import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.QueuesOverviewRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Schedule;
@@ -215,7 +217,10 @@ abstract class DamagedRowsContract {
     calls.produce(queue, item("good"));
     process(queue, BAD, "good");
     damage(extra(bad));
-    assertThat(calls.state(queue, bad).getState()).isEqualTo("gone");
+    var wait = QueueWaitRequest.newBuilder().setQueueName(queue).setId(bad);
+    assertThat(server.api().send(Call.QUEUE_WAIT, wait).status()).isEqualTo(454);
+    var cancel = QueueCancelRequest.newBuilder().setQueueName(queue).addIds(bad);
+    assertThat(server.api().send(Call.QUEUE_CANCEL, cancel).status()).isEqualTo(454);
 
     awaitFinding(queue, "The kept item");
     restart();
