@@ -175,7 +175,7 @@ metadata:
     helm.sh/chart: querator-0.5.0-SNAPSHOT
   annotations:
     querator/cluster: 3 seeds without TLS
-    querator/pod-template: 8676a19db7ab74d6200284ca5c97883c39b4c71e46ea0ca110135c5abee6fc2e
+    querator/pod-template: 0870f3f9517b95e101032d935dca8a75fce9a748666ca921648a4c8dd2074ea6
 spec:
   replicas: 3
   serviceName: querator-nodes
