@@ -49,6 +49,8 @@ interface Administration {
     public void createUser(String password) throws SQLException {
       execute(
           database.connect(), "CREATE USER %s SUPERUSER PASSWORD '%s'".formatted(USER, password));
+      // The default search path starts with the user's name, so it would miss the outbox.
+      execute(database.connect(), "ALTER USER " + USER + " SET search_path = querator, public");
     }
 
     @Override
