@@ -16,6 +16,8 @@ export type Schema<T> = ((value: unknown) => T | Promise<T>) | { parse(value: un
 export class Route {
   /** @internal */
   declare readonly maxAttempts?: number;
+  /** @internal It belongs to `Tasks` with the option `strict`. */
+  declare readonly strict?: boolean;
 
   constructor(
     readonly decode: (item: Item) => unknown,

@@ -119,7 +119,8 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     };
     const schedule = cron === undefined ? undefined : { name: kind, cron, timeZone, item: this.#checkedItem({}, {}) };
     const route = new Route((item) => this.#validate(decode(item) ?? {}), run);
-    return Object.assign(route, { kind, tasks: this.#tasks, maxAttempts: this.#options.maxAttempts, schedule });
+    const { strict } = this.#tasks;
+    return Object.assign(route, { kind, tasks: this.#tasks, strict, maxAttempts: this.#options.maxAttempts, schedule });
   }
 
   /** Return it from the handler to add follow-ups. Unlike `new Done`, it checks the type of the result. */

@@ -12,6 +12,8 @@ export class Tasks {
   readonly queue: string;
   /** @internal */
   readonly settings: QueueOptions;
+  /** @internal */
+  readonly strict: boolean;
   readonly #kinds = new Set<string>();
   #client: Client | undefined;
   /** Concurrent enqueues share one call, and so keep their order. */
@@ -21,10 +23,12 @@ export class Tasks {
    * A `TaskWorker` applies the settings when it starts. A producer uses them only to create a missing queue. Results,
    * aliases and checkpoints need `keepMs`.
    */
-  constructor(queue: string, options: QueueOptions & { client?: Client } = {}) {
+  constructor(queue: string, options: QueueOptions & { client?: Client; strict?: boolean } = {}) {
     checkQueueName(queue);
-    checkOptions("the options of Tasks", options, { ...QUEUE_OPTIONS, client: true });
-    const { client, ...settings } = options;
+    checkOptions("the options of Tasks", options, { ...QUEUE_OPTIONS, client: true, strict: true });
+    const { client, strict = false, ...settings } = options;
+    if (typeof strict !== "boolean") throw new TypeError(`strict must be true or false, not ${typeof strict}`);
+    this.strict = strict;
     this.queue = queue;
     this.settings = settings;
     this.#client = client;
