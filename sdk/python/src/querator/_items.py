@@ -174,6 +174,7 @@ class Item(StepMethods, Generic[T]):
     """The reason, possibly empty, once somebody has cancelled the job. `cancelled` is then `lease-lost`."""
     alias: str = field(default="", kw_only=True)
     _attempt: Attempt = field(default_factory=Attempt, kw_only=True, repr=False)
+    _strict: bool = field(default=False, init=False, repr=False)
     _wake: threading.Event | Latch = field(default_factory=threading.Event, repr=False)
 
     _progress: str = field(default="", repr=False)

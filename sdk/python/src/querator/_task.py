@@ -175,6 +175,7 @@ class Task(Generic[P, R_co]):
         if (limit := self._retries.max_attempts) and item.attempts > limit:
             # The worker of the last attempt crashed, so it could not reject the job.
             raise Reject(f"the task has used its {limit} attempts: {item.error or 'the lease ran out'}")
+        item._strict = self._tasks.strict
         item.payload = decoded(self._types.read, item.data)
         function: Callable[..., object] = self._function
         returned = function(**item.payload)

@@ -32,6 +32,7 @@ class Tasks:
     """
 
     queue: str
+    strict: bool
 
     def __init__(
         self,
@@ -49,14 +50,21 @@ class Tasks:
         flow: Flow | None = None,
         drop_expired: bool | None = None,
         tags: Mapping[str, str] | None = None,
+        strict: bool = False,
     ) -> None:
         """Connects on first use. `client` supplies the URL, key and TLS settings, for threads and asyncio.
 
         `Client.put_queue` explains the other arguments. Results, aliases and checkpoints need `keep`. A
         worker applies the settings when it starts. A producer uses them only to create a missing queue.
+
+        Use `strict` in new programs. It refuses arguments that would arrive changed, and steps that a replay
+        would get wrong. A worker gives back a job with an argument or field that its task does not know.
+        Without `strict`, each of these causes logs one warning.
         """
         if not isinstance(queue, str) or not queue.strip():
             raise ValueError(f"queue must be a name, not {queue!r}")
+        if not isinstance(strict, bool):
+            raise TypeError(f"strict must be True or False, not {strict!r}")
         settings = write_settings(
             dead_queue,
             partitions,
@@ -69,6 +77,7 @@ class Tasks:
             retry_delay_max=retry_delay_max,
         )
         self.queue = queue
+        self.strict = strict
         self._declaration = Declaration(queue, settings | write_options(drop_expired, tags))
         self._by_name: dict[str, Task[..., Any]] = {}
         self._client = client._as(Client) if isinstance(client, AsyncClient) else client

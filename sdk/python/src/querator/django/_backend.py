@@ -125,7 +125,7 @@ class QueratorBackend(BaseTaskBackend):
         names = queues or sorted(self.queues) or [DEFAULT_TASK_QUEUE_NAME]
         worker = Worker(
             names,
-            TaskHandler(self, self._options.max_attempts).handle,
+            TaskHandler(self, self._options.max_attempts, self._options.strict).handle,
             client=self.client,
             concurrency=concurrency,
             grace=grace,

@@ -31,10 +31,11 @@ _CANCEL_POLL_SECONDS = 0.1
 class TaskHandler:
     """The worker's threads share it. An async task also has a thread, on which its queries run."""
 
-    def __init__(self, backend: BaseTaskBackend, max_attempts: int) -> None:
+    def __init__(self, backend: BaseTaskBackend, max_attempts: int, strict: bool) -> None:
         self._alias = backend.alias
         self._sender = type(backend)
         self._max_attempts = max_attempts
+        self._strict = strict
         self._worker_id = f"{socket.gethostname()[:50]}-{os.getpid()}"
 
     def handle(self, item: Item[bytes]) -> Done:
@@ -42,6 +43,7 @@ class TaskHandler:
             message = "no Django task has this name; the job is given back; is its module missing in IMPORTS?"
             warn_of(item, message, kind=item.kind)
             raise GiveBack(_UNKNOWN_TASK_DELAY_SECONDS)
+        item._strict = self._strict
         call = decoded(read_call, item.data)
         task = as_enqueued(task, self._alias, item.queue, call)
         result_id = id_of(item.queue, item.origin, item.alias)

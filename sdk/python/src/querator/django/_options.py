@@ -18,7 +18,7 @@ from .._settings import Settings
 from .._tasks import Tasks
 
 _CLIENT_OPTIONS = ("URL", "API_KEY", "TIMEOUT", "TLS")
-_OPTIONS = (*_CLIENT_OPTIONS, "OUTBOX", "MAX_ATTEMPTS", "QUEUE_SETTINGS", "IMPORTS")
+_OPTIONS = (*_CLIENT_OPTIONS, "OUTBOX", "MAX_ATTEMPTS", "QUEUE_SETTINGS", "IMPORTS", "STRICT")
 _DEFAULT_KEEP = "168h"
 _DEFAULT_DELIVERIES = 10
 
@@ -36,6 +36,7 @@ class Options:
             client = Client(**{name.lower(): given[name] for name in _CLIENT_OPTIONS if name in given})
             self.client = _clients.setdefault(client._settings, client)
             self.outbox = _database(given.get("OUTBOX"))
+            self.strict = _switch(given, "STRICT")
             self.imports = _modules(given.get("IMPORTS", ()))
             self.max_attempts = _attempts(given.get("MAX_ATTEMPTS", 1))
             self._queue_settings = _queue_settings(given.get("QUEUE_SETTINGS", {}), self.max_attempts)
@@ -85,6 +86,12 @@ class _QueueDeclaration(Declaration):
         return Declaration(self.queue, needed | self.settings)
 
 
+def _switch(given: Mapping[str, object], name: str) -> bool:
+    if not isinstance(value := given.get(name, False), bool):
+        raise ValueError(f"{name} must be True or False, not {value!r}")
+    return value
+
+
 def _database(outbox: object) -> str | None:
     if outbox is None or isinstance(outbox, bool):
         return DEFAULT_DB_ALIAS if outbox else None
@@ -106,6 +113,8 @@ def _attempts(attempts: object) -> int:
 
 
 def _queue_settings(given: Mapping[str, Any], attempts: int) -> Json:
+    if "strict" in given:
+        raise ValueError("strict is not a queue setting; use the option STRICT")
     try:
         settings = Tasks("any", client=None, **given)._declaration.settings
     except TypeError as error:
