@@ -10,6 +10,7 @@ from types import SimpleNamespace
 from typing import Any, TypeVar, get_args, get_origin, get_type_hints
 
 from ._attempt import Attempt, Wait, shielded
+from ._frameworks import enter_frameworks
 from ._items import Item
 from ._log import warn_of
 from ._output_fields import write_output
@@ -162,7 +163,10 @@ class Handlers:
     def limited(self, item: Item[Any], verdict: Verdict) -> Verdict:
         """Applies the retry settings of the item's task."""
         route = self._route(item) if verdict.action == "retry" else None
-        return route.retries.apply(verdict, item.attempts) if route and route.retries else verdict
+        if not (route and route.retries):
+            return verdict
+        by_task = not item.cancelled and verdict.cause is not item._attempt.ending
+        return route.retries.apply(verdict, item.attempts, by_task)
 
     def run(self, item: Item[Any], wait: Callable[[Coroutine[Any, Any, None]], object]) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
@@ -224,6 +228,8 @@ class Handlers:
             kinds = [kind for queue, kind in self._routes if queue in (None, item.queue)]
             raise LookupError(f"no handler for the kind {item.kind!r}; this worker has {kinds}")
         item.payload = decoded(decode, item.data, item.encoding, route.payload_type)
+        if not item._in_test:  # A test manages the connections of its own thread.
+            enter_frameworks(stack)
         for middleware in self._middleware:
             stack.enter_context(middleware(item))
         return route.handler(item)

@@ -119,11 +119,13 @@ class Item(StepMethods, Generic[T]):
     """The decoded payload.
 
     `T` can be `bytes`, `str`, a pydantic model, a dataclass, a `TypedDict` or a JSON type. Fields can also be
-    unions, literals, enums, `datetime`, `date`, `Decimal` and `UUID`. An item that does not fit is rejected.
+    unions, literals, enums, tuples, a `NewType`, `datetime`, `date`, `timedelta`, `Decimal`, `UUID`, `Path`
+    and `bytes`. An item that does not fit is rejected.
 
     A union gets the member whose fields match best, so its members must not have identical fields. A
     dataclass field with `init=False` gets its value from the payload if the value fits, unless the class has
-    a `__post_init__`. As with `json.dumps`, tuples arrive as lists, and dict keys as strings.
+    a `__post_init__`. Tuples arrive as lists and dict keys as strings, unless the type says otherwise, as
+    `dict[int, str]` does.
 
     Without `T` it is what the producer sent: parsed JSON, bytes or text. If the producer named no `encoding`,
     a JSON object or array is parsed, other UTF-8 is a `str`, and anything else is `bytes`.
@@ -174,6 +176,7 @@ class Item(StepMethods, Generic[T]):
     """The reason, possibly empty, once somebody has cancelled the job. `cancelled` is then `lease-lost`."""
     alias: str = field(default="", kw_only=True)
     _attempt: Attempt = field(default_factory=Attempt, kw_only=True, repr=False)
+    _in_test: bool = field(default=False, init=False, repr=False)
     _strict: bool = field(default=False, init=False, repr=False)
     _wake: threading.Event | Latch = field(default_factory=threading.Event, repr=False)
 

@@ -2,7 +2,9 @@
 
 import contextlib
 import dataclasses
+import functools
 import json
+import re
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
@@ -10,7 +12,25 @@ from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
 from . import _pydantic
-from ._payload_types import FROM_TEXT, LISTS, MAPS, UNIONS, has_decimal, has_fields, is_record, layout
+from ._payload_types import (
+    LISTS,
+    MAPS,
+    UNIONS,
+    Options,
+    base_of,
+    field_types,
+    has_decimal,
+    has_fields,
+    is_basic,
+    is_named_tuple,
+    is_record,
+    layout,
+    options_at,
+    options_of,
+    tuple_types,
+    underlying,
+)
+from ._text_types import FROM_TEXT, PATHS, declared_text
 
 PAYLOAD_RULE = "a payload is bytes, JSON, a dataclass or a pydantic model; "
 _DROPPED_FIELD_COST = 1000
@@ -46,7 +66,42 @@ def _has_only_defaults(record: type) -> bool:
 
 
 def _fields_of(record: Any) -> dict[str, Any]:
-    return {field.name: getattr(record, field.name) for field in dataclasses.fields(record)}
+    fields = {field.name: getattr(record, field.name) for field in dataclasses.fields(record)}
+    for name, options in _fields_that_need_types(record.__class__).items():
+        if name in fields:
+            fields[name] = _writable(fields[name], options)
+    return fields
+
+
+@functools.lru_cache(maxsize=1024)
+def _fields_that_need_types(record: type) -> dict[str, Options]:
+    try:
+        return {name: options_of(each) for name, each in field_types(record).items() if not is_basic(each)}
+    except (NameError, TypeError, AttributeError, SyntaxError):  # A producer needs no valid annotations.
+        return {}
+
+
+def writable(value: object, wanted: Any) -> Any:
+    """Prepares a value for `to_json`, which refuses the types that only an annotation can restore."""
+    return value if wanted is Any or is_basic(wanted) else _writable(value, options_of(wanted))
+
+
+def _writable(value: object, options: Options) -> object:
+    if options and isinstance(value, list | tuple):
+        return [_writable(each, options_at(options, index)) for index, each in enumerate(value)]
+    if options and isinstance(value, dict):
+        keys = options_of(*(key for each in options if base_of(each) in MAPS for key in get_args(each)[:1]))
+        return {
+            _writable_key(key, keys): _writable(each, options_at(options, str(key)))
+            for key, each in value.items()
+        }
+    return declared_text(value, options)
+
+
+def _writable_key(key: object, options: Options) -> object:
+    if isinstance(key, Enum | date | Decimal | UUID) and type(key) in options:
+        return _as_json(key)
+    return declared_text(key, options)
 
 
 to_json = json.JSONEncoder(
@@ -67,7 +122,7 @@ def decode(data: bytes, encoding: str, wanted: Any) -> Any:
     if _pydantic.is_model(wanted):
         return _pydantic.load(wanted, data)
     try:
-        return _from_json(data, wanted)
+        return convert(parse_for(data, wanted), wanted)
     except ValueError:
         if not is_json:  # Plain text also fits types such as `str | None`, an enum or `UUID`.
             with contextlib.suppress(ValueError, ArithmeticError):
@@ -86,9 +141,12 @@ def _parse(data: bytes) -> Any:
     return json.loads(data) if data else None
 
 
-def _from_json(data: bytes, wanted: Any) -> Any:
-    # A float would round the digits of a Decimal.
-    value = json.loads(data, parse_float=Decimal) if data and has_decimal(wanted) else _parse(data)
+def parse_for(data: bytes, wanted: Any) -> Any:
+    """Returns the input of `convert`. A float would round the digits of a `Decimal`."""
+    return json.loads(data, parse_float=Decimal) if data and has_decimal(wanted) else _parse(data)
+
+
+def convert(value: Any, wanted: Any) -> Any:
     if isinstance(value, dict) and wanted in _ANY_OBJECT:
         return value
     return _convert(value, wanted, "payload")
@@ -113,9 +171,10 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
         return value
     if isinstance(value, dict) and isinstance(wanted, type) and is_record(wanted):
         return _record(value, wanted, path)
+    wanted = underlying(wanted)
     base, arguments = get_origin(wanted) or wanted, get_args(wanted)
     if base in UNIONS:
-        return _best_fitting(value, arguments, path)
+        return _best_fitting(value, options_of(*arguments), path)
     if base is Decimal and type(value) is int:
         return Decimal(value)
     if isinstance(value, str) and base in FROM_TEXT:
@@ -124,7 +183,11 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
     if isinstance(value, list) and base in LISTS:
         return [_convert(each, element, f"{path}[{index}]") for index, each in enumerate(value)]
     if isinstance(value, dict) and base in MAPS:
+        if arguments and arguments[0] is not str:
+            value = {_key(name, arguments[0], path): each for name, each in value.items()}
         return {name: _convert(each, element, f"{path}.{name}") for name, each in value.items()}
+    if isinstance(value, list) and (base is tuple or is_named_tuple(base)):
+        return _tuple(value, wanted, path)
     if isinstance(value, dict) and is_record(base):
         return _record(value, wanted, path)
     value = _with_floats(value)
@@ -136,6 +199,23 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
         return wanted(value)
     expected = wanted.__name__ if isinstance(wanted, type) else wanted
     raise ValueError(f"{path} must be {expected}, not {type(value).__name__}")
+
+
+def _key(text: str, wanted: Any, path: str) -> Any:
+    try:
+        return _convert(text, wanted, f"a key of {path}")
+    except ValueError:
+        if not re.fullmatch("0|-?[1-9][0-9]*", text):
+            raise
+    return _convert(int(text), wanted, f"a key of {path}")
+
+
+def _tuple(value: list[Any], wanted: Any, path: str) -> Any:
+    types = tuple_types(wanted) or (get_args(wanted)[:1] or (Any,)) * len(value)
+    if not 0 <= len(types) - len(value) <= len(getattr(wanted, "_field_defaults", ())):
+        raise ValueError(f"{path} must have {len(types)} elements, not {len(value)}")
+    elements = [_convert(each, types[index], f"{path}[{index}]") for index, each in enumerate(value)]
+    return wanted(*elements) if is_named_tuple(wanted) else tuple(elements)
 
 
 def _with_floats(value: Any) -> Any:
@@ -185,6 +265,8 @@ def _has_text(value: Any) -> bool:
 
 def _would_change(value: Any, option: Any, options: tuple[Any, ...]) -> bool:
     """Whether the option accepts the value, but another option represents it exactly."""
+    if option in PATHS:  # It would accept any text, and turn the `//` of a URL into `/`.
+        return str in options
     if option is float:
         return type(value) is int and int in options
     return (

@@ -78,6 +78,39 @@ def written_fields(model: Any) -> object:
     return {_written(name, field): field.annotation for name, field in _fields(model).items()}
 
 
+def sent_fields(model: Any) -> list[str]:
+    return [name for name, field in _fields(model).items() if not field.exclude]
+
+
+def types_of_field(model: Any, key: str) -> list[Any]:
+    """The annotation of the field with this name or alias, if there is one."""
+    return [
+        field.annotation for name, field in _fields(model).items() if key in (name, _written(name, field))
+    ]
+
+
+def knows(model: Any, key: str) -> bool:
+    """Whether the model reads this key, or has chosen to accept any key."""
+    names = _known_keys(model)
+    return names is None or key in names
+
+
+@functools.lru_cache(maxsize=1024)
+def _known_keys(model: Any) -> set[str] | None:
+    checks = getattr(model, "__pydantic_decorators__", None)
+    if (
+        checks is None
+        or model.__pydantic_root_model__
+        or model.model_config.get("extra") in ("allow", "ignore")
+        or any(each.info.mode != "after" for each in checks.model_validators.values())
+    ):
+        return None
+    keys = {field.alias or name for name, field in model.model_computed_fields.items()}
+    for name, field in _fields(model).items():
+        keys |= {name, _written(name, field), *(path[0] for path in _read_paths(name, field))}
+    return keys
+
+
 def _fields(model: Any) -> Mapping[str, Any]:
     return getattr(model, "model_fields", {})
 

@@ -68,24 +68,35 @@ class ScheduleRun:
 
 
 async def put(call: MakeCall, queue: str, schedule: Schedule) -> ScheduleState:
+    return read_state(await put_fields(call, queue, schedule))
+
+
+async def put_fields(call: MakeCall, queue: str, schedule: Schedule) -> Json:
+    """Returns the schedule as the node has stored it."""
     fields = _write_schedule(queue, schedule)
     if schedule.paused is None:
         try:
-            return read_state(await call("schedules.put", fields | {"keep_paused": True}))
+            return await call("schedules.put", fields | {"keep_paused": True})
         except QueratorError as error:
             if error.code != 455 or "keep_paused" not in str(error):
                 raise
         # Querator 0.2 does not know that field, so the stored state is read and written back.
         if (await _stored(call, queue, schedule.name)).get("paused"):
             fields["paused"] = True
-    return read_state(await call("schedules.put", fields))
+    return await call("schedules.put", fields)
 
 
 async def set_paused(call: MakeCall, queue: str, name: str, paused: bool) -> ScheduleState:
     if not (stored := await _stored(call, queue, name)):
         raise QueratorError(f"the queue {queue!r} has no schedule {name!r}", 400)
-    fields = {each: stored[each] for each in _SETTINGS if each in stored}
-    return read_state(await call("schedules.put", fields | {"queue_name": queue, "paused": paused}))
+    return read_state(
+        await call("schedules.put", settings_of(stored) | {"queue_name": queue, "paused": paused})
+    )
+
+
+def settings_of(stored: Json) -> Json:
+    """The fields of a listed schedule that `schedules.put` takes."""
+    return {each: stored[each] for each in (*_SETTINGS, "paused") if each in stored}
 
 
 async def _stored(call: MakeCall, queue: str, name: str) -> Json:

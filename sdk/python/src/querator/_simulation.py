@@ -134,6 +134,7 @@ class Simulation:
             job.queue, 0, {**job.fields, "id": job.id, "attempts": job.attempts, "error": job.error}
         )
         item.data = payload_bytes(job.fields)
+        item._in_test = True
         failed = sum(bool(each["reason"]) for each in job.reports.values())
         page = answered({"items": [each for _, each in sorted(job.reports.items())]})
         item.parts = Parts(len(job.parts), len(job.reports) - failed, failed, lambda _: page)

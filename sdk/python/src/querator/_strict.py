@@ -1,8 +1,16 @@
 """What `Tasks(strict=True)` refuses, other tasks tolerate with one warning for each cause."""
 
 import functools
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
 
-from ._log import warn
+from ._log import warn, warn_of
+from ._verdicts import GiveBack
+
+if TYPE_CHECKING:
+    from ._items import Item
+
+_LOGGED_CHARACTERS_MAX = 500
 
 
 def refuse_or_warn(strict: bool, problem: Exception) -> None:
@@ -10,6 +18,16 @@ def refuse_or_warn(strict: bool, problem: Exception) -> None:
     if strict:
         raise problem
     warn_once("strict mode would refuse this", problem=str(problem))
+
+
+def give_back_or_warn(item: "Item[Any]", unknown: Sequence[str], delay: float) -> None:
+    """Leaves a strict job with unknown arguments to a newer worker, which may know them."""
+    cause, names = "the task does not know these arguments", ", ".join(unknown)[:_LOGGED_CHARACTERS_MAX]
+    if item._strict:
+        warn_of(item, f"{cause}; the job is given back", kind=item.kind, arguments=names, delay=delay)
+        raise GiveBack(delay)
+    message = f"{cause}; strict mode would give the job back"
+    warn_once(message, queue=item.queue, kind=item.kind, arguments=names)
 
 
 @functools.lru_cache(maxsize=1024)

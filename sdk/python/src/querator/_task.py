@@ -20,6 +20,7 @@ from ._jobs import job_fields
 from ._outbox import OutboxRow, write_row
 from ._outputs import Done, Split
 from ._retries import Retries
+from ._strict import give_back_or_warn
 from ._task_types import TaskTypes
 from ._values import write_value
 from ._verdicts import Reject
@@ -166,36 +167,40 @@ class Task(Generic[P, R_co]):
             options["unique_key"] = f"{self.name}:{key}"
         elif "unique" in options or options.get("replace"):
             options["unique_key"] = self.name
-        payload = self._types.write(args, kwargs)
+        payload = self._types.write(args, kwargs, self._tasks.strict)
         return TaskItem(
             payload, kind=self.name, queue=self._tasks.queue, _returns=self._types.result, **options
         )
 
-    def _handle(self, item: Item[Any]) -> Done | Split | Awaitable[Done | Split]:
+    def _handle(self, item: Item[Any], unknown_delay: float) -> Done | Split | Awaitable[Done | Split]:
         if (limit := self._retries.max_attempts) and item.attempts > limit:
             # The worker of the last attempt crashed, so it could not reject the job.
             raise Reject(f"the task has used its {limit} attempts: {item.error or 'the lease ran out'}")
         item._strict = self._tasks.strict
-        item.payload = decoded(self._types.read, item.data)
-        function: Callable[..., object] = self._function
+        parsed = decoded(self._types.parse, item.data)
+        if unknown := decoded(self._types.unknown, parsed):
+            give_back_or_warn(item, unknown, unknown_delay)
+        item.payload = decoded(self._types.read, parsed)
+        function: Callable[..., Any] = self._function
         returned = function(**item.payload)
-        return _awaited_output(returned) if inspect.isawaitable(returned) else _output(returned)
+        output = _awaited_output if inspect.isawaitable(returned) else _output
+        return output(returned, self._types.result)
 
-    async def _handle_async(self, item: Item[Any]) -> Done | Split:
-        output = self._handle(item)
+    async def _handle_async(self, item: Item[Any], unknown_delay: float) -> Done | Split:
+        output = self._handle(item, unknown_delay)
         return output if isinstance(output, (Done, Split)) else await output
 
 
-async def _awaited_output(returned: Awaitable[object]) -> Done | Split:
-    return _output(await returned)
+async def _awaited_output(returned: Awaitable[object], wanted: Any) -> Done | Split:
+    return _output(await returned, wanted)
 
 
-def _output(returned: object) -> Done | Split:
+def _output(returned: object, wanted: Any) -> Done | Split:
     if isinstance(returned, (Done, Split)):
         return returned
     done = Done(returned)
     try:
-        done._encoded = write_value("result", returned)
+        done._encoded = write_value("result", returned, wanted)
     except (TypeError, ValueError) as error:  # A retry would repeat the task's effects, and fail again.
         raise Reject(f"the task has run, but its result cannot be stored: {error}") from error
     return done

@@ -1,16 +1,18 @@
 """Converts between the arguments of a task and its payload, following the function's annotations."""
 
 import inspect
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from typing import Any, TypedDict, get_args, get_origin, get_type_hints
 
 from ._connection import Json
 from ._items import Item
+from ._losses import changes, unknown_fields
 from ._outputs import Done, Split
-from ._payloads import decode, to_json
-from ._values import require_json_type
+from ._payload_types import has_fields, options_at, require_json_type
+from ._payloads import convert, parse_for, to_json, writable
+from ._strict import refuse_or_warn
 
 
 class TaskTypes:
@@ -42,22 +44,45 @@ class TaskTypes:
     def result(self) -> Any:
         return self._hints.get("return", Any)
 
-    def write(self, args: Sequence[object], kwargs: Mapping[str, object]) -> Json:
+    def write(self, args: Sequence[object], kwargs: Mapping[str, object], strict: bool) -> Json:
         """Returns the payload. It raises `TypeError` for arguments that a worker would reject."""
         try:
-            payload = self._bind(args, kwargs)
-            if not self._is_plain(payload):
-                self.read(to_json(payload).encode())
+            arguments = self._bind(args, kwargs)
+            if self._is_plain(arguments):
+                return arguments
+            payload: Json = writable(arguments, self._payload)
+            loss = next(self._losses(arguments, self.parse(to_json(payload).encode())), None)
         except (TypeError, ValueError, ArithmeticError) as error:
             raise TypeError(f"wrong arguments for the task {self._name!r}: {error}") from None
+        if loss:
+            advice = "declare it in the task's annotations, or convert it"
+            refuse_or_warn(
+                strict, TypeError(f"wrong arguments for the task {self._name!r}: {loss}; {advice}")
+            )
         return payload
 
-    def read(self, data: bytes) -> Json:
-        """Returns the arguments. Unknown ones are ignored, so that producers can be newer than workers."""
-        arguments: Json = decode(data or b"{}", "json", self._payload)
+    def parse(self, data: bytes) -> object:
+        """Returns the input of `unknown` and `read`."""
+        return parse_for(data or b"{}", self._payload)
+
+    def unknown(self, parsed: object) -> list[str]:
+        """The arguments, and the fields inside arguments, that `read` would drop."""
+        if isinstance(parsed, dict) and parsed.keys() <= self._without_fields:
+            return []
+        return sorted(set(unknown_fields(parsed, (self._payload,))))
+
+    def read(self, parsed: object) -> Json:
+        """Returns the arguments that the function knows."""
+        arguments: Json = convert(parsed, self._payload)
         if not arguments.keys() >= self._required:
             self._signature.bind(**arguments)  # Raises an error that names the missing argument.
         return arguments
+
+    def _losses(self, sent: Json, parsed: object) -> Iterator[str]:
+        for name, received in self.read(parsed).items():
+            yield from changes(sent[name], received, options_at((self._payload,), name), name)
+        for field in self.unknown(parsed):
+            yield f"{field} would be dropped"
 
     def _bind(self, args: Sequence[object], kwargs: Mapping[str, object]) -> Json:
         """Names the arguments, in the order of the parameters. Only errors need the slow `Signature.bind`."""
@@ -77,6 +102,10 @@ class TaskTypes:
             ):
                 return False
         return True
+
+    @cached_property
+    def _without_fields(self) -> set[str]:
+        return {name for name in self._names if not has_fields(self._hints.get(name, Any))}
 
     @cached_property
     def _payload(self) -> Any:

@@ -1,8 +1,10 @@
 """The tasks of one queue: a thin layer over `Client` and `Worker`."""
 
+import dataclasses
+import functools
 import inspect
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, ParamSpec, TypeVar, overload
+from typing import Any, Literal, ParamSpec, TypeVar, overload
 
 from ._async_client import AsyncClient
 from ._client import Client
@@ -15,7 +17,7 @@ from ._items import Produced
 from ._job import Job
 from ._jobs import job_fields
 from ._queues import write_options, write_settings
-from ._retries import Retries
+from ._retries import ErrorTypes, Retries, require_error_types
 from ._schedules import Schedule
 from ._task import Task, TaskItem
 from ._telemetry import TraceMode
@@ -109,7 +111,8 @@ class Tasks:
         max_attempts: int | None = None,
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
-        cron: str = "",
+        retry_on: ErrorTypes | None = None,
+        cron: str | Literal[False] = "",
         every: Duration | None = None,
         time_zone: str = "",
         arguments: Mapping[str, object] | None = None,
@@ -122,7 +125,8 @@ class Tasks:
         max_attempts: int | None = None,
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
-        cron: str = "",
+        retry_on: ErrorTypes | None = None,
+        cron: str | Literal[False] = "",
         every: Duration | None = None,
         time_zone: str = "",
         arguments: Mapping[str, object] | None = None,
@@ -133,12 +137,18 @@ class Tasks:
         - `max_attempts`: the worker rejects the job when this attempt fails. It cannot exceed the queue's.
         - `retry_delay`, `retry_delay_max`: replace the queue's back-off. The delay doubles with each attempt,
           and is up to a tenth shorter at random.
+        - `retry_on`: an exception class, or a tuple of them. Any other exception rejects the job at once.
+          `RetryLater`, a crash and `max_runtime` still cause a retry. Default: every exception is retried.
         - `cron`, `every`, `time_zone`: the worker declares a `Schedule` with the task's name, whose jobs get
-          the `arguments`. A schedule stays until you delete it, even if its task is removed.
+          the `arguments`. A schedule keeps running if you only remove these. `cron=False` pauses it.
         """
         retries = self._retries(max_attempts, retry_delay, retry_delay_max)
+        if retry_on is not None:
+            retries = dataclasses.replace(retries, retry_on=require_error_types(retry_on))
+        if cron is True:
+            raise TypeError("cron must be an expression such as '0 2 * * *', or False to pause the schedule")
         is_periodic = bool(cron) or every is not None
-        if (time_zone or arguments) and not is_periodic:
+        if (time_zone or arguments) and not is_periodic and cron is not False:
             raise ValueError("time_zone and arguments belong to a schedule; also give cron or every")
         if not isinstance(arguments, Mapping | None):
             raise TypeError("arguments must be given by name, as in arguments={'days': 30}")
@@ -151,8 +161,12 @@ class Tasks:
                 except TypeError as error:
                     raise TypeError(f"{error}; a periodic task gets them from arguments={{...}}") from None
                 self._declaration.schedules.append(
-                    Schedule(task.name, item, cron=cron, every=every, time_zone=time_zone, note=SCHEDULE_NOTE)
+                    Schedule(
+                        task.name, item, cron=cron or "", every=every, time_zone=time_zone, note=SCHEDULE_NOTE
+                    )
                 )
+            elif cron is False:
+                self._declaration.paused.add(task.name)
             if max_attempts:
                 self._declaration.max_attempts[task.name] = max_attempts
             self._by_name[task.name] = task
@@ -230,7 +244,8 @@ class Tasks:
         worker._tasks.append(self)
         for task in self._by_name.values():
             task._types.resolve()
-            handler = task._handle_async if inspect.iscoroutinefunction(task._function) else task._handle
+            handle = task._handle_async if inspect.iscoroutinefunction(task._function) else task._handle
+            handler = functools.partial(handle, unknown_delay=worker._handlers._unknown_kind_delay or 10)
             worker._handlers.add(handler, task.name, self.queue, task._retries)
 
     def _free_name(self, name: str | None, function: Callable[..., object]) -> str:

@@ -1,13 +1,17 @@
 """Writes results, memos, checkpoints and signals as JSON, and reads them as the declared types."""
 
+import functools
 import inspect
 import json
-from collections.abc import Callable
-from typing import Any, get_type_hints
+from collections.abc import Awaitable, Callable, Coroutine
+from types import NoneType, SimpleNamespace
+from typing import Any, NoReturn, get_args, get_origin, get_type_hints
 
 from ._parts import read_value
-from ._payload_types import require_decodable
-from ._payloads import PAYLOAD_RULE, decode, to_json
+from ._payload_types import is_basic
+from ._payload_types import require_json_type as require_json_type
+from ._payloads import PAYLOAD_RULE, convert, decode, to_json, writable
+from ._strict import refuse_or_warn, warn_once
 
 HALF_A_CHARACTER = "half of a surrogate pair, as in a text that was cut inside an emoji"
 _KIB_MAX = {"result": 64, "memo": 4, "checkpoint": 64, "signal": 64}
@@ -17,11 +21,11 @@ _RULES = {
 }
 
 
-def write_value(name: str, value: object) -> str:
+def write_value(name: str, value: object, wanted: Any = Any) -> str:
     """Encodes a `result`, `memo`, `checkpoint` or `signal`. `None` becomes an empty text."""
     rule = _RULES[name]
     try:
-        text = "" if value is None else to_json(value)
+        text = "" if value is None else to_json(writable(value, wanted))
         size = len(text.encode())
     except TypeError as error:
         raise TypeError(f"{rule}; {str(error).removeprefix(PAYLOAD_RULE)}") from None
@@ -44,31 +48,69 @@ def read_typed(text: str, wanted: Any) -> Any:
         json.loads(text)
     except ValueError:
         text = to_json(text or None)
+    if wanted is bytes:  # Only a whole payload is stored as raw bytes.
+        return convert(json.loads(text), bytes)
     return decode(text.encode(), "json", wanted)
 
 
-def require_json_type(wanted: Any) -> None:
-    if wanted is bytes:  # Only a whole payload can be bytes.
-        raise TypeError("JSON cannot hold bytes; pass text, such as base64 or the address of a file")
-    require_decodable(wanted)
+def return_type(function: Callable[..., object], strict: bool = False) -> Any:
+    """The type of a step's value. With `strict`, an annotation that cannot be applied raises `TypeError`."""
+    return _applied_annotation(function, "return", strict)
 
 
-def return_type(function: Callable[..., object]) -> Any:
-    """The annotation of the result, or `Any` if there is none that JSON can be decoded as."""
-    return _annotation(function, "return") if inspect.isroutine(function) else Any
-
-
-def argument_type(function: Callable[..., object]) -> Any:
+def argument_type(function: Callable[..., object], strict: bool = False) -> Any:
     """Like `return_type`, for the first parameter."""
-    if not inspect.isroutine(function) or not getattr(function, "__annotations__", None):
+    if not _annotations(function):
         return Any
-    return _annotation(function, next(iter(inspect.signature(function).parameters), ""))
+    return _applied_annotation(function, next(iter(inspect.signature(function).parameters), ""), strict)
 
 
-def _annotation(function: Callable[..., object], name: str) -> Any:
+def annotation_of(function: Callable[..., object], name: str) -> Any:
+    """Resolves one annotation, so the others may use names that only a type checker knows."""
+    if name not in (annotations := _annotations(function)):
+        return Any
+    names = getattr(_definition(function), "__globals__", {})
+    wanted = get_type_hints(SimpleNamespace(__annotations__={name: annotations[name]}), names)[name]
+    if get_origin(wanted) in (Awaitable, Coroutine) and get_args(wanted):
+        wanted = get_args(wanted)[-1]
+    return Any if wanted is NoReturn else wanted
+
+
+def _definition(function: Any) -> Any:
+    """The function behind decorators, partials, tasks and callable objects."""
+    function = inspect.unwrap(function)
+    if isinstance(function, functools.partial):
+        return _definition(function.func)
+    return function if inspect.isroutine(function) else inspect.unwrap(type(function).__call__)
+
+
+def _annotations(function: Callable[..., object]) -> dict[str, object]:
+    return getattr(function if inspect.isroutine(function) else _definition(function), "__annotations__", {})
+
+
+def _applied_annotation(function: Callable[..., object], name: str, strict: bool) -> Any:
     try:
-        wanted = get_type_hints(function).get(name, Any)
+        if (wanted := annotation_of(function, name)) is Any:
+            return Any
         require_json_type(wanted)
-    except (NameError, TypeError):
+    except (NameError, TypeError) as error:
+        problem = f"{_describe(function, name)} cannot be applied: {error}"
+        refuse_or_warn(strict, TypeError(f"{problem}; change it, or wrap the function in a lambda"))
         return Any
-    return wanted
+    if strict or _applies_by_default(function, name, wanted):
+        return wanted
+    if wanted not in (NoneType, str, int, bool):  # Plain JSON is the same for these.
+        warn_once("only strict mode applies this annotation", annotation=_describe(function, name))
+    return Any
+
+
+def _applies_by_default(function: Callable[..., object], name: str, wanted: Any) -> bool:
+    """Programs that were written for version 0.4 may rely on plain JSON in all other cases."""
+    try:
+        return inspect.isroutine(function) and is_basic(wanted) and get_type_hints(function)[name] == wanted
+    except (NameError, TypeError):
+        return False
+
+
+def _describe(function: Callable[..., object], name: str) -> str:
+    return f"the {name!r} annotation of {_definition(function).__qualname__}"

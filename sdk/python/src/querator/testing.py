@@ -120,6 +120,7 @@ def _prepared(
         handlers.add_all(handler)
     item = read_item(queue or handlers.queues[0], 0, {**fields, "id": uuid.uuid4().hex, "attempts": attempts})
     item.data = payload_bytes(fields)
+    item._in_test = True
     return handlers, item
 
 

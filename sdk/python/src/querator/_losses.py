@@ -1,0 +1,81 @@
+"""Finds what would be lost on the way from a producer's arguments to those of its task."""
+
+import dataclasses
+from collections.abc import Iterator
+from pathlib import PurePath
+from typing import Any
+
+from . import _pydantic
+from ._payload_types import LISTS, MAPS, Options, base_of, field_types, is_record, options_at
+
+_JSON_TYPES = (str, int, float, list, dict)
+
+
+def changes(sent: Any, received: Any, options: Options, path: str) -> Iterator[str]:
+    """Describes each value that has arrived as something else. The texts contain no values."""
+    if isinstance(sent, dict) and isinstance(received, dict):
+        for key, each in sent.items():
+            if key not in received:
+                if not isinstance(key, str):
+                    yield f"{path} has a key of type {type(key).__name__}, which would arrive as str"
+            elif not _is_same_scalar(each, received[key]):
+                yield from changes(each, received[key], options_at(options, str(key)), f"{path}[]")
+    elif isinstance(sent, list | tuple) and isinstance(received, list | tuple):
+        is_list_declared = any(base_of(each) in LISTS for each in options)
+        if isinstance(sent, tuple) and isinstance(received, list) and not is_list_declared:
+            yield _changed_type(sent, received, path)
+        for index, (before, after) in enumerate(zip(sent, received, strict=False)):
+            if not _is_same_scalar(before, after):
+                yield from changes(before, after, options_at(options, index), f"{path}[]")
+    elif type(sent) is type(received):
+        for name in _sent_fields(sent):
+            inner = options_at((type(sent),), name)
+            yield from changes(getattr(sent, name), getattr(received, name), inner, f"{path}.{name}")
+    elif sent != received and not _may_be_converted(sent, options):
+        yield _changed_type(sent, received, path)
+
+
+def _is_same_scalar(sent: object, received: object) -> bool:
+    return type(sent) is type(received) and (sent is None or isinstance(sent, (str, int, float)))
+
+
+def _changed_type(sent: object, received: object, path: str) -> str:
+    return f"{path} is of type {type(sent).__name__}, but would arrive as {type(received).__name__}"
+
+
+def _may_be_converted(sent: object, options: Options) -> bool:
+    """A producer may pass `"2030-01-02"` for a `date`, or a dict for a dataclass."""
+    if bytes in options:  # Text would be taken for base64.
+        return False
+    if isinstance(sent, PurePath):  # A task that declares `str | Path` takes both for the same file.
+        return str in options
+    return type(sent) in _JSON_TYPES and type(sent) not in map(base_of, options)
+
+
+def _sent_fields(value: Any) -> list[str]:
+    if dataclasses.is_dataclass(value):
+        return [each.name for each in dataclasses.fields(value) if each.init]
+    return _pydantic.sent_fields(type(value)) if _pydantic.is_model(value) else []
+
+
+def unknown_fields(value: object, options: Options, path: str = "") -> Iterator[str]:
+    """Names the fields of parsed JSON that decoding would drop."""
+    if not options or Any in options or object in options:
+        return
+    if isinstance(value, list):
+        for index, each in enumerate(value):
+            if isinstance(each, list | dict):
+                yield from unknown_fields(each, options_at(options, index), f"{path}[]")
+    elif isinstance(value, dict):
+        records = [each for each in options if is_record(each) or _pydantic.is_model(each)]
+        is_open = not records or any(base_of(each) in MAPS for each in options)
+        for name, each in value.items():
+            inner = f"{path}[]" if is_open else f"{path}.{name}".removeprefix(".")
+            if not is_open and not any(_knows(record, name) for record in records):
+                yield inner
+            elif isinstance(each, list | dict):
+                yield from unknown_fields(each, options_at(options, name), inner)
+
+
+def _knows(record: Any, name: str) -> bool:
+    return _pydantic.knows(record, name) if _pydantic.is_model(record) else name in field_types(record)

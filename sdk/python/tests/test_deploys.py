@@ -1,0 +1,57 @@
+"""What a starting worker does to the settings and schedules of an earlier deploy."""
+
+import pytest
+from support import until
+
+from querator import NewItem, Schedule, Tasks
+
+LEAP_DAY = "0 0 29 2 *"
+
+
+@pytest.fixture
+def deploy(client, queue, caplog):
+    """Runs a worker until it has done a job, and returns the changes that it has logged."""
+
+    def run(settings=None, **options):
+        caplog.clear()
+        tasks = Tasks(queue, client=client, **settings or {})
+        tasks.task(name="purge", **options)(lambda days=0: None).enqueue()
+        with tasks.worker() as worker:
+            until(lambda: worker.counts.completed)
+        logged = [each.querator for each in caplog.records if "the worker changed" in each.message]
+        return {each["setting"]: (each["old"], each["new"]) for each in logged}
+
+    return run
+
+
+def test_only_cron_false_pauses_a_schedule_and_a_rollback_resumes_it(deploy, client, queue, caplog):
+    def is_paused():
+        return client.list_schedules(queue)[0].paused
+
+    assert (deploy(cron=False), client.list_schedules(queue)) == ({}, [])
+    deploy(cron=LEAP_DAY)
+    assert (deploy(), is_paused()) == ({}, False)
+    assert "they still run; pause them with cron=False" in caplog.text
+
+    assert (deploy(cron=False, arguments={"days": 1})["paused"], is_paused()) == ((False, True), True)
+    assert (deploy(), "still run" in caplog.text) == ({}, False)
+    assert (deploy(cron=LEAP_DAY)["paused"], is_paused()) == ((True, False), False)
+
+    client.pause_schedule(queue, "purge")
+    assert (deploy(cron=False), deploy(cron=LEAP_DAY), is_paused()) == ({}, {}, True)
+
+
+def test_cron_false_leaves_a_schedule_alone_that_no_task_has_declared(deploy, client, queue):
+    client.put_schedule(queue, Schedule("purge", NewItem({}, kind="purge"), cron=LEAP_DAY))
+    assert (deploy(cron=False), client.list_schedules(queue)[0].paused) == ({}, False)
+
+
+def test_a_worker_logs_the_old_and_the_new_value_of_what_it_changes(deploy):
+    old = {"settings": {"lease_timeout": 120, "keep": 60}, "cron": LEAP_DAY, "arguments": {"days": 7}}
+    deploy(**old)
+    assert deploy(**old) == {}
+
+    changed = deploy({"lease_timeout": 180, "keep": 60}, cron="0 1 29 2 *", arguments={"days": 30})
+
+    assert [each["utf8"] for each in changed.pop("item")] == ['{"days":7}', '{"days":30}']
+    assert changed == {"lease_timeout": ("2m0s", "3m0s"), "cron": (LEAP_DAY, "0 1 29 2 *")}
