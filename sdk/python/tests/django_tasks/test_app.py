@@ -35,6 +35,8 @@ def configured(options, **settings):
         ({"MAX_ATTEMPTS": 3, "QUEUE_SETTINGS": {"max_attempts": 2}}, "must not exceed"),
         ({"QUEUE_SETTINGS": {"keep": 0}}, "results need it"),
         ({"QUEUE_SETTINGS": {"kep": 1}}, "'kep'"),
+        ({"ON_COMMIT": "yes"}, "ON_COMMIT must be True or False"),
+        ({"QUEUE_SETTINGS": {"strict": True}}, "use the option STRICT"),
         ({"IMPORTS": "webshop.elsewhere"}, "a list of module names"),
     ],
 )

@@ -21,12 +21,14 @@ from .._errors import QueratorError
 from .._handlers import Middleware
 from .._items import NewItem
 from .._outbox import write_row
+from .._strict import warn_once
 from .._worker import Worker
 from . import _registry
+from ._arguments import check_arguments
+from ._commit import after_commits, open_transactions
 from ._handler import TaskHandler
 from ._ids import job_of, new_id, short_name
 from ._lookup import Found, find_in_outbox, find_in_queue
-from ._middleware import close_old_connections
 from ._options import Options
 from ._records import Call, History, as_enqueued, aware, now, task_result
 
@@ -79,9 +81,20 @@ class QueratorBackend(BaseTaskBackend):
         priority = 1 + sum(task.priority < bound for bound in _PRIORITY_BOUNDS) if task.priority else None
         result = task_result(task, new_id(task.queue_name), TaskResultStatus.READY, call, History())
         call.args, call.kwargs = result.args, result.kwargs  # Django has converted these to JSON types.
-        item = NewItem(call, kind=task.module_path, alias=result.id, priority=priority, delay=run_after)
-        self._store(task.queue_name, item)
-        task_enqueued.send(type(self), task_result=result)
+        check_arguments(task, call, self._options.strict)
+        item = NewItem(
+            call, kind=_registry.kind_of(task), alias=result.id, priority=priority, delay=run_after
+        )
+
+        def store() -> None:
+            self._store(task.queue_name, item)
+            task_enqueued.send(type(self), task_result=result)
+
+        if databases := self._transactions_to_await():
+            write_row(task.queue_name, item, strict=True)  # An invalid item must raise before the commit.
+            after_commits(databases, store)
+        else:
+            store()
         return result
 
     def get_result(self, result_id: str) -> TaskResult[..., Any]:
@@ -130,10 +143,20 @@ class QueratorBackend(BaseTaskBackend):
             concurrency=concurrency,
             grace=grace,
             max_runtime=max_runtime,
-            middleware=[close_old_connections, *middleware],
+            middleware=middleware,
         )
         worker._plan.declarations.extend(map(self._options.declaration, names))
         return worker
+
+    def _transactions_to_await(self) -> list[str]:
+        if self._options.outbox or self._options.on_commit is False:
+            return []
+        databases = open_transactions()
+        if databases and not self._options.on_commit:
+            message = "a task was enqueued inside a transaction, and may run before the commit"
+            warn_once(f"{message}; set the option ON_COMMIT or OUTBOX", backend=self.alias)
+            return []
+        return databases
 
     def _store(self, queue: str, item: NewItem) -> None:
         if database := self._options.outbox:

@@ -18,9 +18,11 @@ from .._handlers import decoded
 from .._items import Item
 from .._log import warn_of
 from .._outputs import Done
+from .._strict import give_back_or_warn
 from .._values import write_value
 from .._verdicts import GiveBack, Reject, error_text, verdict_of
 from . import _registry
+from ._arguments import unknown_arguments
 from ._ids import id_of
 from ._records import HISTORY_NAME, History, as_enqueued, now, read_call, task_result
 
@@ -45,6 +47,8 @@ class TaskHandler:
             raise GiveBack(_UNKNOWN_TASK_DELAY_SECONDS)
         item._strict = self._strict
         call = decoded(read_call, item.data)
+        if unknown := unknown_arguments(task, call):
+            give_back_or_warn(item, unknown, _UNKNOWN_TASK_DELAY_SECONDS)
         task = as_enqueued(task, self._alias, item.queue, call)
         result_id = id_of(item.queue, item.origin, item.alias)
         history = item.saved(HISTORY_NAME, History(), returns=History)

@@ -18,7 +18,7 @@ from .._settings import Settings
 from .._tasks import Tasks
 
 _CLIENT_OPTIONS = ("URL", "API_KEY", "TIMEOUT", "TLS")
-_OPTIONS = (*_CLIENT_OPTIONS, "OUTBOX", "MAX_ATTEMPTS", "QUEUE_SETTINGS", "IMPORTS", "STRICT")
+_OPTIONS = (*_CLIENT_OPTIONS, "ON_COMMIT", "OUTBOX", "MAX_ATTEMPTS", "QUEUE_SETTINGS", "IMPORTS", "STRICT")
 _DEFAULT_KEEP = "168h"
 _DEFAULT_DELIVERIES = 10
 
@@ -36,6 +36,7 @@ class Options:
             client = Client(**{name.lower(): given[name] for name in _CLIENT_OPTIONS if name in given})
             self.client = _clients.setdefault(client._settings, client)
             self.outbox = _database(given.get("OUTBOX"))
+            self.on_commit = _switch(given, "ON_COMMIT") if "ON_COMMIT" in given else None
             self.strict = _switch(given, "STRICT")
             self.imports = _modules(given.get("IMPORTS", ()))
             self.max_attempts = _attempts(given.get("MAX_ATTEMPTS", 1))

@@ -1,6 +1,8 @@
 """The tables of the transactional outbox."""
 
 from django.db import models
+from django.db.models.signals import pre_save
+from django.dispatch import receiver
 
 
 class Outbox(models.Model):
@@ -20,6 +22,13 @@ class Outbox(models.Model):
     class Meta:
         db_table = "querator_outbox"
         default_permissions = ()
+
+
+@receiver(pre_save, sender=Outbox)
+def _load_with_a_new_id(instance: Outbox, raw: bool, **_: object) -> None:
+    """`loaddata` adds a row at the end. Its old id could belong to another job, and PostgreSQL refuses it."""
+    if raw:
+        instance.pk = None
 
 
 class _NoRows(models.Manager["OutboxState"]):

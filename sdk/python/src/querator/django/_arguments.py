@@ -1,0 +1,46 @@
+"""Compares the arguments of a call with the task's function, and with what JSON can carry."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+import json
+from collections.abc import Callable
+from typing import Any
+
+from django.tasks import Task
+
+from .._losses import changes
+from .._payloads import to_json
+from .._strict import refuse_or_warn
+from ._records import Call
+
+
+def check_arguments(task: Task[..., Any], call: Call, strict: bool) -> None:
+    """Refuses what would arrive changed, and what even a worker with this code would give back."""
+    sent = [*call.args, *call.kwargs.values()]
+    received = json.loads(to_json(sent))
+    problems = [f"it does not take {name}" for name in unknown_arguments(task, call)]
+    if sent != received:
+        problems += changes(sent, received, (), "arguments")
+    if problems:
+        refuse_or_warn(strict, TypeError(f"wrong arguments for the task {task.module_path!r}: {problems[0]}"))
+
+
+def unknown_arguments(task: Task[..., Any], call: Call) -> list[str]:
+    parameters = _parameters(task.func)
+    unknown = (
+        [] if parameters.varkw else sorted(call.kwargs.keys() - {*parameters.args, *parameters.kwonlyargs})
+    )
+    positions = len(parameters.args) - task.takes_context
+    if not parameters.varargs and len(call.args) > positions:
+        unknown.append(f"args[{positions}]")
+    return unknown
+
+
+@functools.lru_cache(maxsize=1024)
+def _parameters(function: Callable[..., object]) -> inspect.FullArgSpec:
+    """Looks through the decorators that take only `*args` and `**kwargs`, such as `transaction.atomic`."""
+    own = inspect.getfullargspec(function)
+    wrapped = getattr(function, "__wrapped__", None)
+    return _parameters(wrapped) if inspect.isfunction(wrapped) and not (own.args or own.kwonlyargs) else own
