@@ -107,6 +107,8 @@ export interface QueueLeaseItem {
   alias?: string;
   has_checkpoints?: boolean;
   gather?: string;
+  can_loop?: boolean;
+  last_attempt?: boolean;
 }
 
 export interface QueueCompleteRequest {
@@ -1335,6 +1337,9 @@ export interface QueueCheckpointRequest {
   timed_out?: boolean;
   request_timeout?: string;
   releases?: number;
+  loop?: string;
+  round?: number;
+  finished?: boolean;
 }
 
 export interface Checkpoint {
@@ -1345,6 +1350,10 @@ export interface Checkpoint {
   signal?: boolean;
   rejected?: boolean;
   timed_out?: boolean;
+  loop?: string;
+  round?: number;
+  finished?: boolean;
+  omitted_bytes?: number;
 }
 
 export interface QueueSignalRequest {
@@ -1360,6 +1369,7 @@ export interface QueueCheckpointsRequest {
   queue_name?: string;
   id?: string;
   pivot?: string;
+  omit_large?: boolean;
 }
 
 export interface QueueCheckpointsResponse {

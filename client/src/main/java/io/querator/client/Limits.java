@@ -159,6 +159,10 @@ public final class Limits {
   public static final int FOLLOW_UPS_MAX = 10_000;
 
   public static final int RESULT_BYTES_MAX = 65_536;
+
+  /// The value of a step, or the state of a loop.
+  public static final int STEP_BYTES_MAX = 1 << 20;
+
   public static final int MEMO_BYTES_MAX = 4096;
   public static final int PROGRESS_BYTES_MAX = 256;
   public static final Duration KEEP_MAX = Duration.ofDays(3650);

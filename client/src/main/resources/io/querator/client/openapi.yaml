@@ -4976,6 +4976,18 @@ components:
           x-protobuf-name: gather
           x-protobuf-number: 302
           x-protobuf-type: string
+        can_loop:
+          description: Whether the item can store loops and steps of more than 64 KiB. That needs `keep`, and version 0.5.0 on all nodes.
+          type: boolean
+          x-protobuf-name: canLoop
+          x-protobuf-number: 303
+          x-protobuf-type: bool
+        last_attempt:
+          description: In a queue with `keep`, whether a failure of this attempt would exhaust `max_attempts`.
+          type: boolean
+          x-protobuf-name: lastAttempt
+          x-protobuf-number: 304
+          x-protobuf-type: bool
     QueueCompleteRequest:
       type: object
       x-protobuf-message: querator.QueueCompleteRequest
@@ -10745,7 +10757,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
         value:
-          description: Text of up to 64 KiB.
+          description: Text of up to 1 MiB.
           type: string
           x-protobuf-name: value
           x-protobuf-number: 4
@@ -10781,8 +10793,27 @@ components:
           x-protobuf-name: releases
           x-protobuf-number: 9
           x-protobuf-type: int32
+        loop:
+          description: The name of the loop to whose current `round` the step belongs. The step is discarded when that round ends.
+          type: string
+          x-protobuf-name: loop
+          x-protobuf-number: 300
+          x-protobuf-type: string
+        round:
+          description: The number of a round, from 1. Without `loop`, the loop `name` enters this round with `value` as its state, and the steps of its previous round are discarded. Nothing changes if the loop has already reached this round.
+          type: integer
+          format: int32
+          x-protobuf-name: round
+          x-protobuf-number: 301
+          x-protobuf-type: int32
+        finished:
+          description: With `round`, the loop ends instead of running that round. `value` is then its result.
+          type: boolean
+          x-protobuf-name: finished
+          x-protobuf-number: 302
+          x-protobuf-type: bool
     Checkpoint:
-      description: 'A named value of an item: the outcome of a step, or a signal.'
+      description: 'A named value of an item: the outcome of a step, the state of a loop, or a signal.'
       type: object
       x-protobuf-message: querator.Checkpoint
       additionalProperties: false
@@ -10830,6 +10861,32 @@ components:
           x-protobuf-name: timedOut
           x-protobuf-number: 7
           x-protobuf-type: bool
+        loop:
+          description: The name of the loop to which the step belongs.
+          type: string
+          x-protobuf-name: loop
+          x-protobuf-number: 300
+          x-protobuf-type: string
+        round:
+          description: The current round of that loop. Without `loop`, this checkpoint is itself a loop, and `value` is its state.
+          type: integer
+          format: int32
+          x-protobuf-name: round
+          x-protobuf-number: 301
+          x-protobuf-type: int32
+        finished:
+          description: The loop has ended before `round`, and `value` is its result.
+          type: boolean
+          x-protobuf-name: finished
+          x-protobuf-number: 302
+          x-protobuf-type: bool
+        omitted_bytes:
+          description: The size of the value, if `omit_large` has left it out.
+          type: integer
+          format: int32
+          x-protobuf-name: omittedBytes
+          x-protobuf-number: 303
+          x-protobuf-type: int32
     QueueSignalRequest:
       type: object
       x-protobuf-message: querator.QueueSignalRequest
@@ -10896,6 +10953,12 @@ components:
           x-protobuf-name: pivot
           x-protobuf-number: 3
           x-protobuf-type: string
+        omit_large:
+          description: Leaves out values of more than 64 KiB.
+          type: boolean
+          x-protobuf-name: omitLarge
+          x-protobuf-number: 300
+          x-protobuf-type: bool
     QueueCheckpointsResponse:
       type: object
       x-protobuf-message: querator.QueueCheckpointsResponse
