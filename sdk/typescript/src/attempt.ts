@@ -1,5 +1,6 @@
 import type { Router } from "./handlers.js";
 import { readItem, type JobItem } from "./items.js";
+import { limited } from "./limits.js";
 import type { QueueLeaseItem, QueuePartsResponse } from "./messages.js";
 import { StepRunner, type StepLinks } from "./steps.js";
 import { verdictOf, type Verdict } from "./verdicts.js";
@@ -13,6 +14,7 @@ interface Delivered {
 interface Links extends StepLinks {
   cancel: Pick<AbortController, "signal">;
   progress: (text: string) => void;
+  warn?: (message: string, values: Record<string, unknown>) => void;
 }
 
 /** One run of a handler. Workers and the test helpers share it, so that they behave alike. */
@@ -40,10 +42,11 @@ export class Attempt {
     return this.#steps.run(() => this.router.dispatch(this.item, (handler) => this.#steps.supervise(handler)));
   }
 
-  /** The last failed attempt of a task rejects its job. */
+  /** Applies the task's own rules for retries. */
   verdictOf(thrown: unknown): Verdict {
     const verdict = verdictOf(thrown);
-    const isLast = this.item.attempts >= (this.router.find(this.item)?.maxAttempts ?? Infinity);
-    return verdict.action === "retry" && isLast ? { ...verdict, action: "reject", delayMs: undefined } : verdict;
+    const route = this.router.find(this.item);
+    if ("cause" in verdict && route?.retries?.(thrown) === false) return { ...verdict, action: "reject" };
+    return limited(verdict, this.item.attempts, route?.limits);
   }
 }

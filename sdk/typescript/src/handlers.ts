@@ -1,4 +1,5 @@
 import type { Item, JobItem } from "./items.js";
+import type { Limits, RouteInfo } from "./limits.js";
 import { Done, Split } from "./outputs.js";
 import { decode, readings } from "./payloads.js";
 import { describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
@@ -15,7 +16,9 @@ export type Schema<T> = ((value: unknown) => T | Promise<T>) | { parse(value: un
 /** A handler with its decoder, made by `withSchema` or `withBytes`. */
 export class Route {
   /** @internal */
-  declare readonly maxAttempts?: number;
+  declare readonly limits?: Limits;
+  /** @internal Whether an error is worth another attempt. */
+  declare readonly retries?: (thrown: unknown) => boolean;
   /** @internal It belongs to `Tasks` with the option `strict`. */
   declare readonly strict?: boolean;
 
@@ -95,6 +98,12 @@ export class Router {
     this.#routes.set(
       queue,
       byKind.set(kind, handler instanceof Route ? handler : new Route(decode, handler as Handler<never>)),
+    );
+  }
+
+  describe(): RouteInfo[] {
+    return [...this.#routes].flatMap(([queue, byKind]) =>
+      Array.from(byKind, ([kind, { limits }]) => ({ queue, kind, limits })),
     );
   }
 

@@ -1,12 +1,16 @@
 // In the order of the reference.
 export { Tasks } from "./tasks/tasks.js";
-export type { Task, TaskOptions, TaskHandler, JobOptions } from "./tasks/task.js";
+export type { Task, TaskHandler, JobOptions } from "./tasks/task.js";
+export type { TaskOptions } from "./tasks/task-options.js";
 export { TaskWorker } from "./tasks/task-worker.js";
 export type { Job } from "./tasks/job.js";
 export type { StandardSchema } from "./tasks/schemas.js";
 export { Client, type ProduceOptions } from "./client.js";
 export type { ClientOptions, TlsOptions } from "./settings.js";
-export { Worker, type WorkerOptions } from "./worker.js";
+export { Worker } from "./worker.js";
+export type { WorkerOptions } from "./worker-options.js";
+export type { Logger } from "./log.js";
+export type { HandlerModule } from "./processes/handler-module.js";
 export { type Attribute } from "./attributes.js";
 export {
   type Item,

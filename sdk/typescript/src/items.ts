@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { types } from "node:util";
+import { inspect, types } from "node:util";
 import { readAttributes, writeAttributes, type Attribute } from "./attributes.js";
 import type { Steps } from "./checkpoints.js";
 import type { QueueLeaseItem, QueueProduceItem } from "./messages.js";
@@ -120,12 +120,15 @@ export interface Item<T = unknown> {
 
 /** What every handler gets: an `Item` with the methods for checkpoints. */
 export interface JobItem<T = unknown> extends Item<T>, Steps {
+  /** Reports progress, as `Item.progress` does. An object is sent as JSON. A node keeps the first 256 bytes. */
+  readonly progress: (value: string | number | object) => void;
   /** The name that the producer chose. Empty if there is none. */
   readonly alias: string;
   /** Once the job was cancelled, the reason that was given, or `""`. `signal` is then aborted, as for a lost lease. */
   readonly cancelMessage: string | undefined;
 }
 
+type ReadItem = Omit<Item, "progress"> & Pick<JobItem, "progress">;
 type Cancellation = Pick<AbortController, "signal">;
 
 /** How an item reaches its node. */
@@ -146,6 +149,7 @@ export class Cancelled extends Error {
   }
 }
 
+export const PROGRESS_BYTES_MAX = 256;
 export const ITEM_OPTIONS: OptionNames<ItemOptions> = {
   kind: true,
   reference: true,
@@ -241,6 +245,21 @@ const LAZY_SIGNAL: PropertyDescriptor = {
   },
 };
 
+/** Progress is only informative, so a value that JSON cannot hold does not fail the job. */
+function progressText(value: unknown): string {
+  try {
+    const hasOwnText = !Array.isArray(value) && (Object(value) as object).toString !== undefined;
+    if (hasOwnText && String(value) !== "[object Object]") return String(value);
+    const text = JSON.stringify(value);
+    if (Buffer.byteLength(text) > PROGRESS_BYTES_MAX) {
+      warnOnce(`progress is cut off after ${PROGRESS_BYTES_MAX} bytes, so its JSON is incomplete; report less`);
+    }
+    return text;
+  } catch {
+    return inspect(value, { showProxy: true, breakLength: Infinity });
+  }
+}
+
 /** The payload is decoded later, for the item's handler. */
 export function readItem(
   queue: string,
@@ -248,8 +267,8 @@ export function readItem(
   leased: QueueLeaseItem,
   cancel: Cancellation,
   links: ItemLinks = {},
-): Item {
-  const item: Omit<Item, "signal"> = {
+): ReadItem {
+  const item: Omit<ReadItem, "signal"> = {
     payload: undefined,
     data: Buffer.from(leased.bytes ?? "", "base64"),
     queue,
@@ -279,8 +298,8 @@ export function readItem(
       at: new Date(at),
       error,
     })),
-    progress: links.progress ?? (() => {}),
+    progress: (value) => void links.progress?.(progressText(value)),
   };
   Object.defineProperty(item, CANCELLATION, { value: cancel });
-  return Object.defineProperty(item, "signal", LAZY_SIGNAL) as Item;
+  return Object.defineProperty(item, "signal", LAZY_SIGNAL) as ReadItem;
 }

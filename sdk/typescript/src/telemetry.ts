@@ -12,7 +12,7 @@ export interface Operation {
   /** Default: the active span. */
   parent?: Carrier;
   links?: Carrier[];
-  item?: Item;
+  item?: Pick<Item, "origin" | "partition">;
   count?: number;
   /** For how long it has been going on. */
   agoMs?: number;

@@ -1,70 +1,28 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers";
-import { Attempt } from "./attempt.js";
 import { Client } from "./client.js";
 import { QueratorError } from "./errors.js";
-import { ITEMS_MAX } from "./gathering.js";
-import { isHandler, Router, type JobHandler, type JobHandlers, type Middleware, type Route } from "./handlers.js";
+import { LocalExecutor, NOT_STARTED } from "./execution.js";
+import type { Ending, Execution, ExecutionSettings, WorkerLinks } from "./execution.js";
+import { isHandler, Router, type JobHandler, type JobHandlers, type Route } from "./handlers.js";
+import { addressOf, startProbes, type Address, type Probes } from "./health/probes.js";
+import { Health } from "./health/state.js";
 import { Cancelled, type CancelReason, type Item } from "./items.js";
+import { aboutJob, logTo, type Log } from "./log.js";
 import { launch, type Send } from "./loop/launch.js";
-import type { Command, Failure, Plan, Report, Start } from "./loop/protocol.js";
-import { CANCELLED, newSlotMemory, Slots, STARTED } from "./loop/slots.js";
-import { checkOptions, warnOfUnknownOptions, type OptionNames } from "./options.js";
-import { verdictOfReturn, writeOutput, type Output } from "./outputs.js";
+import type { Command, Death, Failure, Plan, Report, Result, Start, Warn } from "./loop/protocol.js";
+import { CANCELLED, Slots, STARTED } from "./loop/slots.js";
+import { checkOptions } from "./options.js";
+import { processOptionsOf, type ProcessOptions } from "./processes/options.js";
+import { Pool } from "./processes/pool.js";
+import { IS_CHILD } from "./processes/protocol.js";
 import { onStopSignals } from "./signals.js";
 import { observe, type Operation } from "./telemetry.js";
 import { checkedMs, deferred, TIMER_MS_MAX, type Deferred } from "./time.js";
 import type { Carrier } from "./trace-context.js";
-import { describe, verbOf, withStackTrace, type Counts, type Verdict } from "./verdicts.js";
+import { verbOf, type Counts } from "./verdicts.js";
+import { planOf, type WorkerOptions } from "./worker-options.js";
 
-type Processed = [verdict: Verdict, trace: Carrier, output?: Output];
-
-/** The settings of a worker. */
-export interface WorkerOptions {
-  /** Supplies the URL, the API key and the certificates. Default: `new Client()`. */
-  client?: Client;
-  /** How many handlers run at a time, over all queues: 1 to 1,000. Default: 10. */
-  concurrency?: number;
-  /**
-   * How many more items to lease in advance, so that short handlers do not wait for calls: 0 to 1,000. If the process is
-   * killed, each of them loses an attempt. Do not use it for a queue with a `rate` or `maxLeased`. Default: 0.
-   */
-  prefetch?: number;
-  /** How long handlers may continue after a stop. Default: 25,000. */
-  graceMs?: number;
-  /** A handler that runs longer is cancelled, and its item is retried. Default: no limit. */
-  maxRuntimeMs?: number;
-  /**
-   * An item whose kind has no handler is released for so long, and uses no attempt, so it survives a rolling deploy. By
-   * default, such an item fails its attempt. The default of a `TaskWorker` is 30,000.
-   */
-  unknownKindDelayMs?: number;
-  /** The outermost comes first. */
-  middleware?: readonly Middleware[];
-  /** `parent`, the default, continues the producer's trace. `link` starts a new trace that links to it. */
-  trace?: "parent" | "link";
-  /** False leaves SIGTERM and SIGINT to your program, which then calls `stop`. */
-  signals?: boolean;
-  /** False leaves the stack trace out of the `error` of a failed item. */
-  stackTraces?: boolean;
-  /** Gets the warnings, with `queue`, `id`, `attempt` and `error` where they apply. Default: `console`. */
-  logger?: { warn(message: string, values: Record<string, unknown>): void };
-}
-
-const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
-  client: true,
-  concurrency: true,
-  prefetch: true,
-  graceMs: true,
-  maxRuntimeMs: true,
-  unknownKindDelayMs: true,
-  middleware: true,
-  trace: true,
-  signals: true,
-  stackTraces: true,
-  logger: true,
-};
-const QUEUES_MAX = 100;
 const DECLARE_MS = 10_000;
 /** A step whose checkpoint is not stored runs again, so its call outlasts a failover even if the client's would not. */
 const CALL_MS_MIN = 60_000;
@@ -77,18 +35,17 @@ export interface Internals {
   router: Router;
   /** Whether the worker would run an attempt for such an item. */
   accepts(item: Pick<Item, "queue" | "kind">): boolean;
-  warn(message: string, values: Record<string, unknown>): void;
+  warn: Warn;
   /** Runs before the first lease. */
   prepare?: (client: Client, stopping?: AbortSignal) => Promise<void>;
 }
 
 interface Held {
   key: number;
-  controller: AbortController;
-  /** The same as `controller.signal.aborted`, without the cost of creating the signal. */
   cancelled: boolean;
   settled: Deferred<void>;
-  item?: Item;
+  execution?: Execution;
+  failure?: Ending["failure"];
 }
 
 /** Runs a handler for each item of one or more queues, and extends the leases from a separate thread. */
@@ -99,6 +56,21 @@ export class Worker<T = unknown> {
   readonly #options: WorkerOptions;
   #client: Client | undefined;
   readonly #router: Router;
+  readonly #log: Log;
+  readonly #warn: Warn = (message, values) => this.#log("warn", message, values);
+  readonly #links: WorkerLinks = {
+    started: (key, maxRuntimeMs) => {
+      // The handler may block the thread next, so the message cannot wait for a promise.
+      if (maxRuntimeMs) this.#sendNow!({ type: "handling", key, maxRuntimeMs });
+    },
+    progress: (key, text) => this.#send({ type: "progress", key, text }),
+    call: (key, name, fields) => this.#call(key, name, fields),
+    warn: this.#warn,
+  };
+  readonly #local: LocalExecutor;
+  readonly #processes: ProcessOptions | undefined;
+  readonly #healthAddress: Address | undefined;
+  readonly #health: Health;
   readonly #slots: Slots;
   /** The items that are not settled, by the index of their slots. */
   readonly #held: (Held | undefined)[] = [];
@@ -106,13 +78,17 @@ export class Worker<T = unknown> {
   readonly #ended = deferred<Failure | undefined>();
   readonly #stopping = new AbortController();
   readonly #closed = new AbortController();
+  readonly #cleanedUp = deferred();
   #began = false;
   #loop?: Promise<Send>;
+  #sendNow?: Send;
+  #pool?: Pool;
+  #probes?: Probes;
   #unstarted = 0;
 
   /** `queues` is one name, or up to 100 names that share the concurrency. */
   constructor(queues: string | readonly string[], handler: JobHandlers<T>, options?: WorkerOptions);
-  /** Creates a worker whose handlers you register with `handle`. */
+  /** Creates a worker whose handlers you register with `handle`, or export from the module in `processes`. */
   constructor(queues: string | readonly string[], options?: WorkerOptions);
   constructor(queues: string | readonly string[], second?: JobHandlers<T> | WorkerOptions, third?: WorkerOptions) {
     // No option is a function, so an object without any holds options.
@@ -124,17 +100,28 @@ export class Worker<T = unknown> {
       hasHandlers ? (second as JobHandlers<T> | undefined) : undefined,
       this.#options.middleware,
     );
+    const { logger, health } = this.#options;
+    this.#log = logTo(logger ?? console, this.#plan.queues);
+    this.#local = new LocalExecutor(this.#router, this.#executionSettings, this.#links);
+    this.#processes = processOptionsOf(this.#options);
+    this.#healthAddress = health === undefined ? undefined : addressOf(health);
+    this.#health = new Health(this.#plan.healthMemory);
     setMaxListeners(Infinity, this.#closed.signal);
     this[INTERNALS] = {
       router: this.#router,
-      accepts: (item) => this.#plan.queues.includes(item.queue) && !this.#givesBack(item),
-      warn: (message, values) => this.#warn(message, values),
+      accepts: (item) => this.#plan.queues.includes(item.queue) && !this.#local.givesBack(item),
+      warn: this.#warn,
     };
   }
 
   /** The outcomes of its items so far. */
   get counts(): Counts {
     return { ...this.#counts };
+  }
+
+  /** The port of the health probes, once they are served. The option `health: 0` picks a free port. */
+  get healthPort(): number | undefined {
+    return this.#probes?.port;
   }
 
   /**
@@ -159,14 +146,16 @@ export class Worker<T = unknown> {
    */
   async run(): Promise<void> {
     if (this.#began) throw new Error("a worker runs once; make a new one");
-    this.#router.checkServes(this.#plan.queues);
+    if (IS_CHILD in globalThis) {
+      throw new Error("a child process cannot run a worker; call run in another module than the one in processes");
+    }
+    this.#plan.routes = this.#router.describe();
+    if (!this.#processes || this.#plan.routes.length > 0) this.#router.checkServes(this.#plan.queues);
     if (this.#stopping.signal.aborted) return;
     this.#began = true;
     const onSignal = (isSecond: boolean) => void this.stop(isSecond ? 0 : undefined);
     const ignoreSignals = (this.#options.signals ?? true) ? onStopSignals(onSignal) : undefined;
-    const failure = await this.#serve().finally(ignoreSignals);
-    this.#closed.abort();
-    for (const held of this.#held) cancel(held, "lease-lost");
+    const failure = await this.#serve().finally(() => this.#cleanUp(ignoreSignals));
     if (failure) throw failure.code ? new QueratorError(failure.message, failure) : new Error(failure.message);
   }
 
@@ -178,20 +167,58 @@ export class Worker<T = unknown> {
   async stop(graceMs: number = this.#plan.graceMs): Promise<void> {
     this.#send({ type: "stop", graceMs: checkedMs("graceMs", graceMs, 0, TIMER_MS_MAX) });
     this.#stopping.abort();
-    if (this.#loop) await this.#ended.promise;
+    this.#health.set("stopping", true);
+    this.#pool?.drain();
+    if (this.#began) await this.#cleanedUp.promise;
+  }
+
+  get #executionSettings(): ExecutionSettings {
+    const { trace, maxRuntimeMs, unknownKindDelayMs, stackTraces } = this.#options;
+    const url = this.#plan.settings.urls[0]!;
+    return { url, trace, maxRuntimeMs, unknownKindDelayMs, stackTraces: stackTraces !== false };
   }
 
   async #serve(): Promise<Failure | undefined> {
     const { prepare } = this[INTERNALS];
     const { signal } = this.#stopping;
+    this.#health.set("starting", true);
+    if (this.#healthAddress) {
+      this.#probes = await startProbes({ address: this.#healthAddress, memory: this.#health.memory }, this.#warn);
+    }
     try {
       if (prepare) await prepare(Client.forWorker({ ...this.#plan.settings, timeoutMs: DECLARE_MS }, signal), signal);
     } catch (error) {
       if (!signal.aborted) throw error;
     }
+    if (this.#processes && !signal.aborted) this.#plan.routes = await this.#startPool(this.#processes).ready;
     if (signal.aborted) return undefined;
     this.#loop = launch(this.#plan, (report) => this.#receive(report), signal);
+    this.#sendNow = await this.#loop;
+    this.#reportCapacity();
     return this.#ended.promise;
+  }
+
+  #startPool(options: ProcessOptions): Pool {
+    const { queues, routes, concurrency, cancelGraceMs } = this.#plan;
+    const middlewareCount = this.#options.middleware?.length ?? 0;
+    const settings = { ...this.#executionSettings, ...options, queues, routes, middlewareCount };
+    const context = { settings, cancelGraceMs, links: this.#links, log: this.#log };
+    return (this.#pool = new Pool(concurrency, context, () => this.#reportCapacity()));
+  }
+
+  #reportCapacity(): void {
+    const missing = this.#pool?.missing ?? 0;
+    if (this.#pool) this.#send({ type: "capacity", missing });
+    this.#health.set("starting", missing === this.#plan.concurrency);
+  }
+
+  async #cleanUp(ignoreSignals?: () => void): Promise<void> {
+    this.#closed.abort();
+    for (const held of this.#held) cancel(held, "lease-lost");
+    await this.#pool?.close();
+    await this.#probes?.close();
+    ignoreSignals?.();
+    this.#cleanedUp.resolve();
   }
 
   #send(command: Command): void {
@@ -202,6 +229,8 @@ export class Worker<T = unknown> {
     switch (report.type) {
       case "began":
         return;
+      case "ping":
+        return this.#send({ type: "pong" });
       case "received": {
         const { queue, headers: links, waitedMs: agoMs } = report;
         const operation = { queue, type: "receive", parent: {}, links, count: links.length, agoMs } as const;
@@ -209,9 +238,10 @@ export class Worker<T = unknown> {
       }
       case "start": {
         const { key } = report;
-        const held = { key, controller: new AbortController(), cancelled: false, settled: deferred(), item: undefined };
+        const held = { key, cancelled: false, settled: deferred(), execution: undefined, failure: undefined };
         this.#held[this.#slots.indexOf(key)] = held;
         this.#unstarted++;
+        if (this.#pool) return void this.#work(report, held);
         // Each handler starts in its own task, so that its result is reported before the next one can block the thread.
         return void setImmediate(() => void this.#work(report, held));
       }
@@ -219,12 +249,14 @@ export class Worker<T = unknown> {
         return cancel(this.#find(report.key), report.reason, report.message);
       case "settled":
         this.#counts[report.fate]++;
+        if (report.death) this.#logDeath(report.death, report.key);
         if (report.key === undefined) return;
         this.#find(report.key)?.settled.resolve();
         this.#held[this.#slots.indexOf(report.key)] = undefined;
         return;
       case "warn":
-        return this.#warn(report.message, report.values);
+      case "error":
+        return this.#log(report.type, report.message, report.values);
       case "ended":
         return this.#ended.resolve(report.failure);
     }
@@ -240,33 +272,29 @@ export class Worker<T = unknown> {
     this.#unstarted--;
     // The flag overtakes a `cancel` message that is still unread.
     if (this.#slots.setFlag(key, STARTED) & CANCELLED) held.cancelled = true;
-    const attempt = new Attempt(this.#router, start, {
-      cancel: held.controller,
-      now: Date.now,
-      call: (name, fields) => this.#call(key, name, fields),
-      progress: (text) => this.#send({ type: "progress", key, text: String(text) }),
-    });
-    const item = (held.item = attempt.item);
-    const mayRun = !this.#stopping.signal.aborted && !held.cancelled;
-    const [verdict, parent, output]: Processed = mayRun
-      ? await this.#process(key, attempt)
-      : [{ action: "release" }, {}];
-    const { action, delayMs, error, cause } = verdict;
-    const sendable: Verdict = { action, delayMs, error };
-    if ("cause" in verdict && this.#options.stackTraces !== false) {
-      sendable.error = withStackTrace(verdict.error ?? "", cause);
-    }
+    if (!this.#stopping.signal.aborted && !held.cancelled) held.execution = (this.#pool ?? this.#local).execute(start);
+    const { result: ended, trace: parent = {}, failure } = (await held.execution?.ended) ?? NOT_STARTED;
+    const { verdict, output, stack } = ended;
     const settle = ({ traceparent }: Carrier) => {
-      const result = { verdict: sendable, traceparent, output };
+      const result: Result = { verdict, traceparent, output };
+      if (stack) result.stack = stack;
       if (this.#unstarted === 0 || !this.#slots.complete(key, result)) this.#send({ type: "handled", key, result });
       return held.settled.promise;
     };
     // The loop has already decided about a cancelled item, and only needs to know that its slot is free.
     if (held.cancelled) return settle({});
-    const about = { queue, id: item.origin, attempt: item.attempts };
-    if (verdict.action === "reject") this.#warn("item rejected", { ...about, error: verdict.error });
-    else if ("cause" in verdict) this.#warn("handler failed", { ...about, error: cause });
+    held.failure = failure;
+    if (verdict.action === "reject") this.#warn("item rejected", { ...aboutJob(start), error: failure?.text });
+    else if (failure && !failure.requested) this.#warn("handler failed", { ...aboutJob(start), error: failure.thrown });
+    const item = { origin: start.item.origin ?? start.item.id, partition: start.partition };
     return this.#observe({ queue, type: "settle", name: verbOf(verdict), parent, item }, settle);
+  }
+
+  #logDeath({ certain, values }: Death, key: number | undefined): void {
+    const failure = key === undefined ? undefined : this.#find(key)?.failure;
+    if (!certain && failure?.requested) return;
+    const message = certain ? "job failed permanently" : "job failed, possibly for the last time";
+    this.#log("error", message, failure ? { ...values, error: failure.thrown } : values);
   }
 
   async #call<A>(key: number, name: string, fields: Readonly<Record<string, unknown>>): Promise<A> {
@@ -280,81 +308,13 @@ export class Worker<T = unknown> {
     return this.#client.call(name, fields);
   }
 
-  #givesBack(item: Pick<Item, "queue" | "kind">): boolean {
-    return this.#options.unknownKindDelayMs !== undefined && !this.#router.find(item);
-  }
-
-  async #process(key: number, attempt: Attempt): Promise<Processed> {
-    const { item } = attempt;
-    if (this.#givesBack(item)) {
-      const { queue, origin: id, kind } = item;
-      this.#warn("no handler for this kind; the item is released for another worker", { queue, id, kind });
-      return [{ action: "release", delayMs: this.#options.unknownKindDelayMs }, {}];
-    }
-    if (this.#plan.maxRuntimeMs) (await this.#loop)?.({ type: "handling", key });
-    const parent = this.#options.trace === "link" ? {} : item.headers;
-    let own: Carrier = {};
-    try {
-      const returned = await this.#observe(
-        { queue: item.queue, type: "process", parent, links: [item.headers], item },
-        (trace) => {
-          own = trace;
-          return attempt.run();
-        },
-      );
-      const verdict = verdictOfReturn(returned);
-      return [verdict, own, verdict.output && writeOutput(verdict.output, own)];
-    } catch (thrown) {
-      return [attempt.verdictOf(thrown), own];
-    }
-  }
-
   #observe<R>(operation: Operation, work: (trace: Carrier) => Promise<R>): Promise<R> {
     return observe(this.#plan.settings.urls[0]!, operation, work);
-  }
-
-  #warn(message: string, more: Record<string, unknown>): void {
-    const values: Record<string, unknown> = { queue: this.#plan.queues.join(", "), ...more };
-    try {
-      (this.#options.logger ?? console).warn(`querator: ${message}`, values);
-    } catch (failure) {
-      // A logger can fail on an error that it cannot print. That must not end the worker.
-      const error = describe(values.error);
-      console.warn(`querator: ${message}`, { ...values, error, loggerFailure: describe(failure) });
-    }
   }
 }
 
 function cancel(held: Held | undefined, reason: CancelReason, cancelMessage?: string): void {
   if (!held) return;
-  if (held.item && cancelMessage !== undefined) Reflect.set(held.item, "cancelMessage", cancelMessage);
   held.cancelled = true;
-  held.controller.abort(new Cancelled(reason));
-}
-
-function planOf(queues: readonly string[], options: WorkerOptions): Plan {
-  warnOfUnknownOptions("the options of a worker", options, WORKER_OPTIONS);
-  const { client = new Client(), concurrency = 10, graceMs = 25_000, maxRuntimeMs, trace = "parent" } = options;
-  const names = Array.isArray(queues) ? Array.from<unknown>(queues) : [];
-  if (names.length === 0 || !names.every((name): name is string => typeof name === "string" && name.trim() !== "")) {
-    throw new TypeError("queue must be a name, or an array of names");
-  }
-  if (names.length > QUEUES_MAX || new Set(names).size < names.length) {
-    throw new RangeError(`a worker takes up to ${QUEUES_MAX} queues, each of them once`);
-  }
-  if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > ITEMS_MAX) {
-    throw new RangeError(`concurrency must be a whole number from 1 to ${ITEMS_MAX}, not ${concurrency}`);
-  }
-  const { prefetch = 0 } = options;
-  if (!Number.isInteger(prefetch) || prefetch < 0 || prefetch > ITEMS_MAX) {
-    throw new RangeError(`prefetch must be a whole number from 0 to ${ITEMS_MAX}, not ${prefetch}`);
-  }
-  if (!["parent", "link"].includes(trace)) throw new TypeError(`trace must be 'parent' or 'link', not '${trace}'`);
-  if (!client?.settings) throw new TypeError("client must be a Client");
-  checkedMs("graceMs", graceMs, 0, TIMER_MS_MAX);
-  if (maxRuntimeMs !== undefined) checkedMs("maxRuntimeMs", maxRuntimeMs, 1, TIMER_MS_MAX);
-  checkedMs("unknownKindDelayMs", options.unknownKindDelayMs ?? 1, 1);
-  // An isolated item runs even if handlers that ignore their cancellation have all other slots.
-  const slotMemory = newSlotMemory(concurrency + prefetch + 1);
-  return { settings: client.settings, queues: names, concurrency, prefetch, slotMemory, graceMs, maxRuntimeMs };
+  held.execution?.interrupt(reason, cancelMessage);
 }

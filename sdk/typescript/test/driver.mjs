@@ -3,14 +3,18 @@
 //   driver.mjs produce URLS QUEUE CONCURRENCY
 //   driver.mjs tasks URLS QUEUE CONCURRENCY GRACE_MS
 //   driver.mjs enqueue URLS QUEUE CONCURRENCY
-import { writeSync } from "node:fs";
+// With DRIVER_PROCESSES=1, a worker runs its handlers in child processes, which import this file.
+import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, Done, GiveBack, JobCancelled, Reject, RetryLater, Tasks, TaskWorker, Worker } from "querator";
 
 const [mode, urls, queue, concurrency, graceMs] = process.argv.slice(2);
 const client = new Client(urls);
-const seen = new Map();
+const processes = process.env.DRIVER_PROCESSES === "1" ? import.meta.url : undefined;
+const isChild = process.send !== undefined;
+const seen = processes ? countsInFiles() : new Map();
 const say = (line) => writeSync(1, `${line}\n`);
 
 const FOREVER_MS = 2 ** 31 - 1;
@@ -110,12 +114,20 @@ async function handle(item) {
   say(`done ${job.name}`);
 }
 
+/** Counts of deliveries that all child processes of one worker share. */
+function countsInFiles() {
+  const folder = (process.env.DRIVER_FOLDER ??= mkdtempSync(`${tmpdir()}/querator-driver-`));
+  if (!isChild) process.on("exit", () => rmSync(folder, { recursive: true }));
+  return {
+    get: (name) => Number(readFileSync(`${folder}/${name}`, { encoding: "utf8", flag: "a+" })),
+    set: (name, count) => writeFileSync(`${folder}/${name}`, String(count)),
+  };
+}
+
+const workerOptions = () => ({ client, processes, concurrency: Number(concurrency), graceMs: Number(graceMs) });
+
 async function work() {
-  const running = new Worker(queue, handle, {
-    client,
-    concurrency: Number(concurrency),
-    graceMs: Number(graceMs),
-  }).run();
+  const running = new Worker(queue, handle, workerOptions()).run();
   say("ready");
   await running;
 }
@@ -139,12 +151,13 @@ async function produce() {
 
 const addTask = () => new Tasks(queue, { client }).task("add");
 
+const adding = addTask().handler(({ a, b }) => {
+  say(`added ${a} ${b}`);
+  return { sum: a + b };
+});
+
 async function tasks() {
-  const handler = addTask().handler(({ a, b }) => {
-    say(`added ${a} ${b}`);
-    return { sum: a + b };
-  });
-  const running = new TaskWorker([handler], { concurrency: Number(concurrency), graceMs: Number(graceMs) }).run();
+  const running = new TaskWorker([adding], workerOptions()).run();
   say("ready");
   await running;
 }
@@ -177,5 +190,9 @@ async function exportSpans() {
 }
 
 const provider = process.env.OTEL_EXPORTER_OTLP_ENDPOINT ? await exportSpans() : undefined;
-await { work, produce, tasks, enqueue }[mode]();
-await provider?.shutdown();
+export const handlers = mode === "tasks" ? [adding] : handle;
+export const shutdown = () => provider?.shutdown();
+if (!isChild) {
+  await { work, produce, tasks, enqueue }[mode]();
+  await shutdown();
+}

@@ -17,8 +17,8 @@ export const url = own?.url ?? QUERATOR_TEST_URL;
 export const root = fileURLToPath(new URL("..", import.meta.url));
 
 /** A test with a real node and a new queue. `start` runs a worker on that queue, or on the option `queues`. */
-export function nodeTest(name, body) {
-  test(name, { skip: !url && "set QUERATOR_TEST_URL or QUERATOR_COMMAND", timeout: 120_000 }, async (t) => {
+export function nodeTest(name, body, timeout = 120_000) {
+  test(name, { skip: !url && "set QUERATOR_TEST_URL or QUERATOR_COMMAND", timeout }, async (t) => {
     const [client, queue, warnings, workers] = [new Client(url), `ts-${crypto.randomUUID()}`, [], []];
     const start = (handler, { queues = queue, ...options } = {}) => {
       const logger = { warn: (message) => warnings.push(message) };
@@ -43,8 +43,8 @@ export function nodeTest(name, body) {
   });
 }
 
-export async function until(condition) {
-  const deadline = performance.now() + 60_000;
+export async function until(condition, limitMs = 60_000) {
+  const deadline = performance.now() + limitMs;
   while (!(await condition())) {
     assert.ok(performance.now() < deadline, `never true: ${condition}`);
     await sleep(10);
@@ -88,16 +88,36 @@ export function forward(call, reply, status) {
 /** Runs Node with `args` for the length of a test. */
 export function runNode(t, cwd, ...args) {
   const env = { ...process.env, QUERATOR_URL: url, PORT: "0" };
-  const child = spawn(process.execPath, args, { cwd, env, stdio: ["ignore", "pipe", "inherit"] });
-  let output = "";
+  const child = spawn(process.execPath, args, { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
+  let [output, log] = ["", ""];
+  child.stderr.on("data", (text) => ((log += text), process.stderr.write(text)));
   child.stdout.on("data", (text) => (output += text));
   t.after(() => child.kill("SIGKILL"));
   return {
     prints: (pattern) => until(() => pattern.test(output)).then(() => pattern.exec(output)[0]),
+    logs: (pattern) => until(() => pattern.test(log)),
     stops: async () => assert.deepEqual(child.kill() && (await once(child, "exit")), [0, null]),
     kill: () => child.kill("SIGKILL"),
     hasEnded: () => child.exitCode !== null,
   };
+}
+
+/** A logger for workers. `find` returns the values of the matching records. */
+export function recorder() {
+  const records = [];
+  const record = (level) => (message, values) => records.push({ level, message, values });
+  const find = (pattern, level) =>
+    records.filter((each) => pattern.test(each.message) && (!level || each.level === level)).map((each) => each.values);
+  return { warn: record("warn"), error: record("error"), find };
+}
+
+/** The answers of a worker's liveness and readiness probes, such as `200 ok`. */
+export function probe(port) {
+  const ask = async (name) => {
+    const answer = await fetch(`http://127.0.0.1:${port}/health/${name}`);
+    return `${answer.status} ${(await answer.text()).trim()}`;
+  };
+  return Promise.all(["live", "ready"].map(ask));
 }
 
 /** Collects the process warnings for the length of a test. */

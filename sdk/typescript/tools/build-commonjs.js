@@ -4,11 +4,14 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { dirname } from "node:path";
 import ts from "typescript";
 
-const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 };
+/** This file imports the user's module, which may be an ES module. Node16 writes CommonJS that keeps `import()`. */
+const KEEPS_IMPORT = /handler-module\.js$/;
 
-function commonJs(text) {
+function commonJs(text, file) {
   const source = text.replaceAll("import.meta.url", 'require("node:url").pathToFileURL(__filename)');
-  return ts.transpileModule(source, { compilerOptions }).outputText;
+  const module = KEEPS_IMPORT.test(file) ? ts.ModuleKind.Node16 : ts.ModuleKind.CommonJS;
+  const compilerOptions = { module, target: ts.ScriptTarget.ES2023 };
+  return ts.transpileModule(source, { compilerOptions, fileName: "module.cts" }).outputText;
 }
 
 /**
@@ -23,6 +26,6 @@ rmSync("dist/cjs", { recursive: true, force: true });
 for (const file of readdirSync("dist", { recursive: true }).filter((name) => /\.[jt]s$/.test(name))) {
   const convert = file.endsWith(".d.ts") ? declarations : commonJs;
   mkdirSync(dirname(`dist/cjs/${file}`), { recursive: true });
-  writeFileSync(`dist/cjs/${file}`, convert(readFileSync(`dist/${file}`, "utf8")));
+  writeFileSync(`dist/cjs/${file}`, convert(readFileSync(`dist/${file}`, "utf8"), file));
 }
 writeFileSync("dist/cjs/package.json", '{ "type": "commonjs" }\n');

@@ -34,6 +34,8 @@ export interface IntakeListener {
   started(): Promise<void>;
   /** It may be possible to make another call now. */
   changed(): void;
+  /** A lease call has ended. */
+  polled(succeeded: boolean): void;
   failed(error: unknown): void;
   warn: Warn;
 }
@@ -167,6 +169,7 @@ export class Intake {
     }
     this.#receive(source, answer, count, began);
     const { pauseMs } = poller;
+    this.listener.polled(pauseMs === 0);
     if (pauseMs === 0) return;
     this.listener.changed();
     await sleep(pauseMs, undefined, { signal });

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { ATTEMPT_MS, type Connection } from "../connection.js";
 import { ITEMS_MAX } from "../gathering.js";
-import type { CancelReason } from "../items.js";
+import { PROGRESS_BYTES_MAX, type CancelReason } from "../items.js";
 import type { QueueExtendedItem, QueueExtendResponse, QueueLeaseItem, QueueLeaseResponse } from "../messages.js";
 import { deferred, parseDuration, TIMER_MS_MAX } from "../time.js";
 import { CancelChecks } from "./cancel-checks.js";
@@ -12,13 +12,13 @@ const YOUNG_MS = 200;
 /** A lease with less time than this gets its timers at once. */
 const SHORT_LEASE_MS = 3000;
 const PROGRESS_MS = 1000;
-const PROGRESS_BYTES_MAX = 256;
 
 /** An item that the worker holds. Times are by `performance.now()`, so a wrong clock does no harm. */
 export class Lease {
   /** How long to wait for one node, so that there is time to ask another. */
   readonly patienceMs: number;
-  readonly interrupted = deferred<CancelReason>();
+  /** An item is revoked if its handler cannot start because the event loop is blocked. */
+  readonly interrupted = deferred<CancelReason | "revoked">();
   readonly receivedAt: number;
   readonly queue: string;
   readonly partition: number;

@@ -1,5 +1,7 @@
 // The messages between the main thread, which runs the handlers, and the thread of the work loop.
 import type { CancelReason } from "../items.js";
+import type { RouteInfo } from "../limits.js";
+import type { Level } from "../log.js";
 import type { QueueLeaseItem } from "../messages.js";
 import type { Output } from "../outputs.js";
 import type { Settings } from "../settings.js";
@@ -13,14 +15,28 @@ export interface Plan {
   prefetch: number;
   /** See `Slots`. */
   slotMemory: SharedArrayBuffer;
+  /** See `Health`. */
+  healthMemory: SharedArrayBuffer;
   graceMs: number;
-  maxRuntimeMs?: number;
+  cancelGraceMs: number;
+  hasProcesses: boolean;
+  /** False if the program runs the worker on a thread of its own. */
+  isMainThread: boolean;
+  routes: RouteInfo[];
 }
 
 export interface Result {
   verdict: Verdict;
   traceparent?: string;
   output?: Output;
+  /** Where the handler was when its process was killed. */
+  stack?: string;
+}
+
+/** The last failure of a job. It is not `certain` if the queue's attempt limit is unknown. */
+export interface Death {
+  certain: boolean;
+  values: Record<string, unknown>;
 }
 
 /** An error loses its class and its fields on the way to another thread. */
@@ -33,10 +49,16 @@ export interface Failure {
 export type Warn = (message: string, values: Record<string, unknown>) => void;
 
 /** A `key` identifies one delivery. An id does not, because a released item comes back with the same id. */
-export type Command =
-  | { type: "handling"; key: number }
+export type DeliveryCommand =
+  | { type: "handling"; key: number; maxRuntimeMs: number }
   | { type: "progress"; key: number; text: string }
-  | { type: "handled"; key: number; result: Result }
+  | { type: "handled"; key: number; result: Result };
+
+export type Command =
+  | DeliveryCommand
+  | { type: "pong" }
+  /** `missing` child processes cannot take jobs. */
+  | { type: "capacity"; missing: number }
   | { type: "stop"; graceMs: number };
 
 export interface Start {
@@ -49,9 +71,10 @@ export interface Start {
 
 export type Report =
   | { type: "began" }
+  | { type: "ping" }
   | { type: "received"; queue: string; headers: Carrier[]; waitedMs: number }
   | Start
   | { type: "cancel"; key: number; reason: CancelReason; message?: string }
-  | { type: "settled"; key?: number; fate: keyof Counts }
-  | { type: "warn"; message: string; values: Record<string, unknown> }
+  | { type: "settled"; key?: number; fate: keyof Counts; death?: Death }
+  | { type: Level; message: string; values: Record<string, unknown> }
   | { type: "ended"; failure?: Failure };

@@ -50,6 +50,11 @@ export class Slots {
     return Atomics.or(this.#words, this.indexOf(key) * SLOT_WORDS, flag);
   }
 
+  /** Cancels an item, and returns true, only if the main thread has not taken it up. */
+  revoke(key: number): boolean {
+    return Atomics.compareExchange(this.#words, this.indexOf(key) * SLOT_WORDS, 0, CANCELLED) === 0;
+  }
+
   hasFlag(key: number, flag: number): boolean {
     return (Atomics.load(this.#words, this.indexOf(key) * SLOT_WORDS) & flag) !== 0;
   }

@@ -7,11 +7,14 @@ import { atMost, deferred } from "../time.js";
 import { Deliveries, type Delivery } from "./deliveries.js";
 import { Intake } from "./intake.js";
 import { byGroup, leasesOf, type Lease } from "./leases.js";
+import { Monitor } from "./monitor.js";
 import { Prefetch } from "./prefetch.js";
-import type { Command, Failure, Plan, Report } from "./protocol.js";
+import type { Command, Failure, Plan, Report, Result } from "./protocol.js";
 import type { Refiller } from "./settling.js";
 
 const LAST_CALLS_MS = 4000;
+/** Time to get the stack of a child process, and to kill it. */
+const KILL_MS = 3000;
 
 /**
  * Assigns leased items to slots, and stops cleanly. The handlers run on the main thread.
@@ -26,6 +29,7 @@ export class WorkLoop {
   readonly #deliveries: Deliveries;
   /** Groups that have arrived while no slot was free: at most one for each queue. */
   readonly #waiting: Lease[][] = [];
+  readonly #monitor: Monitor;
   readonly #prefetch: Prefetch;
   /** The indexes of the slots that have been used and are free again. */
   readonly #spareSlots: number[] = [];
@@ -35,6 +39,8 @@ export class WorkLoop {
   #slotsUsed = 0;
   /** How many groups are being worked on or released. */
   #tasks = 0;
+  /** How many slots must stay empty, because their child processes are not running. */
+  #missing = 0;
   #isolated?: Lease;
   #stopping = false;
   #failure?: Failure;
@@ -49,18 +55,26 @@ export class WorkLoop {
       gather: () => nextTurn().then(() => this.#intake.lingering),
       refill: (completion) => (this.#mayStart ? this.#intake.refill(completion) : undefined),
     };
-    this.#deliveries = new Deliveries(plan, connection, refiller, report, (error) => this.#fail(error));
+    this.#monitor = new Monitor(plan, report, () => {
+      if (this.#monitor.blocked) this.#deliveries.revokeUnstarted();
+      this.#changed();
+    });
+    this.#deliveries = new Deliveries(plan, connection, refiller, this.#monitor, report, (error) => this.#fail(error));
     this.#prefetch = new Prefetch(plan);
     this.#intake = new Intake(plan, connection, this.#prefetch, {
       received: (queue, answer, waitedMs) => this.#accept(queue, answer, waitedMs),
       started: () => this.#deliveries.started(),
       changed: () => this.#changed(),
+      polled: (succeeded) => this.#monitor.polled(succeeded),
       failed: (error) => this.#fail(error),
       warn: (message, values) => report({ type: "warn", message, values }),
     });
+    if (plan.hasProcesses) this.#setMissing(plan.concurrency);
   }
 
   receive(command: Command): void {
+    if (command.type === "pong") return this.#monitor.answered();
+    if (command.type === "capacity") return this.#setMissing(command.missing);
     if (command.type !== "stop") return this.#deliveries.receive(command);
     this.#stopping = true;
     this.#changed();
@@ -76,12 +90,13 @@ export class WorkLoop {
         this.#isolated = undefined;
       } else {
         this.#assign();
-        this.#intake.fill();
+        if (this.#canRun) this.#intake.fill();
         await this.#nextChange();
         await nextTurn(); // The slots that one answer frees are filled by one call.
       }
     }
     await this.#windDown();
+    this.#monitor.close();
     this.report({ type: "ended", failure: this.#failure });
   }
 
@@ -94,8 +109,18 @@ export class WorkLoop {
     this.#onChange = undefined;
   }
 
+  #setMissing(missing: number): void {
+    this.#intake.free -= missing - this.#missing;
+    this.#missing = missing;
+    this.#changed();
+  }
+
+  get #canRun(): boolean {
+    return !this.#stopping && !this.#monitor.blocked && this.#missing + this.#monitor.stuck < this.plan.concurrency;
+  }
+
   get #mayStart(): boolean {
-    return !this.#stopping && !this.#isolated;
+    return this.#canRun && !this.#isolated;
   }
 
   #accept(queue: string, answer: QueueLeaseResponse, waitedMs: number): void {
@@ -110,15 +135,18 @@ export class WorkLoop {
 
   /** Starts the waiting groups for which there are slots, or releases them all if none may start. */
   #assign(): void {
-    if (!this.#mayStart) this.#prefetch.releaseAll();
-    while (this.#waiting.length > 0 && (this.#intake.free > 0 || !this.#mayStart)) {
+    const mayStart = this.#mayStart;
+    if (!mayStart) this.#prefetch.releaseAll();
+    while (this.#waiting.length > 0 && (this.#intake.free > 0 || !mayStart)) {
       const group = this.#waiting.shift()!;
-      this.#spawn(this.#mayStart && group[0]!.mayStart ? this.#work(group) : this.#release(group));
+      this.#spawn(mayStart && group[0]!.mayStart ? this.#work(group) : this.#release(group));
     }
   }
 
   /** Each item of a group starts when the node has removed the one before. */
   async #work(group: Lease[]): Promise<void> {
+    const refusal = this.#deliveries.refusalOf(group[0]!);
+    if (refusal) return this.#release(group, refusal);
     this.#intake.free--;
     if (!this.#prefetch.tryEnter(group[0] === this.#isolated)) {
       const entered = await this.#prefetch.wait();
@@ -149,8 +177,8 @@ export class WorkLoop {
     });
   }
 
-  async #release([first, ...rest]: Lease[]): Promise<void> {
-    await this.#deliveries.release(first!);
+  async #release([first, ...rest]: Lease[], refusal?: Promise<Result>): Promise<void> {
+    await this.#deliveries.skip(first!, refusal);
     await Promise.all(rest.map((lease) => this.#deliveries.drop(lease)));
   }
 
@@ -159,7 +187,7 @@ export class WorkLoop {
     this.#assign();
     await this.#intake.hangUp();
     await this.#settledOrStopping();
-    this.#spawn(this.#stopping || !lease.mayStart ? this.#release([lease]) : this.#work([lease]));
+    this.#spawn(!this.#canRun || !lease.mayStart ? this.#release([lease]) : this.#work([lease]));
     await this.#settledOrStopping();
   }
 
@@ -178,7 +206,8 @@ export class WorkLoop {
     const settled = this.#settled();
     await Promise.race([settled, this.#graceOver.promise]);
     this.#graceOver.resolve();
-    await atMost(LAST_CALLS_MS, settled);
+    const killMs = this.plan.hasProcesses ? this.plan.cancelGraceMs + KILL_MS : 0;
+    await atMost(killMs + LAST_CALLS_MS, settled);
     this.#closed.abort(new DOMException("the worker stopped before a node answered", "AbortError"));
     await settled;
   }

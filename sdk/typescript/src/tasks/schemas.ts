@@ -1,3 +1,5 @@
+import { types } from "node:util";
+
 const ISSUES_MAX = 10;
 
 /** A validator that implements Standard Schema, version 1, as those of Zod, Valibot and ArkType do. */
@@ -30,6 +32,11 @@ export function validate<T>(
   };
   const outcome = schema["~standard"].validate(value);
   return "then" in outcome ? outcome.then(read) : read(outcome);
+}
+
+/** Like `then`, but synchronous for a value that is not a promise. */
+export function andThen<A, B>(value: A | Promise<A>, next: (value: A) => B | Promise<B>): B | Promise<B> {
+  return types.isPromise(value) ? value.then(next) : next(value);
 }
 
 function issueText({ message, path = [] }: Issue): string {

@@ -6,7 +6,7 @@ import { ITEM_OPTIONS, writeItem } from "../items.js";
 import type { Item, ItemOptions, JobItem, NewItem } from "../items.js";
 import type { JobRef } from "../jobs.js";
 import { readJson, writeJson } from "../json.js";
-import { checkOptions, type OptionNames } from "../options.js";
+import { checkOptions } from "../options.js";
 import { outboxRow, type OutboxRow } from "../outbox.js";
 import { Done, Split, writeValue, type NextItem } from "../outputs.js";
 import { readValue } from "../parts.js";
@@ -14,35 +14,16 @@ import { decode } from "../payloads.js";
 import type { Schedule } from "../schedules.js";
 import { Reject } from "../verdicts.js";
 import { Job } from "./job.js";
-import { validate, type StandardSchema } from "./schemas.js";
+import { PayloadCheck } from "./payload-check.js";
+import { validate } from "./schemas.js";
+import { checkDefinition, isPeriodic, isRetried, taskLimits, type TaskOptions } from "./task-options.js";
 import type { Tasks } from "./tasks.js";
-
-/** The settings of a task. Its schemas see values as JSON delivers them, so a `Date` is a string. */
-export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
-  /** Checks the payload in the producer and in the worker. The worker rejects a job that does not fit. */
-  payload?: StandardSchema<P, PO>;
-  /** Checks what the handler returns, and what `Job.result` receives. */
-  result?: StandardSchema<R, RO>;
-  /** The worker rejects the job after so many attempts. It cannot be above the queue's limit, which is the default. */
-  maxAttempts?: number;
-  /** The worker declares a schedule that is named after the task, and that enqueues the payload `{}`. */
-  cron?: string;
-  /** The time zone of `cron`. Default: UTC. */
-  timeZone?: string;
-}
 
 /** The options of one job. `unique` and `replace` consider only jobs of the same task. */
 export type JobOptions = Omit<ItemOptions, "kind">;
 
 type Returned<R> = R | (Done & { readonly result: R }) | Split;
 
-const TASK_OPTIONS: OptionNames<TaskOptions> = {
-  payload: true,
-  result: true,
-  maxAttempts: true,
-  cron: true,
-  timeZone: true,
-};
 const JOB_OPTIONS = Object.fromEntries(Object.entries(ITEM_OPTIONS).filter(([name]) => name !== "kind"));
 const ENQUEUE_OPTIONS = { ...JOB_OPTIONS, idempotencyKey: true } as const;
 
@@ -50,8 +31,8 @@ const ENQUEUE_OPTIONS = { ...JOB_OPTIONS, idempotencyKey: true } as const;
 export interface TaskHandler extends Route {
   readonly kind: string;
   readonly tasks: Tasks;
-  /** @internal */
-  readonly schedule?: Schedule;
+  /** @internal `false` pauses the schedule. */
+  readonly schedule?: Schedule | false;
 }
 
 /**
@@ -63,6 +44,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   readonly kind: string;
   readonly #tasks: Tasks;
   readonly #options: TaskOptions<P, R, PO, RO>;
+  readonly #check: PayloadCheck<PO>;
 
   /** @internal */
   constructor(tasks: Tasks, kind: string, options: TaskOptions<P, R, PO, RO>) {
@@ -71,20 +53,25 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     this.kind = kind;
     this.#tasks = tasks;
     this.#options = options;
+    this.#check = new PayloadCheck(kind, options.payload, tasks.strict);
   }
 
   /** Adds a job, and resolves when it is stored. It creates the queue if that is missing. */
   async enqueue(payload: P, options: JobOptions & ProduceOptions = {}): Promise<Job<RO>> {
     checkOptions("the options of enqueue", options, ENQUEUE_OPTIONS);
     const { idempotencyKey, ...others } = options;
-    return (await this.#add([this.#newItem(payload, others)], { idempotencyKey }))[0]!;
+    return (await this.#add([this.#newItem(payload, others)], [payload], { idempotencyKey }))[0]!;
   }
 
   /** Adds up to 1,000 jobs in one request, as `Client.produceAll` does. */
   async enqueueAll(jobs: readonly ({ payload: P } & JobOptions)[], options: ProduceOptions = {}): Promise<Job<RO>[]> {
     checkOptions("the options of enqueueAll", options, { idempotencyKey: true });
     const items = jobs.map(({ payload, ...others }) => this.#newItem(payload, others));
-    return this.#add(items, options);
+    return this.#add(
+      items,
+      jobs.map(({ payload }) => payload),
+      options,
+    );
   }
 
   /** The handle of a job that was added earlier, or that is still in the outbox. */
@@ -111,16 +98,20 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   handler(work: (payload: PO, item: JobItem<PO>) => Returned<R> | Promise<Returned<R>>): TaskHandler {
     checkHandler(work);
     const { kind } = this;
-    const { maxAttempts = Infinity, cron, timeZone } = this.#options;
+    const { maxAttempts = Infinity } = this.#options;
     const run = async (item: Item) => {
       // No worker could reject a last attempt that ended in a crash or a timeout.
       if (item.attempts > maxAttempts) throw new Reject(item.error || `the task has used its ${maxAttempts} attempts`);
       return this.#output(await work(item.payload as PO, item as JobItem<PO>));
     };
-    const schedule = cron === undefined ? undefined : { name: kind, cron, timeZone, item: this.#checkedItem({}, {}) };
-    const route = new Route((item) => this.#validate(decode(item) ?? {}), run);
-    const { strict } = this.#tasks;
-    return Object.assign(route, { kind, tasks: this.#tasks, strict, maxAttempts: this.#options.maxAttempts, schedule });
+    return Object.assign(new Route((item) => this.#check.inWorker(decode(item) ?? {}), run), {
+      kind,
+      tasks: this.#tasks,
+      strict: this.#tasks.strict,
+      limits: taskLimits(this.#options, this.#tasks.settings),
+      retries: (thrown: unknown) => isRetried(this.#options, thrown),
+      schedule: this.#schedule(),
+    });
   }
 
   /** Return it from the handler to add follow-ups. Unlike `new Done`, it checks the type of the result. */
@@ -128,8 +119,8 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     return new Done(result, options) as Done & { readonly result: R };
   }
 
-  async #add(items: NewItem[], options: ProduceOptions): Promise<Job<RO>[]> {
-    await Promise.all(items.map(async ({ payload }) => this.#validate(payload)));
+  async #add(items: NewItem[], given: P[], options: ProduceOptions): Promise<Job<RO>[]> {
+    await Promise.all(items.map(async ({ payload }, index) => this.#check.inProducer(given[index], payload)));
     const produced = await this.#tasks.produce(items, options);
     const handles: Job<RO>[] = [];
     for (const each of produced) handles.push(each.duplicate ? await this.#existing(each.id) : this.job(each.id));
@@ -144,18 +135,17 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     return returned === undefined ? undefined : done;
   }
 
-  #validate(payload: unknown): PO | Promise<PO> {
-    const what = `the payload of '${this.kind}'`;
-    if (Object.prototype.toString.call(payload) !== "[object Object]") {
-      throw new TypeError(`${what} must be an object of named arguments, such as { order: 17 }`);
-    }
-    return validate(this.#options.payload, payload, what);
+  #schedule(): TaskHandler["schedule"] {
+    const { cron, everyMs, timeZone, scheduledPayload = {} } = this.#options;
+    if (cron === false) return false;
+    if (!isPeriodic(this.#options)) return undefined;
+    return { name: this.kind, cron, everyMs, timeZone, item: this.#checkedItem(scheduledPayload, {}) };
   }
 
   #checkedItem(payload: unknown, options: JobOptions): NewItem {
     const item = this.#newItem(payload, options);
     // An asynchronous verdict comes too late for the caller. The worker validates the payload again.
-    Promise.resolve(this.#validate(item.payload)).catch(() => {});
+    Promise.resolve(this.#check.inProducer(payload, item.payload)).catch(() => {});
     checkProduce({ queue_name: this.queue, items: [writeItem(null, item)] });
     return item;
   }
@@ -177,18 +167,5 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     // The job is stored, so a lookup that fails must not fail the enqueue.
     const status = await client.status(queue, id).catch(() => undefined);
     return new Job(client, { queue, ref: status?.id || id, duplicate: true }, this.#options.result);
-  }
-}
-
-function checkDefinition(kind: string, options: TaskOptions): void {
-  if (typeof kind !== "string" || ["", "*"].includes(kind))
-    throw new TypeError("a task needs a kind, such as 'invoice'");
-  checkOptions("the options of a task", options, TASK_OPTIONS);
-  const { payload, result, maxAttempts = 1 } = options;
-  if ([payload, result].some((schema) => schema && typeof schema["~standard"]?.validate !== "function")) {
-    throw new TypeError("payload and result must be Standard Schema validators, such as those of Zod or Valibot");
-  }
-  if (!Number.isInteger(maxAttempts) || maxAttempts < 1) {
-    throw new RangeError(`maxAttempts must be a whole number of 1 or more, not ${maxAttempts}`);
   }
 }

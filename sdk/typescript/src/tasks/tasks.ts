@@ -5,7 +5,8 @@ import { QueratorError } from "../errors.js";
 import type { NewItem, Produced } from "../items.js";
 import { checkOptions } from "../options.js";
 import { QUEUE_OPTIONS, writeQueue, type QueueOptions } from "../queues.js";
-import { Task, type TaskOptions } from "./task.js";
+import { isPeriodic, type TaskOptions } from "./task-options.js";
+import { Task } from "./task.js";
 
 /** A queue, its settings and its tasks. It connects only when it is used. */
 export class Tasks {
@@ -14,6 +15,8 @@ export class Tasks {
   readonly settings: QueueOptions;
   /** @internal */
   readonly strict: boolean;
+  /** @internal Another worker may have the handlers of these tasks. */
+  readonly periodicKinds = new Set<string>();
   readonly #kinds = new Set<string>();
   #client: Client | undefined;
   /** Concurrent enqueues share one call, and so keep their order. */
@@ -22,6 +25,9 @@ export class Tasks {
   /**
    * A `TaskWorker` applies the settings when it starts. A producer uses them only to create a missing queue. Results,
    * aliases and checkpoints need `keepMs`.
+   *
+   * With `strict`, a producer refuses a payload that would not arrive as it was passed, and a worker gives back a job with
+   * arguments that the task's schema would drop. Without it, these cause one warning each.
    */
   constructor(queue: string, options: QueueOptions & { client?: Client; strict?: boolean } = {}) {
     checkQueueName(queue);
@@ -55,6 +61,7 @@ export class Tasks {
     if (this.#kinds.has(kind)) throw new TypeError(`the queue '${this.queue}' already has a task '${kind}'`);
     const task = new Task(this, kind, options);
     this.#kinds.add(kind);
+    if (isPeriodic(options)) this.periodicKinds.add(kind);
     return task;
   }
 

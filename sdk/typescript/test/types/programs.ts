@@ -54,6 +54,10 @@ invoice.done(5, { then: [] });
 invoice.handler((payload: { to: string }) => payload.to);
 // @ts-expect-error -- a payload that is no object
 shop.task("count", { payload: z.number() });
+shop.task<{ days: number }>("purge", { everyMs: 1000, scheduledPayload: { days: 1 }, retryOn: [RangeError] });
+tidy.handler((_, item) => item.progress({ page: 3 }));
+// @ts-expect-error -- a wrong scheduled payload
+shop.task("expire", { payload: z.object({ days: z.number() }), cron: "@daily", scheduledPayload: { days: "1" } });
 // @ts-expect-error -- a task without its code
 new TaskWorker([mail]);
 

@@ -1,0 +1,33 @@
+import type { Verdict } from "./verdicts.js";
+
+const DOUBLINGS_MAX = 64;
+const JITTER = 0.1;
+
+/** What a task sets in place of its queue and its worker. It is plain data, so other threads and processes can read it. */
+export interface Limits {
+  maxAttempts?: number;
+  maxRuntimeMs?: number;
+  backOff?: { firstMs: number; longestMs: number };
+}
+
+/** Describes a handler. The queue `undefined` stands for all queues, and the kind `"*"` for all other kinds. */
+export interface RouteInfo {
+  queue?: string;
+  kind: string;
+  limits?: Limits;
+}
+
+/** The limits of the handler that `Router.find` would choose. */
+export function limitsOf(routes: readonly RouteInfo[], queue: string, kind = ""): Limits | undefined {
+  const find = (name: string, scope?: string) => routes.find((each) => each.kind === name && each.queue === scope);
+  return (find(kind, queue) ?? find(kind) ?? find("*", queue) ?? find("*"))?.limits;
+}
+
+/** The last failed attempt of a task rejects its job, and earlier ones follow the task's back-off. */
+export function limited(verdict: Verdict, attempt: number, { maxAttempts = Infinity, backOff }: Limits = {}): Verdict {
+  if (verdict.action !== "retry") return verdict;
+  if (attempt >= maxAttempts) return { ...verdict, action: "reject", delayMs: undefined };
+  if (!backOff || verdict.delayMs !== undefined) return verdict;
+  const delayMs = Math.min(backOff.firstMs * 2 ** Math.min(attempt - 1, DOUBLINGS_MAX), backOff.longestMs);
+  return { ...verdict, delayMs: delayMs * (1 - JITTER * Math.random()) };
+}

@@ -1,0 +1,53 @@
+import { isHandler, Router, type JobHandlers, type Middleware } from "../handlers.js";
+import type { TaskHandler } from "../tasks/task.js";
+import type { ChildSettings } from "./protocol.js";
+
+/** What the module in the option `processes` exports. */
+export interface HandlerModule {
+  /** What you would pass to a `TaskWorker` or a `Worker`. */
+  handlers: readonly TaskHandler[] | JobHandlers<never>;
+  /** Runs in the child process. The outermost comes first. */
+  middleware?: readonly Middleware[];
+  /** Runs before a child process exits, for up to `cancelGraceMs`. Use it to flush spans and close connections. */
+  shutdown?: () => unknown;
+}
+
+export async function importHandlers(url: string): Promise<HandlerModule> {
+  const loaded = (await import(url)) as Partial<HandlerModule> & { default?: Partial<HandlerModule> };
+  // Node finds only some of a CommonJS module's exports by name, but its default export has all of them.
+  const exported = { ...loaded.default, ...loaded };
+  if (!exported.handlers) throw new TypeError(`${url} must export 'handlers', as in: export const handlers = [...]`);
+  return exported as HandlerModule;
+}
+
+/** Throws if the module lacks a handler or middleware that the worker was given, since that would silently not run. */
+export function routerOf({ handlers, middleware = [] }: HandlerModule, settings: ChildSettings): Router {
+  const { module, routes, middlewareCount } = settings;
+  if (middlewareCount > 0 && middleware.length !== middlewareCount) {
+    throw new TypeError(`middleware runs in the child processes, so ${module} must export it as 'middleware'`);
+  }
+  const exported = entriesOf(handlers);
+  const wanted = routes.flatMap(({ queue, kind }) => {
+    const found = exported.filter((each) => each.kind === kind && each.queue === queue);
+    if (found.length === 0) throw new TypeError(`the 'handlers' of ${module} lack the worker's handler for '${kind}'`);
+    return found;
+  });
+  const router = new Router(undefined, middleware);
+  for (const { kind, handler, queue } of routes.length > 0 ? wanted : exported) router.add(kind, handler, queue);
+  router.checkServes(settings.queues);
+  return router;
+}
+
+interface Entry {
+  kind: string;
+  handler: Parameters<Router["add"]>[1];
+  queue?: string;
+}
+
+function entriesOf(handlers: HandlerModule["handlers"]): Entry[] {
+  if (isHandler(handlers)) return [{ kind: "*", handler: handlers }];
+  if (!Array.isArray(handlers)) {
+    return Object.entries(handlers as Record<string, Entry["handler"]>).map(([kind, handler]) => ({ kind, handler }));
+  }
+  return handlers.map((handler: TaskHandler) => ({ kind: handler.kind, handler, queue: handler.tasks?.queue }));
+}

@@ -1,0 +1,11 @@
+// The entry point of a thread in each child process, which keeps working while a handler hangs. It answers the worker's
+// request for the handler's stack, and kills the process when the socket closes because the worker has died.
+import { Socket } from "node:net";
+import { parentPort, workerData } from "node:worker_threads";
+import { mainThreadStack } from "../main-stack.js";
+import { killTree } from "./tree.js";
+
+const socket = new Socket({ fd: workerData as number });
+socket.on("data", () => void mainThreadStack().then((stack) => socket.write(`${stack}\n`)));
+for (const event of ["end", "error"]) socket.on(event, () => killTree(process.pid));
+parentPort?.postMessage("watching");

@@ -1,0 +1,124 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Client } from "../client.js";
+import { QueratorError } from "../errors.js";
+import type { Warn } from "../loop/protocol.js";
+import type { QueueInfo, Schedule, SchedulesListResponse } from "../messages.js";
+import type { TaskHandler } from "./task.js";
+import type { Tasks } from "./tasks.js";
+
+/** All SDKs mark the schedules of tasks with these notes. */
+const DECLARED = "Declared by the task of the same name.";
+const PAUSED = "Paused by the task of the same name.";
+const FORBIDDEN = 403;
+const SCHEDULE_SETTINGS = ["cron", "every", "time_zone", "item", "overlap", "catch_up", "jitter", "paused"] as const;
+const QUEUE_STATE = ["updated_at", "partitions", "paused", "push"];
+
+/** Declares the queue and the schedules of one `Tasks` when a worker starts, and logs what that changes. */
+export class Declaration {
+  constructor(
+    private readonly client: Client,
+    private readonly tasks: Tasks,
+    private readonly warn: Warn,
+  ) {}
+
+  /** `all` has the worker's handlers, also those of other `Tasks`. */
+  async apply(all: readonly TaskHandler[]): Promise<void> {
+    const own = all.filter((each) => each.tasks === this.tasks);
+    await this.#declareQueue(own);
+    const before = await this.#schedules();
+    for (const handler of own) await this.#declareSchedule(handler, before);
+    const after = own.some((each) => each.schedule !== undefined) ? await this.#schedules() : before;
+    for (const { kind } of own) {
+      const [old, now] = [before?.get(kind), after?.get(kind)];
+      if (old && now) this.#logChanges("a schedule", [old, now], SCHEDULE_SETTINGS, { schedule: kind });
+    }
+    const sameQueue = all.filter((each) => each.tasks.queue === this.tasks.queue);
+    if (after && sameQueue.at(-1)?.tasks === this.tasks) this.#warnOfUndeclared([...after.values()], sameQueue);
+  }
+
+  async #declareQueue(handlers: readonly TaskHandler[]): Promise<void> {
+    const { queue, settings } = this.tasks;
+    const read = () => this.client.call<QueueInfo>("queues.info", { queue_name: queue });
+    checkAttempts(handlers, settings.maxAttempts);
+    const before = await this.#ifAllowed(read());
+    const result = await this.#ifAllowed(this.client.putQueue(queue, settings), "declare the queue");
+    const needsLimit = handlers.some((each) => each.limits?.maxAttempts);
+    if (result !== "updated" && !needsLimit) return;
+    const after = await this.#ifAllowed(
+      read(),
+      needsLimit ? "read the queue's attempt limit" : "log the queue's changes",
+    );
+    if (result === "updated" && before && after) {
+      const names = Object.keys({ ...before, ...after }).filter((name) => !QUEUE_STATE.includes(name));
+      this.#logChanges("a setting of its queue", [before, after], names as (keyof QueueInfo)[]);
+    }
+    checkAttempts(handlers, after?.max_attempts);
+  }
+
+  async #declareSchedule({ kind, schedule }: TaskHandler, existing: Map<string, Schedule> | undefined): Promise<void> {
+    const { queue } = this.tasks;
+    const stored = existing?.get(kind);
+    if (schedule) {
+      // A rollback undoes `cron: false`, but a worker never undoes an operator's pause.
+      const declared = { ...schedule, note: DECLARED, paused: stored?.note === PAUSED ? false : undefined };
+      await this.#ifAllowed(this.client.putSchedule(queue, declared), `declare the schedule '${kind}'`);
+    } else if (schedule === false && !existing) {
+      this.warn(`cannot pause the schedule '${kind}'; continuing`, { queue, error: "cannot list the schedules" });
+    } else if (schedule === false && stored && !stored.paused && belongsToTask(stored)) {
+      const pausing = this.client.call("schedules.put", { ...stored, paused: true, note: PAUSED });
+      await this.#ifAllowed(pausing, `pause the schedule '${kind}'`);
+    }
+  }
+
+  /** These schedules keep running, because a newer worker may have declared them during a rolling deploy. */
+  #warnOfUndeclared(stored: Schedule[], handlers: readonly TaskHandler[]): void {
+    const isDeclared = ({ name }: Schedule) => handlers.some(({ tasks }) => tasks.periodicKinds.has(name));
+    const undeclared = stored.filter((each) => !each.paused && belongsToTask(each) && !isDeclared(each));
+    if (undeclared.length === 0) return;
+    this.warn(
+      "no task of this worker declares these schedules, but they still run; pause them with cron: false, or delete them",
+      { queue: this.tasks.queue, schedules: undeclared.map(({ name }) => name) },
+    );
+  }
+
+  async #schedules(): Promise<Map<string, Schedule> | undefined> {
+    const fields = { queue_name: this.tasks.queue };
+    const listing = await this.#ifAllowed(this.client.call<SchedulesListResponse>("schedules.list", fields));
+    return listing && new Map(listing.items?.map((each) => [each.name, each]));
+  }
+
+  #logChanges<T>(what: string, [before, after]: [T, T], settings: readonly (keyof T)[], about: object = {}): void {
+    for (const setting of settings.filter((name) => !isDeepStrictEqual(before[name], after[name]))) {
+      const [old, now] = [before[setting], after[setting]].map((each) =>
+        typeof each === "object" ? JSON.stringify(each) : (each ?? null),
+      );
+      this.warn(`the worker changed ${what}`, { queue: this.tasks.queue, ...about, setting, old, new: now });
+    }
+  }
+
+  /** A worker needs no permission for these calls. Without `action`, a refusal is not worth a warning. */
+  async #ifAllowed<A>(call: Promise<A>, action?: string): Promise<A | undefined> {
+    try {
+      return await call;
+    } catch (error) {
+      if (!(error instanceof QueratorError && (error.code === FORBIDDEN || error.reason === "no-queue"))) throw error;
+      if (action) this.warn(`cannot ${action}; continuing`, { queue: this.tasks.queue, error: error.message });
+      return undefined;
+    }
+  }
+}
+
+/** Version 0.4.0 declared schedules without a note. */
+function belongsToTask({ name, note, item }: Schedule): boolean {
+  return note ? [DECLARED, PAUSED].includes(note) : item?.kind === name;
+}
+
+function checkAttempts(handlers: readonly TaskHandler[], limit: number | undefined): void {
+  for (const { kind, tasks, limits: { maxAttempts = 0 } = {} } of handlers) {
+    if (!limit || maxAttempts <= limit) continue;
+    throw new RangeError(
+      `the task '${kind}' has maxAttempts ${maxAttempts}, but the queue '${tasks.queue}' allows ${limit}; ` +
+        "raise maxAttempts in the options of Tasks",
+    );
+  }
+}

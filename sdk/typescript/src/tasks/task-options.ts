@@ -1,0 +1,112 @@
+import type { Limits } from "../limits.js";
+import { checkOptions, type OptionNames } from "../options.js";
+import type { QueueOptions } from "../queues.js";
+import { checkedMs, TIMER_MS_MAX } from "../time.js";
+import { describe } from "../verdicts.js";
+import { warnOnce } from "../warnings.js";
+import type { StandardSchema } from "./schemas.js";
+
+/** The settings of a task. Its schemas see values as JSON delivers them, so a `Date` is a string. */
+export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
+  /** Checks the payload in the producer and in the worker. The worker rejects a job that does not fit. */
+  payload?: StandardSchema<P, PO>;
+  /** Checks what the handler returns, and what `Job.result` receives. */
+  result?: StandardSchema<R, RO>;
+  /** The worker rejects the job after so many attempts. It cannot be above the queue's limit, which is the default. */
+  maxAttempts?: number;
+  /** Replaces the worker's `maxRuntimeMs`. */
+  maxRuntimeMs?: number;
+  /** Replaces the queue's back-off. The delay doubles with each attempt, and is up to a tenth shorter at random. */
+  retryDelayMs?: number;
+  /** The longest back-off. Default: that in the options of `Tasks`, or an hour. */
+  retryDelayMaxMs?: number;
+  /**
+   * Retries only the errors of these classes, or those for which the function returns true. Any other error rejects the
+   * job. `RetryLater`, timeouts and crashes are always retried.
+   */
+  retryOn?: readonly (abstract new (...args: never[]) => unknown)[] | ((error: unknown) => boolean);
+  /**
+   * The worker declares a schedule that is named after the task. `false` pauses that schedule. If you only remove the
+   * option, the schedule keeps running, and the worker logs a warning.
+   */
+  cron?: string | false;
+  /** An interval of a second or more, in place of `cron`. */
+  everyMs?: number;
+  /** The payload of the schedule's jobs. Default: `{}`. */
+  scheduledPayload?: P & {};
+  /** The time zone of `cron`. Default: UTC. */
+  timeZone?: string;
+}
+
+const TASK_OPTIONS: OptionNames<TaskOptions> = {
+  payload: true,
+  result: true,
+  maxAttempts: true,
+  maxRuntimeMs: true,
+  retryDelayMs: true,
+  retryDelayMaxMs: true,
+  retryOn: true,
+  cron: true,
+  everyMs: true,
+  scheduledPayload: true,
+  timeZone: true,
+};
+/** The defaults of a queue. */
+const RETRY_DELAY_MS = 1000;
+const RETRY_DELAY_MAX_MS = 3_600_000;
+
+export function checkDefinition(kind: string, options: TaskOptions): void {
+  if (typeof kind !== "string" || ["", "*"].includes(kind))
+    throw new TypeError("a task needs a kind, such as 'invoice'");
+  checkOptions("the options of a task", options, TASK_OPTIONS);
+  const { payload, result, maxAttempts = 1 } = options;
+  if ([payload, result].some((schema) => schema && typeof schema["~standard"]?.validate !== "function")) {
+    throw new TypeError("payload and result must be Standard Schema validators, such as those of Zod or Valibot");
+  }
+  if (!Number.isInteger(maxAttempts) || maxAttempts < 1) {
+    throw new RangeError(`maxAttempts must be a whole number of 1 or more, not ${maxAttempts}`);
+  }
+  const { maxRuntimeMs = 1, retryDelayMs = 0, retryDelayMaxMs = retryDelayMs, retryOn = [] } = options;
+  checkedMs("maxRuntimeMs", maxRuntimeMs, 1, TIMER_MS_MAX);
+  checkedMs("retryDelayMaxMs", retryDelayMaxMs, checkedMs("retryDelayMs", retryDelayMs));
+  const isValid = Array.isArray(retryOn)
+    ? retryOn.every((type: unknown) => typeof type === "function" && type.prototype)
+    : typeof retryOn === "function" && retryOn !== (Error as unknown) && !(retryOn.prototype instanceof Error);
+  if (!isValid) {
+    throw new TypeError(
+      "retryOn must be an array of classes, such as [TimeoutError], or a function that tests an error",
+    );
+  }
+  checkSchedule(options);
+}
+
+function checkSchedule({ cron, everyMs, scheduledPayload }: TaskOptions): void {
+  if (everyMs !== undefined) checkedMs("everyMs", everyMs, 1000);
+  if (everyMs !== undefined && cron !== undefined) throw new TypeError("give a task either cron or everyMs, not both");
+  if (scheduledPayload !== undefined && cron === undefined && everyMs === undefined) {
+    throw new TypeError("scheduledPayload belongs to a schedule; also give cron or everyMs");
+  }
+}
+
+export function isPeriodic({ cron = false, everyMs }: TaskOptions): boolean {
+  return cron !== false || everyMs !== undefined;
+}
+
+export function taskLimits(options: TaskOptions, queue: QueueOptions): Limits {
+  const { maxAttempts, maxRuntimeMs, retryDelayMs, retryDelayMaxMs } = options;
+  if (retryDelayMs === undefined && retryDelayMaxMs === undefined) return { maxAttempts, maxRuntimeMs };
+  const firstMs = retryDelayMs ?? queue.retryDelayMs ?? RETRY_DELAY_MS;
+  const longestMs = retryDelayMaxMs ?? Math.max(firstMs, queue.retryDelayMaxMs ?? RETRY_DELAY_MAX_MS);
+  return { maxAttempts, maxRuntimeMs, backOff: { firstMs, longestMs } };
+}
+
+/** Never throws, because a mistake in `retryOn` must neither end the worker nor dead-letter the job. */
+export function isRetried({ retryOn }: TaskOptions, thrown: unknown): boolean {
+  try {
+    if (typeof retryOn === "function") return Boolean(retryOn(thrown));
+    return retryOn?.some((type) => thrown instanceof type) ?? true;
+  } catch (error) {
+    warnOnce(`retryOn has thrown, so the job is retried: ${describe(error)}`);
+    return true;
+  }
+}

@@ -1,0 +1,153 @@
+// Tasks whose definitions change between deploys, and the options that programs ported from other queues need.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { test } from "node:test";
+import { RetryLater, Tasks, TaskWorker } from "querator";
+import { FakeQueue, runItem } from "querator/testing";
+import * as v from "valibot";
+import { z } from "zod";
+import { nodeTest, processWarnings, recorder, until } from "./support.js";
+import { taskTest } from "./worlds.js";
+
+const define = (options, strict = true) =>
+  new Tasks("shop", { strict, client: new FakeQueue().client }).task("purge", options);
+
+taskTest("a strict worker leaves a job with a new argument", async ({ client, tasks, serve, reaches, warnings }) => {
+  const old = new Tasks(tasks.queue, { client, strict: true }).task("purge", { payload: z.object({ id: z.number() }) });
+  serve(old.handler(() => {}));
+  const job = await tasks.task("purge").enqueue({ id: 7, dryRun: true });
+  await reaches(job, "scheduled");
+  assert.equal((await job.status()).attempts, 0);
+  assert.match(warnings.join(), /does not know these arguments; the job is given back/);
+});
+
+test("only arguments that a schema ignores are unknown", async () => {
+  const id = z.object({ id: z.number() });
+  for (const [payload, value, action] of [
+    [v.objectAsync({ id: v.number() }), { id: 7, dryRun: true }, "release"],
+    [z.object({ all: z.array(id) }), { all: [{ id: 1 }, { id: 2, dryRun: true }] }, "release"],
+    [id.transform((each) => each.id), { id: 7, dryRun: true }, "release"],
+    [id.transform((each) => ({ renamed: each.id })), { id: 7 }, "complete"],
+    [z.object({ any: z.unknown() }).transform(({ any }) => ({ moved: any })), { any: { a: 1 } }, "complete"],
+    [id.loose(), { id: 7, dryRun: true }, "complete"],
+  ]) {
+    assert.equal((await runItem(define({ payload }).handler(String), value)).action, action, JSON.stringify(value));
+  }
+  assert.throws(() => define({ payload: id }).item({ id: 7, dryRun: true }), /has \["dryRun"\]; remove them/);
+});
+
+test("a strict producer refuses a Date that would arrive as a string", async () => {
+  await assert.rejects(
+    define().enqueue({ rows: [{ at: new Date() }] }),
+    /the Date at "rows\[\].at" arrives as a string/,
+  );
+  assert.throws(() => define({ payload: z.object({ at: z.any() }) }).outboxRow({ at: new Date() }), /Date at "at"/);
+  await define({ payload: z.object({ at: z.coerce.date() }) }).enqueue({ at: new Date() });
+});
+
+test("without strict, each cause is one warning", async (t) => {
+  const [warnings, purge] = [processWarnings(t), define({ payload: z.object({ id: z.any() }) }, false)];
+  for (const id of [new Date(1), new Date(2)]) {
+    await purge.enqueue({ id });
+    assert.equal((await runItem(purge.handler(String), { id, dryRun: true })).action, "complete");
+  }
+  assert.equal(warnings.length, 2);
+  assert.match(warnings.join(), /would refuse this.*Date.*would give the job back.*dryRun/);
+});
+
+test("a task chooses which errors are retried, and when", async (t) => {
+  const fail = (options, error, attempts) =>
+    runItem(
+      define(options).handler(() => Promise.reject(error)),
+      {},
+      { attempts },
+    );
+  processWarnings(t);
+  for (const [retryOn, error, action] of [
+    [[RangeError], new RangeError(), "retry"],
+    [[RangeError], new TypeError(), "reject"],
+    [[], new RetryLater(1), "retry"],
+    [({ code }) => code === "ECONNRESET", { code: "ECONNRESET" }, "retry"],
+    [({ code }) => code === "ECONNRESET", new Error(), "reject"],
+    [({ response }) => response.status > 500, new Error(), "retry"],
+  ]) {
+    assert.equal((await fail({ retryOn }, error)).action, action);
+  }
+  const backOff = { retryDelayMs: 1000, retryDelayMaxMs: 3000 };
+  for (const [attempts, ms] of Object.entries({ 1: 1000, 2: 2000, 5000: 3000 })) {
+    const { delayMs } = await fail(backOff, new Error(), Number(attempts));
+    assert.ok(delayMs >= 0.9 * ms && delayMs <= ms, `${delayMs} ms in attempt ${attempts}`);
+  }
+  assert.equal((await fail(backOff, new RetryLater(7))).delayMs, 7);
+});
+
+taskTest("a task's own runtime and back-off apply to a timeout", async ({ client, tasks, serve }) => {
+  const slow = tasks.task("slow", { maxRuntimeMs: 20, retryDelayMs: 3_600_000, retryOn: [] });
+  serve(slow.handler((_, { signal }) => once(signal, "abort")));
+  await slow.enqueue({});
+  await until(async () => {
+    const { scheduled, dueSoon } = await client.queueStats(tasks.queue);
+    return scheduled === 1 && dueSoon === 0;
+  });
+});
+
+taskTest("an object as progress is JSON", async ({ tasks, serve }) => {
+  const scan = tasks.task("scan");
+  serve(scan.handler((_, item) => (item.progress({ page: 3 }), once(item.signal, "abort"))));
+  const job = await scan.enqueue({});
+  await until(async () => (await job.status()).progress === '{"page":3}');
+});
+
+/** Starts a worker for the task "tidy" with `run`, and returns the changes and the undeclared schedules that it logs. */
+async function deploy(tasks, options, run) {
+  const [tidy, logger] = [tasks.task("tidy", options), recorder()];
+  await run(new TaskWorker([tidy.handler(() => {})], { logger, signals: false }), tidy);
+  return logger.find(/changed|schedule/).map((each) => each.schedules ?? [each.setting, each.old, each.new]);
+}
+
+nodeTest("a starting worker logs what it changes", async ({ client, queue }) => {
+  const run = async (worker, tidy) => {
+    await tidy.enqueue({});
+    void worker.run();
+    await until(() => worker.counts.completed > 0).finally(() => worker.stop());
+  };
+  const start = (cron, settings) => deploy(new Tasks(queue, { client, ...settings }), { cron }, run);
+  assert.deepEqual(await start("0 0 1 2 *"), []);
+  assert.deepEqual(await start("0 0 2 2 *", { leaseTimeoutMs: 20_000 }), [
+    ["lease_timeout", "1m0s", "20s"],
+    ["cron", "0 0 1 2 *", "0 0 2 2 *"],
+  ]);
+  assert.deepEqual(await start(false), [["paused", null, true]]);
+});
+
+test("a removed cron causes a warning, and only cron: false pauses it", async () => {
+  const fake = new FakeQueue();
+  const start = (options) => deploy(new Tasks("shop"), options, (worker) => fake.run(worker));
+  const isPaused = () => Boolean(fake.schedules("shop")[0].paused);
+  const hourly = { everyMs: 3_600_000, scheduledPayload: { days: 30 } };
+  // This is how version 0.4.0 declared it.
+  await fake.client.putSchedule("shop", { name: "tidy", cron: "@daily", item: { kind: "tidy", payload: {} } });
+  assert.deepEqual(await start({}), [["tidy"]]);
+
+  await start(hourly);
+  const [{ everyMs, item }] = fake.schedules("shop");
+  assert.deepEqual({ everyMs, scheduledPayload: item.payload }, hourly);
+  assert.deepEqual([await start({}), isPaused()], [[["tidy"]], false]);
+  await start({ cron: false });
+  assert.deepEqual([await start({}), isPaused()], [[], true]);
+  await start(hourly);
+  assert.equal(isPaused(), false);
+
+  await fake.client.pauseSchedule("shop", "tidy");
+  for (const options of [{ cron: false }, hourly]) await start(options);
+  assert.equal(isPaused(), true);
+});
+
+test("mistakes in a task's options are refused", () => {
+  assert.throws(() => define({ retryOn: RangeError }), /an array of classes/);
+  assert.throws(() => define({ cron: "@daily", everyMs: 1000 }), /not both/);
+  assert.throws(() => define({ scheduledPayload: {} }), /also give cron or everyMs/);
+  assert.throws(() => define({ maxRuntimeMs: 0 }), /maxRuntimeMs must/);
+  assert.throws(() => define({ retryDelayMs: 5, retryDelayMaxMs: 1 }), /retryDelayMaxMs must/);
+  assert.throws(() => new TaskWorker([define().handler(String), define().handler(Number)]), /already has a handler/);
+});

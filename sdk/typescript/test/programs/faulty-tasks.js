@@ -1,0 +1,65 @@
+// The module that the child processes of the tests import. TEST_FOLDER holds their notes, and TEST_QUEUE names their queue.
+import { execFileSync, spawn } from "node:child_process";
+import { pbkdf2Sync } from "node:crypto";
+import { once } from "node:events";
+import { appendFileSync, existsSync } from "node:fs";
+import { Tasks } from "querator";
+
+const { TEST_FOLDER: folder, TEST_QUEUE: queue, TEST_RUNTIME_MS = 300 } = process.env;
+const note = (file, text) => appendFileSync(`${folder}/${file}`, `${text}\n`);
+const never = () => new Promise(() => {});
+const leaked = [];
+
+if (existsSync(`${folder}/broken`)) throw new Error("the deploy is broken");
+if (process.send) note("pids", process.pid);
+
+const actions = {
+  return() {},
+  never,
+  spin() {
+    for (;;);
+  },
+  backtrack: () => /(a+)+$/.test(`${"a".repeat(80)}b`),
+  native: () => pbkdf2Sync("", "", 2 ** 31 - 1, 64, "sha512"),
+  shell: () => execFileSync("sh", ["-c", 'echo $$ >>"$TEST_FOLDER/pids"; exec sleep 600']),
+  obey: ({ signal }) => once(signal, "abort"),
+  segfault() {
+    if (existsSync(`${folder}/segfault.node`)) process.dlopen({ exports: {} }, `${folder}/segfault.node`);
+    else process.kill(process.pid, "SIGSEGV");
+    return never();
+  },
+  sigkill: () => process.kill(process.pid, "SIGKILL"),
+  exit: () => process.exit(3),
+  leak: () => void leaked.push(Buffer.alloc(200_000_000, 1)),
+  fillHeap() {
+    for (;;) leaked.push(Array(1_000_000).fill(1));
+  },
+  unhandled: () => void Promise.reject(new RangeError("not awaited")),
+  throw() {
+    throw Object.assign(new RangeError("no paper", { cause: new Error("tray 2") }), { code: "EPAPER" });
+  },
+  async workflow(item) {
+    process.send("ready"); // Programs for pm2 do that.
+    await item.once("first", () => note("steps", item.layer));
+    await item.waitFor("go");
+    item.progress({ page: 3 });
+    await once(item.signal, "abort");
+    note("steps", item.cancelMessage);
+  },
+};
+
+async function perform({ action, name = action, spawns = [] }, item) {
+  for (const options of spawns) note("grandchildren", spawn("sleep", ["600"], { stdio: "ignore", ...options }).pid);
+  note("starts", name);
+  await actions[action](item);
+  return { pid: process.pid, attempts: item.attempts };
+}
+
+const tasks = new Tasks(queue, { strict: true });
+
+export const handlers = [
+  tasks.task("plain").handler(perform),
+  tasks.task("limited", { maxRuntimeMs: Number(TEST_RUNTIME_MS) }).handler(perform),
+];
+export const middleware = [(item, next) => ((item.layer = "middleware"), next())];
+export const shutdown = () => note("shutdowns", process.pid);
