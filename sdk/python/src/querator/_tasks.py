@@ -145,7 +145,7 @@ class Tasks:
         retries = self._retries(max_attempts, retry_delay, retry_delay_max)
         if retry_on is not None:
             retries = dataclasses.replace(retries, retry_on=require_error_types(retry_on))
-        if cron is True:
+        if cron and not isinstance(cron, str):
             raise TypeError("cron must be an expression such as '0 2 * * *', or False to pause the schedule")
         is_periodic = bool(cron) or every is not None
         if (time_zone or arguments) and not is_periodic and cron is not False:
