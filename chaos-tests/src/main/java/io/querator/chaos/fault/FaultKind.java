@@ -108,7 +108,7 @@ public enum FaultKind {
     };
   }
 
-  /// What must be whole from its beginning until it is mended.
+  /// What must be whole from its beginning until it is repaired.
   private Set<Part> needs() {
     return switch (this) {
       case ROLLING_RESTART, CANCEL_WAITS, PROMOTE_LAGGING -> Set.of(Part.values());
@@ -120,7 +120,7 @@ public enum FaultKind {
     };
   }
 
-  /// Whether one of them cannot begin, or not be mended, while the other is under way.
+  /// Whether one of them cannot begin, or not be repaired, while the other is under way.
   boolean excludes(FaultKind other) {
     return isMistake()
         || other.isMistake()

@@ -90,7 +90,7 @@ public final class Injector {
       }
     }
     while (!mends.isEmpty() && waitUntil(mends.element().atNanos, end)) {
-      // mended while it waited
+      // repaired while it waited
     }
     while (!mends.isEmpty()) {
       mend(mends.remove());
@@ -140,7 +140,7 @@ public final class Injector {
     } else {
       record(mend.kind.text(), mend.target, mend.since, clock.getAsLong(), mend.kind.planned());
     }
-    progress.accept("mended " + mend.kind.text() + " " + mend.target);
+    progress.accept("repaired " + mend.kind.text() + " " + mend.target);
   }
 
   /// A node that starts waits for the database, which this thread would not mend meanwhile.

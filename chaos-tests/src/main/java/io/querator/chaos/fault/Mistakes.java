@@ -103,7 +103,7 @@ public final class Mistakes {
       throw new IOException("the database has refused a statement of " + kind, e);
     }
     history.add(new Entry.Fault(new Span(start, clock.getAsLong()), kind, target, false));
-    progress.accept("mended " + kind + " " + target);
+    progress.accept("repaired " + kind + " " + target);
   }
 
   private void startOnCopy(String node, Duration exposure)

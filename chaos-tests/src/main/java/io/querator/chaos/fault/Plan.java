@@ -40,7 +40,7 @@ public record Plan(List<Step> steps) {
   /// One fault.
   ///
   /// @param atMillis since the run began
-  /// @param lastsMillis until it is mended
+  /// @param lastsMillis until it is repaired
   /// @param choice any number, from which the target follows
   public record Step(long atMillis, FaultKind kind, int lastsMillis, int choice) {
     long endMillis() {

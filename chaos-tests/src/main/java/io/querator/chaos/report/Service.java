@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// How long partitions did not serve after faults, as seen by the probes: the longest time between
 /// two acknowledgements, of each partition for each fault.
 public final class Service {
-  /// A fault counts from its beginning until so long after it was mended, or the next begins.
+  /// A fault counts from its beginning until so long after it was repaired, or the next begins.
   private static final long AFTER_NANOS = 4_000_000_000L;
 
   private static final long BEFORE_NANOS = 500_000_000L;

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /// Runs the [Programs] for one queue with plain calls, so that it knows the outcome of each call.
@@ -32,6 +33,10 @@ final class LateWorker {
   private static final Duration LATE = WorkflowQueues.LEASE.plusSeconds(1);
   private static final int BATCH = 5;
 
+  /// Without a limit, the repeated deliveries of slow items would overload a small machine, and
+  /// keep it overloaded.
+  private static final int RUNNING_MAX = 2 * BATCH;
+
   /// Leaves most items to the worker processes.
   private static final Duration LEASE_PAUSE = Duration.ofMillis(250);
 
@@ -40,6 +45,7 @@ final class LateWorker {
   private final String queue;
   private final Tasks tasks;
   private final CountDownLatch end;
+  private final AtomicInteger running = new AtomicInteger();
 
   /// @param end when it is open, no more items are finished late
   LateWorker(WorkflowCalls calls, String queue, Tasks tasks, CountDownLatch end) {
@@ -54,11 +60,21 @@ final class LateWorker {
   void work(RandomGenerator random, CountDownLatch stop) throws InterruptedException {
     long attempts = 0;
     for (long leases = 0; !stop.await(LEASE_PAUSE.toNanos(), TimeUnit.NANOSECONDS); leases++) {
+      if (running.get() + BATCH > RUNNING_MAX) {
+        continue;
+      }
       QueueLeaseResponse lease = lease("late-" + leases);
       for (QueueLeaseItem item : lease.getItemsList()) {
         String token = queue + "-" + ++attempts;
         boolean late = random.nextInt(LATE_ONE_IN) == 0;
-        tasks.start(() -> handle(lease.getPartition(), item, token, late));
+        running.incrementAndGet();
+        tasks.start(() -> {
+          try {
+            handle(lease.getPartition(), item, token, late);
+          } finally {
+            running.decrementAndGet();
+          }
+        });
       }
     }
   }
