@@ -364,6 +364,7 @@ final class ClusterConnection implements AutoCloseable {
       member().leadOnlyIf(checks::mayLead);
       checks.start(peerAddress);
     }
+    member().whenAdmitted().thenRun(checks::admitted);
     return member().vote();
   }
 

@@ -123,8 +123,8 @@ public final class ClusterMember implements AutoCloseable {
     }
   }
 
-  /// Completes when the table lists this process, which is how other nodes learn about it. Call
-  /// [#join] first.
+  /// Completes when the table lists this process, which is how other nodes learn about it. That
+  /// happens only after [#join].
   public CompletableFuture<?> whenAdmitted() {
     CompletableFuture<Boolean> admitted = new CompletableFuture<>();
     Consumer<OwnershipView> look =

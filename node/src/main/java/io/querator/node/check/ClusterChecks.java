@@ -81,6 +81,14 @@ public final class ClusterChecks implements AutoCloseable {
     ControlPlane.start("address-check", () -> address.run(advertised));
   }
 
+  /// Compares the databases again, now that the cluster has admitted this node. A starting node
+  /// knows only the seed nodes, which may all have restarted on a copy while other members served.
+  public void admitted() {
+    if (!witnesses.areAllSeeds()) {
+      databases.values().forEach(DatabaseCheck::repeat);
+    }
+  }
+
   private DatabaseCheck first() {
     return requireNonNull(databases.get(FIRST), "no storage is guarded");
   }

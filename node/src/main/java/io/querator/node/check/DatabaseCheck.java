@@ -69,6 +69,9 @@ final class DatabaseCheck {
   private volatile String obstacle = NO_WITNESS;
   private volatile boolean closed;
 
+  /// Calls wait while this is incomplete; see [#repeat].
+  private volatile CompletableFuture<Boolean> repeated = CompletableFuture.completedFuture(true);
+
   /// @param wireName the storage's name in a [Wire.MarkerQuery]
   /// @param database throws a [StorageException] until the storage has been opened
   DatabaseCheck(
@@ -108,6 +111,12 @@ final class DatabaseCheck {
     };
   }
 
+  /// Holds calls back until a new round has a result. Call this at most once.
+  void repeat() {
+    repeated = new CompletableFuture<>();
+    wakeUps.release();
+  }
+
   void round() {
     try {
       compare(database.get());
@@ -129,6 +138,7 @@ final class DatabaseCheck {
     } finally {
       follow(open.store().server());
     }
+    CompletableFuture<Boolean> requested = repeated;
     long began = System.nanoTime();
     Marker marker = write(open.markers());
     failing = false;
@@ -140,6 +150,7 @@ final class DatabaseCheck {
     }
     Standing before = state.standing();
     publish(before.after(comparison, began), state.server());
+    requested.complete(true);
     logChange(before, state.standing());
     boolean isConfirmed = state.standing() instanceof Confirmed;
     lastConfirmed = isConfirmed ? marker : null;
@@ -247,6 +258,9 @@ final class DatabaseCheck {
   ///   time
   void require() {
     long deadline = System.nanoTime() + CALL_WAIT.toNanos();
+    if (!repeated.isDone() && !await(repeated, CALL_WAIT.toNanos())) {
+      throw new StorageException.Unavailable(obstacle(), null);
+    }
     while (true) {
       State known = state;
       if (known.standing() instanceof Mismatch mismatch) {
@@ -261,8 +275,12 @@ final class DatabaseCheck {
       if (wait <= 0 || closed) {
         throw new StorageException.Unavailable(obstacle(), null);
       }
-      known.replaced().copy().completeOnTimeout(false, wait, TimeUnit.NANOSECONDS).join();
+      boolean _ = await(known.replaced(), wait);
     }
+  }
+
+  private static boolean await(CompletableFuture<Boolean> event, long nanos) {
+    return event.copy().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).join();
   }
 
   /// Says why there is no result yet.

@@ -111,6 +111,10 @@ final class Witnesses {
     return new Comparison(seeds, Map.copyOf(answers));
   }
 
+  boolean areAllSeeds() {
+    return seeds.containsAll(others());
+  }
+
   /// Returns the nodes to ask.
   List<NodeId> others() {
     Stream<NodeId> oldest =

@@ -1,12 +1,15 @@
 package io.querator.node.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.querator.client.Call;
+import io.querator.client.message.QueueInfo;
 import io.querator.node.recorded.TextDatabase;
 import io.querator.storage.CutProxy;
 import io.querator.storage.TestPostgres;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +118,51 @@ final class WrongDatabaseIT {
 
       cluster.awaitUnready("a", MISMATCH);
       cluster.awaitDiagnosis("b", "Node a uses a different");
+      queue.produce("kept");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void acknowledgesNothingOnSeedsThatAllRestartOnACopyWhileAnotherNodeServes() throws IOException {
+    TextDatabase real = TextDatabase.Kind.POSTGRES.fresh();
+    TextDatabase copy = TextDatabase.Kind.POSTGRES.fresh();
+    real.watch();
+    try (InProcessCluster cluster = new InProcessCluster("a", "b", "c")) {
+      for (String name : List.of("a", "b", "d")) {
+        cluster.start(name, real.flags());
+      }
+      cluster.awaitStarted("a", "b", "d");
+      TestQueue queue = cluster.queue("d", 1);
+      copy.fill(real.lines());
+      cluster.stop("a");
+      cluster.stop("b");
+
+      cluster.start("a", copy.flags());
+      cluster.start("b", copy.flags());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInterval(Duration.ofMillis(20))
+          .until(
+              () -> cluster.api("a").get("/health/ready"),
+              answer -> answer.status() == 200 || answer.text().contains(MISMATCH));
+
+      QueueInfo lost =
+          QueueInfo.newBuilder()
+              .setQueueName("lost")
+              .setLeaseTimeout("1m")
+              .setExpireTimeout("1h")
+              .setRequestedPartitions(1)
+              .build();
+      assertThat(cluster.api("a").send(Call.QUEUES_CREATE, lost).status()).isEqualTo(454);
+      cluster.awaitUnready("a", MISMATCH);
+      cluster.awaitUnready("b", MISMATCH);
+
+      for (String name : List.of("a", "b")) {
+        cluster.stop(name);
+        cluster.start(name, real.flags());
+      }
+      cluster.awaitStarted("a", "b");
       queue.produce("kept");
     }
   }
