@@ -1,9 +1,11 @@
 import os
 import uuid
+from contextlib import ExitStack
 
 import pytest
+from worlds import World, simulated
 
-from querator import Client
+from querator import Client, Worker
 from querator.testing import local_node
 
 
@@ -30,3 +32,19 @@ def queue(client):
     client.create_queue(name, retry_delay=0.001)
     yield name
     client.delete_queue(name, force=True)
+
+
+@pytest.fixture(params=["node", "simulation", "crashes"])
+def world(request):
+    if request.param != "node":
+        yield lambda handler: simulated(handler, request.param == "crashes")
+        return
+    client, queue = map(request.getfixturevalue, ("client", "queue"))
+
+    def start(handler):
+        started = World(client, queue)
+        stack.enter_context(Worker(queue, handler, client=client))
+        return started
+
+    with ExitStack() as stack:
+        yield start

@@ -17,6 +17,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 
 from querator import (
+    Again,
     AsyncClient,
     Cancelled,
     Client,
@@ -46,9 +47,16 @@ class Sum:
     sum: int
 
 
+class Declined(Exception):
+    def __init__(self, step, code):
+        super().__init__(f"declined {step}")
+        self.code = code
+
+
 FOR_EVER = 86400
 
 seen = Counter()
+add_tasks = {}
 
 
 def say(line):
@@ -90,7 +98,7 @@ def handle(item: Item[Job]):
             if seconds:
                 item.sleep(seconds)
             for operation in job.script:
-                run_operation(item, *operation.split(":"))
+                run_script(item, operation)
     except Cancelled:
         if job.do == "linger":
             time.sleep(job.ms / 1000)
@@ -106,7 +114,7 @@ async def handle_async(item: Item[Job]):
             if seconds:
                 await asyncio.sleep(seconds)
             for operation in job.script:
-                await run_operation_async(item, *operation.split(":"))
+                await run_script_async(item, operation)
     except asyncio.CancelledError:
         if job.do == "linger":
             await asyncio.sleep(job.ms / 1000)
@@ -123,16 +131,53 @@ def step_body(item, verb, step):
     say(f"ran {item.payload.name} {step}")
     if verb == "reject":
         raise Reject(f"rejected {step}")
-    if verb == "flaky" and item.attempts == 1:
+    if verb == "fallback":
+        raise Declined(step, 402)
+    if verb == "attempts" or (verb == "flaky" and item.attempts == 1):
         raise RuntimeError(f"failed {step}")
     return {"step": step}
+
+
+def delayed_task(item, step):
+    step_body(item, "child", step)
+    return add_tasks[item.queue].using(delay=3600)
+
+
+def begin_round(item, number, operations):
+    say(f"round {item.payload.name} {number} {item.step_key('x')}")
+    return operations.replace("#", str(number)).split(",")
 
 
 def parts_of(item, count):
     return (NewItem(Job(f"{item.payload.name}.{n}", "result", n, 1000)) for n in range(1, int(count) + 1))
 
 
-def run_operation(item, verb, step="", argument=""):
+def run_script(item, operation):
+    verb, _, rest = operation.partition(":")
+    match verb:
+        case "try":
+            with suppress(Exception):
+                run_script(item, rest)
+        case "first":
+            if seen[item.payload.name] == 1:
+                run_script(item, rest)
+        case "all":
+            with ThreadPoolExecutor() as pool:
+                list(pool.map(lambda each: run_script(item, each), rest.split(",")))
+        case "loop":
+            name, rounds, operations = rest.split(":", 2)
+
+            def run_round(number):
+                for each in begin_round(item, number, operations):
+                    run_script(item, each)
+                return Again(number + 1) if number + 1 < int(rounds) else number + 1
+
+            got(item, name, item.loop(name, run_round, 0))
+        case _:
+            run_operation(item, *operation.split(":"))
+
+
+def run_operation(item, verb, step="", argument="", signal=""):
     name = item.payload.name
     match verb:
         case "once" | "flaky" | "reject":
@@ -157,6 +202,45 @@ def run_operation(item, verb, step="", argument=""):
             item.pause(step, int(argument) / 1000)
         case "gather":
             got(item, step, item.gather(step, parts_of(item, argument), combine=sum))
+        case "fallback":
+            try:
+                item.once(step, lambda: step_body(item, verb, step))
+            except Declined as error:
+                say(f"caught {name} {step} {error} {error.code}")
+                run_operation(item, "once", argument)
+        case "alert":
+            try:
+                run_operation(item, "flaky", step)
+            except RuntimeError:
+                run_operation(item, "once", argument)
+                raise
+        case "attempts":
+            try:
+                item.once(step, lambda: step_body(item, verb, step), attempts=int(argument))
+            except Reject as rejection:
+                say(f"caught {name} {step} {rejection}")
+        case "nap":
+            got(item, step, item.pause(step, int(argument) / 1000, signal=signal))
+        case "flag":
+            got(item, step, item.wait_for(step, returns=bool))
+        case "misfit":
+            got(item, step, item.once(step, lambda: step_body(item, verb, step), returns=int))
+        case "large":
+            text = item.once(step, lambda: step_body(item, verb, step) and "x" * int(argument))
+            got(item, step, len(text))
+        case "save":
+            item.save(step, "x" * int(argument))
+        case "child" | "result":
+            child = item.once(step, lambda: delayed_task(item, step).enqueue(1, 2))
+            got(item, step, child.id)
+            if verb == "result":
+                child.result(3600)
+        case "cleanup":
+            try:
+                run_operation(item, "hang")
+            except Cancelled:
+                run_operation(item, "once", step)
+                raise
         case "hang" if item.attempts == 1:
             say(f"hanging {name}")
             item.sleep(FOR_EVER)
@@ -166,7 +250,31 @@ def run_operation(item, verb, step="", argument=""):
             raise Reject(f"rejected {name}")
 
 
-async def run_operation_async(item, verb, step="", argument=""):
+async def run_script_async(item, operation):
+    verb, _, rest = operation.partition(":")
+    match verb:
+        case "try":
+            with suppress(Exception):
+                await run_script_async(item, rest)
+        case "first":
+            if seen[item.payload.name] == 1:
+                await run_script_async(item, rest)
+        case "all":
+            await asyncio.gather(*(run_script_async(item, each) for each in rest.split(",")))
+        case "loop":
+            name, rounds, operations = rest.split(":", 2)
+
+            async def run_round(number):
+                for each in begin_round(item, number, operations):
+                    await run_script_async(item, each)
+                return Again(number + 1) if number + 1 < int(rounds) else number + 1
+
+            got(item, name, await item.loop_async(name, run_round, 0))
+        case _:
+            await run_operation_async(item, *operation.split(":"))
+
+
+async def run_operation_async(item, verb, step="", argument="", signal=""):
     name = item.payload.name
     match verb:
         case "once" | "flaky" | "reject":
@@ -191,6 +299,45 @@ async def run_operation_async(item, verb, step="", argument=""):
             await item.pause_async(step, int(argument) / 1000)
         case "gather":
             got(item, step, await item.gather_async(step, parts_of(item, argument), combine=sum))
+        case "fallback":
+            try:
+                await item.once_async(step, lambda: step_body(item, verb, step))
+            except Declined as error:
+                say(f"caught {name} {step} {error} {error.code}")
+                await run_operation_async(item, "once", argument)
+        case "alert":
+            try:
+                await run_operation_async(item, "flaky", step)
+            except RuntimeError:
+                await run_operation_async(item, "once", argument)
+                raise
+        case "attempts":
+            try:
+                await item.once_async(step, lambda: step_body(item, verb, step), attempts=int(argument))
+            except Reject as rejection:
+                say(f"caught {name} {step} {rejection}")
+        case "nap":
+            got(item, step, await item.pause_async(step, int(argument) / 1000, signal=signal))
+        case "flag":
+            got(item, step, await item.wait_for_async(step, returns=bool))
+        case "misfit":
+            got(item, step, await item.once_async(step, lambda: step_body(item, verb, step), returns=int))
+        case "large":
+            text = await item.once_async(step, lambda: step_body(item, verb, step) and "x" * int(argument))
+            got(item, step, len(text))
+        case "save":
+            await item.save_async(step, "x" * int(argument))
+        case "child" | "result":
+            child = await item.once_async(step, lambda: delayed_task(item, step).enqueue_async(1, 2))
+            got(item, step, child.id)
+            if verb == "result":
+                await child.result_async(3600)
+        case "cleanup":
+            try:
+                await run_operation_async(item, "hang")
+            except asyncio.CancelledError:
+                await run_operation_async(item, "once", step)
+                raise
         case "hang" if item.attempts == 1:
             say(f"hanging {name}")
             await asyncio.sleep(FOR_EVER)
@@ -278,7 +425,7 @@ def main(mode, urls, queue, concurrency, grace_ms=0):
         export_spans()
     is_async = os.environ.get("DRIVER_ASYNC") == "1"
     tasks = Tasks(queue, client=Client(urls))
-    task = tasks.task(name="add")(add_async if is_async else add)
+    task = add_tasks[queue] = tasks.task(name="add")(add_async if is_async else add)
     if mode == "tasks":
         say("ready")
         tasks.worker(concurrency=int(concurrency), grace=int(grace_ms) / 1000).run()

@@ -4,65 +4,22 @@ import asyncio
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from decimal import Decimal
 
 import httpx
 import pytest
 from support import until
+from worlds import World, simulated
 
 from querator import Client, Dead, Done, JobCancelled, NewItem, Reject, SignalTimeout, Worker
-from querator.testing import Simulation, run_item
+from querator.testing import run_item
 
 
 @dataclass
 class Hold:
     amount: Decimal
-
-
-class World:
-    """One job, and a worker for its queue."""
-
-    def __init__(self, client, queue, run=lambda _: None):
-        self.client, self.queue, self.run = client, queue, run
-        client.put_queue(queue, keep=600, dead_queue=f"{queue}-dead", max_attempts=3, retry_delay=0.001)
-        self.id = client.produce(queue, 17).id
-
-    def signal(self, name, value):
-        return self.client.signal(self.queue, self.id, name, value)
-
-    def reaches(self, status):
-        self.run(1)
-        until(lambda: self.client.find(self.queue, self.id).status == status)
-
-    def result(self):
-        self.run(None)
-        return self.client.result(self.queue, self.id, timeout=60)
-
-    def redrive(self, **options):
-        return self.client.redrive(f"{self.queue}-dead", **options)
-
-
-def simulated(handler, crashes=False):
-    simulation = Simulation(Worker("jobs", handler), crash_after_steps=crashes)
-    return World(simulation.client, "jobs", simulation.run)
-
-
-@pytest.fixture(params=["node", "simulation", "crashes"])
-def world(request):
-    if request.param != "node":
-        yield lambda handler: simulated(handler, request.param == "crashes")
-        return
-    client, queue = map(request.getfixturevalue, ("client", "queue"))
-
-    def start(handler):
-        started = World(client, queue)
-        stack.enter_context(Worker(queue, handler, client=client))
-        return started
-
-    with ExitStack() as stack:
-        yield start
 
 
 def saga(effects):
@@ -305,7 +262,7 @@ def test_a_task_group_does_not_cancel_a_step_because_of_a_wait():
     assert effects == ["began", "ended"]
 
 
-@pytest.mark.parametrize("value", [object(), "x" * 70_000, float("nan")], ids=["object", "large", "nan"])
+@pytest.mark.parametrize("value", [object(), "x" * 2**20, float("nan")], ids=["object", "large", "nan"])
 def test_a_value_that_cannot_be_stored_rejects_the_job_without_compensation(value):
     def handle(item):
         with suppress(Reject):
@@ -319,8 +276,8 @@ def test_a_value_that_cannot_be_stored_rejects_the_job_without_compensation(valu
 @pytest.mark.parametrize(
     ("handler", "message"),
     [
-        (lambda item: [item.once("a", int) for _ in "12"], "used twice"),
-        (lambda item: [item.once("a", int), item.save("a", 1)], "used twice"),
+        (lambda item: item.once("a", int, attempts=0), "a whole number from 1"),
+        (lambda item: item.loop("a", 5, 0), "a loop needs a function"),
         (lambda item: item.once("", int), "1 to 256 bytes"),
         (lambda item: item.once("a", 5), "a step is a function"),
         (lambda item: item.once("a", lambda: asyncio.sleep(0)), "once_async"),
@@ -335,8 +292,8 @@ def test_a_mistake_fails_the_attempt(handler, message):
     assert message in verdict.error
 
 
-def test_a_gather_cannot_start_before_the_last_one_has_a_result():
-    with pytest.raises(Dead, match="'g1' cannot start before the gather 'g0'"):
+def test_a_gather_whose_name_keeps_changing_rejects_the_job():
+    with pytest.raises(Dead, match="changes in every attempt, and was last 'g3'"):
         simulated(lambda item: item.gather(f"g{item.step}", [])).result()
 
 

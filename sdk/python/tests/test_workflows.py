@@ -53,7 +53,7 @@ def test_run_item_continues_a_split():
 
     assert run_item(handle, 0).action == "split"
     assert run_item(handle, 0, step=1, memo=1, parts=[Part(0, 2), Part(1, 3)]).output == Done(6)
-    assert run_item(lambda _: Done(object()), 0).action == "retry"
+    assert run_item(lambda _: Done(object()), 0).action == "reject"
 
 
 def test_the_fake_has_results_and_subscriptions():

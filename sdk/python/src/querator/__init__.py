@@ -10,7 +10,7 @@ from ._items import Cancelled, CancelReason, Failure, Item, NewItem, Produced
 from ._job import Job
 from ._jobs import CancelState, JobInfo, JobStatus, OpenPart, Signal, new_alias
 from ._outbox import OutboxRow, outbox_row
-from ._outputs import Done, Split
+from ._outputs import Again, Done, Split
 from ._parts import Part, Parts
 from ._push import Push, tenant_secret
 from ._queues import QueueStats
@@ -24,6 +24,7 @@ from ._verdicts import Counts, GiveBack, Reject, RetryLater, SignalTimeout, Verd
 from ._worker import Worker
 
 __all__ = [
+    "Again",
     "AsyncClient",
     "Attribute",
     "CancelReason",

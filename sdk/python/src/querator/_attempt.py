@@ -1,23 +1,33 @@
 """The state that the steps of one attempt share: its checkpoints, its running steps, and how it must end."""
 
+from __future__ import annotations
+
 import asyncio
 import math
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from contextvars import ContextVar
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from ._journal import Journal, Json, Round
+
+if TYPE_CHECKING:
+    from ._items import Item
+    from ._replays import History, Replay
 
 T = TypeVar("T")
-Json = dict[str, Any]
 Send = Callable[[str, Json], "Future[Json]"]
-Key = tuple[str, bool]
-"""The name of a checkpoint, and whether it is a signal."""
 
 SIGNALS_MAX = 32
 _WAIT_SECONDS_MIN = 0.001
 _WAIT_SECONDS_MAX = 365 * 24 * 3600
+# Each level of `asyncio.gather` or of a task group takes a few turns of the event loop between two steps.
+_IDLE_TURNS = 20
+
+running_item: ContextVar[Item[Any]] = ContextVar("querator_item")
 
 
 class Suspended(BaseException):
@@ -25,54 +35,67 @@ class Suspended(BaseException):
 
 
 class Attempt:
-    """Any thread can use it. `lock` guards `names`, `pages`, `gather`, the running steps and the ending."""
+    """Any thread can use it. `lock` guards the journal, the running steps and the ending."""
 
-    def __init__(self, has_checkpoints: bool = True, gather: str = "") -> None:
+    journal: Journal | None = None
+    observer: History | Replay | None = None
+    """Set by a `Simulation` that compares replays."""
+
+    def __init__(self, lease: Mapping[str, Any] = {}) -> None:
+        """`lease` is the QueueLeaseItem."""
         self.send: Send = _not_leased
         """Starts an API call about the item. The worker adds the queue and the id."""
         self.clock: Callable[[], float] = time.time
         self.lock = threading.Lock()
-        self.loaded = not has_checkpoints
-        self.pages: dict[str, Future[Json]] = {}
-        """Concurrent steps share the calls that list the checkpoints."""
-        self.checkpoints: dict[Key, Json] = {}
-        self.names: dict[Key, bool] = {}
-        """The names that this attempt has used, and whether each can be used again."""
-        self.gather = gather
-        """The name of the job's latest `gather`."""
+        self.loaded = not lease.get("has_checkpoints", True)
+        self.keeps_result = "has_checkpoints" in lease or "part" in lease
+        """Whether anyone can read the job's result."""
+        self.can_loop: bool = lease.get("can_loop", False)
+        """Whether all nodes support loops and large values."""
+        self.is_last: bool = lease.get("last_attempt", False)
+        self.gather: str = lease.get("gather", "")
+        """The stored name of the gather whose results are in `item.parts`."""
         self.ending: object = None
         """A `Wait`, `Split` or exception that replaces whatever the handler returns or raises."""
         self.waiters = 0
         """How many asyncio tasks are about to make the job wait. Owned by the handler's event loop."""
         self._closed = False
-        self._running: set[Future[None]] = set()
+        self._running: dict[Future[None], Round | None] = {}
+        self._started = 0
 
     def require_open(self) -> None:
         if self.ending is not None or self._closed:
             raise Suspended
 
     def end(self, ending: object) -> None:
-        """Concurrent waits are merged. A gather beats a wait, and the first exception beats both."""
+        """Concurrent waits are merged. The first gather beats them, and the first exception beats all."""
         with self.lock:
-            if isinstance(ending, Wait) and isinstance(self.ending, Wait):
+            if isinstance(ending, Exception):
+                self.ending = self.ending if isinstance(self.ending, Exception) else ending
+            elif isinstance(ending, Wait) and isinstance(self.ending, Wait):
                 self.ending.merge(ending)
-            elif self.ending is None or not (isinstance(ending, Wait) or isinstance(self.ending, Exception)):
+            elif not self._closed and isinstance(self.ending, Wait | None):
                 self.ending = ending
 
     @contextmanager
-    def running(self, nested: bool = False) -> Iterator[None]:
+    def running(self, scope: Round | None, nested: bool = False) -> Iterator[None]:
         """Marks a step that must be stored before the lease ends. A `nested` one helps another to finish."""
         done: Future[None] = Future()
         with self.lock:
             if not nested:
                 self.require_open()
-            self._running.add(done)
+            self._running[done] = scope
+            self._started += 1
         try:
             yield
         finally:
             with self.lock:
-                self._running.remove(done)
+                del self._running[done]
             done.set_result(None)
+
+    def running_in(self, scope: Round) -> list[Future[None]]:
+        with self.lock:
+            return [done for done, each in self._running.items() if each is scope]
 
     async def let_others_proceed(self) -> None:
         """Returns when the handler's other asyncio tasks run no step.
@@ -82,18 +105,19 @@ class Attempt:
         """
         self.waiters += 1
         try:
-            while True:
+            idle_turns = 0
+            while idle_turns < _IDLE_TURNS:
+                started = self._started
                 await asyncio.sleep(0)
                 with self.lock:
                     running = list(self._running)
-                if not running:
-                    return
+                idle_turns = 0 if running or started != self._started else idle_turns + 1
                 for step in running:
                     await shielded(step)
         finally:
             self.waiters -= 1
 
-    def close(self) -> list["Future[None]"]:
+    def close(self) -> list[Future[None]]:
         """Lets no further step start, and returns the steps that are still running."""
         with self.lock:
             self._closed = True
@@ -107,7 +131,7 @@ class Wait:
         self.signals = signals
         self.deadline = deadline
 
-    def merge(self, other: "Wait") -> None:
+    def merge(self, other: Wait) -> None:
         self.signals = list(dict.fromkeys(self.signals + other.signals))[:SIGNALS_MAX]
         self.deadline = min(self.deadline, other.deadline)
 
@@ -118,10 +142,10 @@ class Wait:
         return {"timeout": f"{math.ceil(left * 1000)}ms", **condition}
 
 
-async def shielded(future: "Future[T]") -> T:
+async def shielded(future: Future[T]) -> T:
     """Awaits a future of another thread. Cancelling the caller does not cancel the future."""
     return future.result() if future.done() else await asyncio.shield(asyncio.wrap_future(future))
 
 
-def _not_leased(_call: str, _fields: Json) -> "Future[Json]":
+def _not_leased(_call: str, _fields: Json) -> Future[Json]:
     raise RuntimeError("checkpoints need an item from a Worker, from run_item or from a Simulation")

@@ -23,6 +23,17 @@ def members(error: BaseException) -> Sequence[BaseException]:
     return getattr(error, "exceptions", ()) if is_group else ()
 
 
+def leaves_of(raised: BaseException) -> list[BaseException]:
+    leaves, pending = [], [raised]
+    while pending:
+        error = pending.pop()
+        if inner := members(error):
+            pending += reversed(inner)
+        else:
+            leaves.append(error)
+    return leaves
+
+
 def describe(error: BaseException) -> str:
     """For example `RuntimeError: upload failed; caused by OSError: disk full`. Never raises."""
     return _describe(error, [])
@@ -36,7 +47,7 @@ def _describe(error: BaseException, seen: list[BaseException]) -> str:
     nested = ""
     if inner := [_describe(each, seen) for each in members(error) if is_wanted(each)]:
         nested += f" [{' | '.join(dict.fromkeys(inner))}]"
-    cause = _cause(error)
+    cause = cause_of(error)
     if cause is not None and is_wanted(cause):
         nested += f"; caused by {_describe(cause, seen)}"
     return _own_text(error)[: _NESTED_CHARACTERS_MAX if nested else None] + nested
@@ -49,7 +60,7 @@ def _own_text(error: BaseException) -> str:
         return f"{type(error).__name__}: {safe_str(error)}"
 
 
-def _cause(error: BaseException) -> BaseException | None:
+def cause_of(error: BaseException) -> BaseException | None:
     return error.__cause__ if error.__suppress_context__ else error.__context__
 
 
@@ -73,7 +84,7 @@ def stack_trace(error: BaseException, bytes_max: int) -> str:
 def _with_causes(error: BaseException) -> list[BaseException]:
     found = [error]
     for each in found:
-        for inner in (*members(each), _cause(each)):
+        for inner in (*members(each), cause_of(each)):
             if inner is not None and len(found) < _EXCEPTIONS_MAX and all(inner is not one for one in found):
                 found.append(inner)
     return found

@@ -1,14 +1,15 @@
 """The checkpoints of one job, as a node stores them, for the test helpers."""
 
+from collections import Counter
 from concurrent.futures import Future
 
-from ._attempt import Key
 from ._connection import Json
 from ._errors import QueratorError
+from ._journal import BYTES_MAX, NAME_BYTES_MAX, RECORDS_MAX, Key, size_of
 from ._node_checks import RefusedError, require
 
-_CHECKPOINTS_MAX = 10_000
-_BYTES_MAX = 16 << 20
+LEASE_FIELDS = {"has_checkpoints": True, "can_loop": True}
+"""What a node adds to a leased item in a queue with `keep`."""
 
 
 class FakeCheckpoints:
@@ -16,30 +17,57 @@ class FakeCheckpoints:
 
     def __init__(self) -> None:
         self.stored: dict[Key, Json] = {}
-        self._bytes = 0
+        # Sent signals and the records of workers have separate allowances.
+        self._counts: Counter[bool] = Counter()
+        self._bytes: Counter[bool] = Counter()
 
     def write(self, fields: Json, signal: bool = False) -> Json:
         """Executes `queue.checkpoint` or `queue.signal`."""
-        name, value, timed_out = fields["name"], fields.get("value", ""), fields.get("timed_out", False)
-        require(0 < len(name.encode()) <= 256, "name is invalid; must have 1 to 256 bytes")
-        key = (name, signal or timed_out)
-        if (old := self.stored.get(key, {})) and not fields.get("replace"):
+        name, number, loop = fields["name"], fields.get("round", 0), fields.get("loop", "")
+        require(0 < len(name.encode()) <= NAME_BYTES_MAX, "name is invalid; must have 1 to 256 bytes")
+        key = (name, signal or fields.get("timed_out", False))
+        old = self.stored.get(key, {})
+        if loop:
+            self._require_round(loop, number)
+        if old and not loop and number > old["round"] and not old["finished"]:
+            self._require_round(name, number - 1)
+            for each in [each for each, record in self.stored.items() if record["loop"] == name]:
+                self._counts[False] -= 1
+                self._bytes[False] -= size_of(self.stored.pop(each))
+        elif old and not fields.get("replace"):
             return old
-        size = self._bytes + len(value.encode()) - len(old.get("value", "").encode())
-        require(
-            old or len(self.stored) < _CHECKPOINTS_MAX,
-            "name is invalid; an item can have up to 10,000 checkpoints",
-        )
-        require(size <= _BYTES_MAX, "value is invalid; the checkpoints of an item can have up to 16 MiB")
-        self._bytes = size
+        self._reserve(signal, size_of(fields) - size_of(old), is_new=not old)
+        flags = {flag: fields.get(flag, False) for flag in ("rejected", "timed_out", "finished")}
         self.stored[key] = {
             "name": name,
-            "value": value,
+            "value": fields.get("value", ""),
             "signal": key[1],
-            "rejected": fields.get("rejected", False),
-            "timed_out": timed_out,
+            "loop": loop,
+            "round": number,
+            **flags,
         }
         return {**self.stored[key], "created": True}
+
+    def _require_round(self, loop: str, number: int) -> None:
+        record = self.stored.get((loop, False), {})
+        require(
+            record.get("round") == number and not record["finished"],
+            f"round is invalid; the loop is not in round {number}",
+        )
+
+    def _reserve(self, signal: bool, growth: int, is_new: bool) -> None:
+        require(
+            not is_new or self._counts[signal] < RECORDS_MAX,
+            "name is invalid; an item can have up to 10,000 checkpoints",
+        )
+        # The step that crosses the limit is stored, because it has already run.
+        needed = growth if signal else 1
+        require(
+            growth <= 0 or self._bytes[signal] + needed <= BYTES_MAX,
+            "value is invalid; the checkpoints of an item can have up to 16 MiB",
+        )
+        self._counts[signal] += is_new
+        self._bytes[signal] += growth
 
     def send(self, call: str, fields: Json) -> "Future[Json]":
         """Executes a call of a step."""

@@ -130,4 +130,5 @@ def _storage_item(job: FakeJob) -> Json:
         "result": job.result,
         "error": job.error,
         "dead_reason": job.reason,
+        "until": job.signals if job.state == "waiting_for_signal" else [],
     }

@@ -65,9 +65,14 @@ class FakeJobs:
         if self.strict and queue not in self.settings and queue not in map(self.dead_queue, self.settings):
             raise RefusedError(f"queue does not exist; no such queue named '{queue}'", "no-queue")
 
+    def keeps(self, queue: str) -> bool:
+        return not self.strict or parse(self.settings.get(queue, {}).get("keep", "")) > 0
+
     def require_keep(self, queue: str) -> None:
-        keeps = not self.strict or parse(self.settings.get(queue, {}).get("keep", ""))
-        require(keeps, f"queue '{queue}' keeps no items; give it the setting 'keep', such as keep=86400")
+        require(
+            self.keeps(queue),
+            f"queue '{queue}' keeps no items; give it the setting 'keep', such as keep=86400",
+        )
 
     def dead_queue(self, queue: str) -> str:
         return str(self.settings.get(queue, {}).get("dead_queue", f"{queue}-dead"))

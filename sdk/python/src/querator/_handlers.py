@@ -4,12 +4,12 @@ import functools
 import inspect
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, suppress
-from contextvars import ContextVar
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any, TypeVar, get_args, get_origin, get_type_hints
 
-from ._attempt import Attempt, Wait, shielded
+from ._attempt import Attempt, Wait, running_item, shielded
+from ._blocking import finish
 from ._frameworks import enter_frameworks
 from ._items import Item
 from ._log import warn_of
@@ -18,6 +18,7 @@ from ._outputs import Done, Split
 from ._payload_types import require_decodable
 from ._payloads import decode
 from ._retries import Retries
+from ._step_methods import conclude
 from ._telemetry import OFF, Carrier, Telemetry
 from ._verdicts import GiveBack, Reject, Verdict, verdict_of
 
@@ -25,15 +26,13 @@ T = TypeVar("T")
 Handler = Callable[[Item[Any]], object]
 Middleware = Callable[[Item[Any]], AbstractContextManager[object]]
 
-_current: ContextVar[Item[Any]] = ContextVar("querator_item")
-
 
 def current_item() -> Item[Any]:
     """The item of the running task or handler, for progress, cancellation and checkpoints.
 
     Raises `LookupError` anywhere else, including a thread that the handler has started.
     """
-    if item := _current.get(None):
+    if item := running_item.get(None):
         return item
     raise LookupError("no job is running here; enqueue the task, or test it with run_item or a Simulation")
 
@@ -69,7 +68,7 @@ class Result:
             self.output = returned.fields(attempt.clock())
             self.verdict = Verdict("split", output=Split(()))
         elif isinstance(returned, (Done, Split)):
-            self.output = write_output(returned, self.trace)
+            self.output = write_output(returned, self.trace, attempt.keeps_result)
             self.verdict = Verdict("complete" if isinstance(returned, Done) else "split", output=returned)
 
 
@@ -170,7 +169,7 @@ class Handlers:
 
     def run(self, item: Item[Any], wait: Callable[[Coroutine[Any, Any, None]], object]) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
-        result, token = Result(), _current.set(item)
+        result, token = Result(), running_item.set(item)
         try:
             with ExitStack() as stack:
                 returned, raised = None, None
@@ -182,14 +181,16 @@ class Handlers:
                     raised = error
                 for step in item._attempt.close():
                     step.result()
+                if item._attempt.journal:
+                    finish(conclude(item, raised, blocking=True))
                 result.accept(returned, raised, item._attempt)
         except BaseException as error:  # Even sys.exit() in a handler only fails its item.
             result.verdict = verdict_of(error)
-        _current.reset(token)
+        running_item.reset(token)
         return result
 
     async def run_async(self, item: Item[Any]) -> Result:
-        result, token = Result(), _current.set(item)
+        result, token = Result(), running_item.set(item)
         try:
             with ExitStack() as stack:
                 returned, raised = None, None
@@ -200,11 +201,13 @@ class Handlers:
                     raised = error
                 for step in item._attempt.close():
                     await shielded(step)
+                if item._attempt.journal:
+                    await conclude(item, raised, blocking=False)
                 result.accept(returned, raised, item._attempt)
         except BaseException as error:
             result.verdict = verdict_of(error)
         with suppress(ValueError):  # The garbage collector closes an abandoned handler in another context.
-            _current.reset(token)
+            running_item.reset(token)
         return result
 
     def _route(self, item: Item[Any]) -> _Route | None:

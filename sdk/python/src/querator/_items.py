@@ -292,7 +292,7 @@ def read_item(queue: str, partition: int, fields: Mapping[str, Any]) -> Item[Any
         fields.get("releases", 0),
         fields.get("error", ""),
         failures=list(map(_read_failure, fields["failures"])) if "failures" in fields else [],
-        _attempt=Attempt(fields.get("has_checkpoints", True), fields.get("gather", "")),
+        _attempt=Attempt(fields),
         _wake=Latch(),
     )
     for name in _OPTIONAL_FIELDS:

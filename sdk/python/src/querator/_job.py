@@ -5,9 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from weakref import WeakValueDictionary
 
+from ._attempt import running_item
 from ._durations import Duration
+from ._handles import HANDLE_KINDS, HandleKind
 from ._jobs import CancelState, JobStatus, Signal, job_fields
+from ._journal import Json
 from ._results import wait_for_result
 
 if TYPE_CHECKING:
@@ -15,6 +19,9 @@ if TYPE_CHECKING:
 
 R_co = TypeVar("R_co", covariant=True)
 _FROM_CELERY = {"get": "result()", "state": "status()", "ready": "status()", "revoke": "cancel()"}
+
+tasks_by_queue: WeakValueDictionary[str, Tasks] = WeakValueDictionary()
+"""Supplies the client and the result type of a handle that a step has stored."""
 
 
 class Job(Generic[R_co]):
@@ -32,11 +39,18 @@ class Job(Generic[R_co]):
     """Nothing was added because the job is `unique`, and this is the existing job."""
 
     def __init__(
-        self, tasks: Tasks, returns: Any, job_id: str, alias: str = "", duplicate: bool = False
+        self,
+        tasks: Tasks,
+        returns: Any,
+        job_id: str,
+        alias: str = "",
+        duplicate: bool = False,
+        task: str = "",
     ) -> None:
         self.queue, self.id, self.alias, self.duplicate = tasks.queue, job_id, alias, duplicate
         self._tasks = tasks
         self._returns = returns
+        self._task = task
 
     if not TYPE_CHECKING:  # Type checkers would otherwise accept every attribute.
 
@@ -66,6 +80,10 @@ class Job(Generic[R_co]):
         """Sends a value to the job's `item.wait_for(name)`."""
         return self._tasks.client.signal(self.queue, self.id, name, value, alias=self.alias)
 
+    def awaited_signals(self) -> list[str]:
+        """The names of the signals that the job is waiting for now."""
+        return list(self._tasks.client.find(self.queue, self.id, alias=self.alias).awaited_signals)
+
     def reschedule(self, delay: Duration | datetime) -> bool:
         """Moves a waiting or delayed job to another time. Returns false if it is in another state."""
         return self._tasks.client.reschedule(self.queue, self.id, delay, alias=self.alias)
@@ -89,6 +107,39 @@ class Job(Generic[R_co]):
         """`signal` for asyncio."""
         return await self._tasks.async_client.signal(self.queue, self.id, name, value, alias=self.alias)
 
+    async def awaited_signals_async(self) -> list[str]:
+        """`awaited_signals` for asyncio."""
+        found = await self._tasks.async_client.find(self.queue, self.id, alias=self.alias)
+        return list(found.awaited_signals)
+
     async def reschedule_async(self, delay: Duration | datetime) -> bool:
         """`reschedule` for asyncio."""
         return await self._tasks.async_client.reschedule(self.queue, self.id, delay, alias=self.alias)
+
+
+def _write_job(job: Job[Any]) -> Json:
+    tasks_by_queue[job.queue] = job._tasks
+    return {
+        "queue": job.queue,
+        "id": job.id,
+        "alias": job.alias,
+        "duplicate": job.duplicate,
+        "task": job._task,
+    }
+
+
+def _read_job(fields: Json) -> Job[Any]:
+    from ._tasks import Tasks
+
+    # A module that only the step imports is not loaded in a replay.
+    if not (tasks := tasks_by_queue.get(fields["queue"])):
+        own = tasks_by_queue.get(item.queue) if (item := running_item.get(None)) else None
+        tasks = Tasks(fields["queue"], client=own.client if own else None)
+    task = tasks._by_name.get(name := fields.get("task", ""))
+    returns = task._types.result if task else Any
+    return Job(
+        tasks, returns, fields.get("id", ""), fields.get("alias", ""), fields.get("duplicate", False), name
+    )
+
+
+HANDLE_KINDS["queue"] = HandleKind(Job, _write_job, _read_job)

@@ -48,6 +48,8 @@ class JobInfo:
     """The error of the last failed attempt, or the reason for cancelling."""
     dead_queue: str = ""
     """For a dead job, the dead-letter queue that has its payload."""
+    awaited_signals: tuple[str, ...] = ()
+    """The names of the signals that the job is waiting for."""
 
 
 @dataclass(frozen=True)
@@ -104,6 +106,7 @@ async def find_job(call: MakeCall, job: Json) -> JobInfo:
         item.get("progress", ""),
         item.get("error", ""),
         answer.get("dead_queue", ""),
+        tuple(item.get("until", ())),
     )
 
 

@@ -2,31 +2,56 @@
 
 import json
 from collections.abc import Iterable
+from typing import Any
 
 from ._connection import Json
 from ._durations import as_text
 from ._items import NewItem, write_item
 from ._outputs import Done, Gather, Split
 from ._producing import traced
+from ._strict import warn_once
 from ._telemetry import Carrier
 from ._values import HALF_A_CHARACTER, write_value
+from ._verdicts import Reject
 
 _ITEMS_MAX = 10_000
 
 
-def write_output(output: Done | Split, trace: Carrier) -> Json:
+def write_output(output: Done | Split, trace: Carrier, keeps_result: bool) -> Json:
     """Returns the request fields."""
     if isinstance(output, Split):
         return _write_split(output, trace)
-    result = output._encoded or write_value("result", output.result)
+    result = _write_result(output, keeps_result)
     fields: Json = {"result": result} if result else {}
     if output.then and (then := _write_items(output.then, trace)):
         fields["then"] = then
     return fields
 
 
+def _write_result(done: Done, keeps_result: bool) -> str:
+    try:
+        return _write_or_reject("result", done.result, done._type)
+    except Reject:
+        if keeps_result:
+            raise
+    warn_once(
+        "a result that cannot be stored is dropped, because its queue keeps no results",
+        type=type(done.result).__name__,
+    )
+    return ""
+
+
+def _write_or_reject(name: str, value: object, wanted: Any = Any) -> str:
+    try:
+        return write_value(name, value, wanted)
+    except (TypeError, ValueError, RecursionError) as error:  # A retry would repeat the work, and fail again.
+        raise Reject(
+            f"{type(error).__name__}: {error}; the task has run, but its {name} cannot be stored"
+        ) from error
+
+
 def _write_split(split: Split, trace: Carrier) -> Json:
-    fields = {"memo": write_value("memo", split.memo), "parts": _write_items(split.parts, trace)}
+    fields = {"memo": _write_or_reject("memo", split.memo), "parts": _write_items(split.parts, trace)}
     fields["require_success"] = bool(split.require_success)
     if isinstance(split, Gather):
         fields["gather"] = split.name

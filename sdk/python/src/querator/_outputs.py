@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
 from ._durations import Duration
 
 if TYPE_CHECKING:
     from ._items import NewItem
+
+S_co = TypeVar("S_co", covariant=True)
 
 
 @dataclass
@@ -21,7 +23,7 @@ class Done:
     _: KW_ONLY
     then: Iterable[NewItem] = ()
     """Up to 10,000 items, which are added exactly once if this worker completes the item."""
-    _encoded = ""  # A task has already encoded its result in order to check it.
+    _type = cast(object, Any)  # The return annotation of a task. Without an annotation, this is not a field.
 
     def __post_init__(self) -> None:
         self.then = list(self.then)
@@ -43,6 +45,14 @@ class Split:
 
     def __post_init__(self) -> None:
         self.parts = list(self.parts)
+
+
+@dataclass(frozen=True)
+class Again(Generic[S_co]):
+    """Return it from the function of `Item.loop` to run another round."""
+
+    state: S_co
+    """The next round's argument, which is up to 1 MiB of JSON."""
 
 
 @dataclass(kw_only=True)

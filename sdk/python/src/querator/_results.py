@@ -5,11 +5,14 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from ._attempt import running_item
 from ._connection import Json, MakeCall
 from ._durations import Duration, as_text, seconds
+from ._strict import warn_once
 from ._values import read_typed
 
 _WAIT_SECONDS = 20.0
+_WAIT_SECONDS_IN_HANDLER = 1.0  # A blocked thread notices a cancel only between two calls.
 
 
 class Dead(Exception):
@@ -55,9 +58,16 @@ async def wait_for_result(
     deadline = math.inf if timeout is None else time.monotonic() + seconds("timeout", timeout)
     # The first call for progress returns at once, with the token for the next.
     state, seen, progress = "", "", ""
+    if (caller := running_item.get(None)) and deadline > time.monotonic():
+        message = "a handler waits for the result of another job, which occupies its slot"
+        warn_once(
+            f"{message} and can deadlock the worker; use item.gather", queue=caller.queue, kind=caller.kind
+        )
     while True:
+        if caller:
+            caller.raise_if_cancelled()
         fields = dict(job)
-        wait = min(deadline - time.monotonic(), _WAIT_SECONDS)
+        wait = min(deadline - time.monotonic(), _WAIT_SECONDS_IN_HANDLER if caller else _WAIT_SECONDS)
         if wait > 0.05 and (state or not on_progress):
             fields["request_timeout"] = as_text("timeout", wait)
         if on_progress and seen:

@@ -2,7 +2,7 @@
 
 import asyncio
 import math
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import ExitStack
@@ -14,14 +14,16 @@ from ._client import Client
 from ._connection import Json
 from ._durations import Duration, seconds
 from ._errors import QueratorError
-from ._fake_checkpoints import answered
+from ._fake_checkpoints import LEASE_FIELDS, FakeCheckpoints, answered
 from ._fake_jobs import FakeJob
 from ._fake_queue import FakeQueue, payload_bytes
 from ._handlers import Handlers, Result
 from ._items import Cancelled, Item, read_item
+from ._journal import is_sent
 from ._log import warn_of
 from ._node_checks import RefusedError, check_output
 from ._parts import Parts
+from ._replays import History, Replay
 from ._tasks import Tasks
 from ._verdicts import Verdict
 from ._worker import Worker
@@ -34,6 +36,7 @@ class _Delivery(NamedTuple):
     job: FakeJob
     handlers: Handlers
     item: Item[Any]
+    replay: Replay | None = None
 
 
 class Simulation:
@@ -51,11 +54,17 @@ class Simulation:
     crashes: int
     """How often `crash_after_steps` has crashed a handler."""
 
-    def __init__(self, *workers: Tasks | Worker, crash_after_steps: bool = False) -> None:
+    def __init__(
+        self, *workers: Tasks | Worker, crash_after_steps: bool = False, compare_replays: bool = False
+    ) -> None:
         """Declares the queues of the `Tasks`. The queues of other workers get `keep` and default settings.
 
         With `crash_after_steps`, a handler is stopped whenever it has stored a checkpoint, and starts again
         without using an attempt. An effect that is outside a step then happens more than once.
+
+        With `compare_replays`, `run` finally runs each workflow again with its recorded outcomes: straight
+        through, from each saved cursor or round, and with other timings. It raises `AssertionError` if the
+        handler then reaches other steps or waits. This repeats only the code outside the steps.
         """
         self.fake = FakeQueue(strict=True)
         self.client = Client("http://simulation.invalid", api_key="", transport=self.fake)
@@ -63,6 +72,10 @@ class Simulation:
         self.crashes = 0
         self._jobs = self.fake._jobs
         self._crash_after_steps = crash_after_steps
+        self._compare_replays = compare_replays
+        self._histories: defaultdict[FakeCheckpoints, History] = defaultdict(History)
+        self._to_compare: dict[FakeJob, tuple[int, Verdict]] = {}
+        """The number and the verdict of each job's latest attempt."""
         self._crashed: set[tuple[FakeJob, str]] = set()
         self._fruitless: Counter[FakeJob] = Counter()
         self._workers = [each.worker() if isinstance(each, Tasks) else each for each in workers]
@@ -90,7 +103,7 @@ class Simulation:
         `run(0)` runs only what is due now, so that a test can send a signal before its timeout.
         """
         for delivery in self._deliveries(duration):
-            _, handlers, item = delivery
+            handlers, item = delivery.handlers, delivery.item
             if handlers.is_async(item):
                 self._settle(delivery, asyncio.run(handlers.run_async(item)))
             else:
@@ -105,19 +118,41 @@ class Simulation:
         jobs = self._jobs
         end = math.inf if duration is None else jobs.now + seconds("duration", duration)
         self._fruitless.clear()
-        for _ in range(_ROUNDS_MAX):
+        passes = 0
+        while passes < _ROUNDS_MAX:
+            passes += 1
             heads = self._heads()
             due_at = min((each.due_at for each in heads), default=math.inf)
             if due_at > end or due_at == math.inf:
                 jobs.now = jobs.now if duration is None else end
+                yield from self._replays()
                 return
             if due_at > jobs.now:
-                jobs.now = due_at
+                # Time that passes brings a run with a duration closer to its end.
+                jobs.now, passes = due_at, passes if duration is None else 0
                 continue
             for job in sorted(heads, key=lambda each: each.fields.get("priority", 3)):
                 if job.due_at <= jobs.now and not job.ended:
                     yield _Delivery(job, self._handlers[job.queue], self._lease(job))
         raise RuntimeError("the jobs never end; pass a duration to run")
+
+    def _replays(self) -> Iterator[_Delivery]:
+        while self._to_compare:
+            job, (attempts, verdict) = self._to_compare.popitem()
+            if job.state == "cancelled":
+                continue
+            signals = list(filter(is_sent, job.checkpoints.stored.values()))
+            for replay in self._histories[job.checkpoints].replays(verdict):
+                replay.prepare(item := self._item_of(job, attempts), signals)
+                yield _Delivery(job, self._handlers[job.queue], item, replay)
+
+    def _note_for_comparison(self, job: FakeJob, item: Item[Any], verdict: Verdict) -> None:
+        history, ending = self._histories[job.checkpoints], item._attempt.ending
+        history.note_errors(item)
+        history.splits_by_hand |= verdict.action == "split" and ending is None
+        self._to_compare.pop(job, None)
+        if not (item.cancelled or isinstance(ending, Exception) or verdict.action in ("retry", "release")):
+            self._to_compare[job] = item.attempts, verdict
 
     def _heads(self) -> list[FakeJob]:
         """The jobs that their group does not block. A delayed job joins its group when it becomes due."""
@@ -130,9 +165,16 @@ class Simulation:
 
     def _lease(self, job: FakeJob) -> Item[Any]:
         job.state, job.attempts, job.started = "leased", job.attempts + 1, True
-        item = read_item(
-            job.queue, 0, {**job.fields, "id": job.id, "attempts": job.attempts, "error": job.error}
-        )
+        item = self._item_of(job, job.attempts)
+        if self._compare_replays:
+            item._attempt.observer = self._histories[job.checkpoints]
+        return item
+
+    def _item_of(self, job: FakeJob, attempts: int) -> Item[Any]:
+        fields = {**job.fields, "id": job.id, "attempts": attempts, "error": job.error}
+        if self._jobs.keeps(job.queue):
+            fields |= LEASE_FIELDS | {"last_attempt": attempts == self._jobs.max_attempts(job.queue)}
+        item = read_item(job.queue, 0, fields)
         item.data = payload_bytes(job.fields)
         item._in_test = True
         failed = sum(bool(each["reason"]) for each in job.reports.values())
@@ -154,6 +196,8 @@ class Simulation:
             except RefusedError as error:
                 raise QueratorError(str(error), 400) from None
             answer = job.checkpoints.send(call, fields)
+            if self._compare_replays and call == "queue.checkpoint":
+                self._histories[job.checkpoints].note_write(fields, answer.result())
             # A handler may save the same value at every start, and must get past it the second time.
             write = (job, repr({**fields, "releases": 0}))
             if self._crash_after_steps and call == "queue.checkpoint" and write not in self._crashed:
@@ -163,10 +207,15 @@ class Simulation:
             return answer
 
     def _settle(self, delivery: _Delivery, result: Result) -> None:
-        job, handlers, item = delivery
+        job, handlers, item, replay = delivery
+        if replay:
+            replay.check(result.verdict)
+            return
         job.progress, verdict = item._progress, self._checked(job, result)
         if isinstance(verdict.cause, KeyboardInterrupt):
             raise verdict.cause
+        if self._compare_replays:
+            self._note_for_comparison(job, item, verdict)
         if job.ended:
             return
         if item.cancelled:

@@ -1,19 +1,26 @@
-"""The methods of `Item` for checkpoints. `_steps.py` implements them."""
+"""The methods of `Item` for checkpoints. Each has a blocking and an async form."""
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
+from contextlib import suppress
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
+from . import _joins, _loops, _steps, _waits
+from ._attempt import Suspended
 from ._blocking import finish
+from ._caught_errors import settle_errors
 from ._durations import Duration
-from ._steps import Steps
+from ._journal import require_name
+from ._outputs import Again, Gather
+from ._step_call import StepCall
 
 if TYPE_CHECKING:
     from ._items import Item, NewItem
 
 R = TypeVar("R")
+S = TypeVar("S")
 D = TypeVar("D")
 J = TypeVar("J", bound=str | int | float | list[Any] | dict[str, Any] | None)
 """A type that JSON returns unchanged."""
@@ -23,27 +30,40 @@ class StepMethods:
     """The base class of `Item`."""
 
     @overload
-    def once(self, name: str, function: Callable[[], R], *, returns: type[R]) -> R: ...
+    def once(
+        self, name: str, function: Callable[[], R], *, returns: type[R], attempts: int | None = None
+    ) -> R: ...
     @overload
-    def once(self, name: str, function: Callable[[], J]) -> J: ...
+    def once(self, name: str, function: Callable[[], J], *, attempts: int | None = None) -> J: ...
     @overload
-    def once(self, name: str, function: Callable[[], object]) -> Any: ...
-    def once(self, name: str, function: Callable[[], object], *, returns: Any = None) -> Any:
+    def once(self, name: str, function: Callable[[], object], *, attempts: int | None = None) -> Any: ...
+    def once(
+        self, name: str, function: Callable[[], object], *, returns: Any = None, attempts: int | None = None
+    ) -> Any:
         """Runs a step and stores its value, or returns the value that an earlier attempt has stored.
 
         All checkpoints need a queue with `keep`, and a name can be used once in an attempt. A step that was
-        running during a crash runs again, so pass `f"{item.origin}/{name}"` as an idempotency key.
+        running during a crash runs again, so pass `step_key(name)` as an idempotency key.
 
-        The value is up to 64 KiB of JSON, or else the job is rejected. Every attempt, including the first,
+        The value is up to 1 MiB of JSON, or else the job is rejected. Every attempt, including the first,
         gets it decoded as `returns`, or as the function's return annotation, or else as plain JSON: a
         dataclass from a lambda needs `returns`, or it becomes a dict. A `Reject` is stored too, and is raised
-        as a plain `Reject` in every attempt. Any other exception stores nothing.
+        as a plain `Reject` in every attempt.
+
+        After any other exception, the job's next attempt runs the step again. If the handler catches the
+        exception and continues, a replay raises a copy of it instead.
+
+        With `attempts`, an exception ends the job's attempt whatever the handler catches. It becomes the
+        step's `Reject` once the step has failed that often, or in the job's last attempt.
         """
-        return finish(self._steps(blocking=True).once(name, function, returns))
+        return finish(_steps.once(self._call(blocking=True), name, function, returns, attempts))
 
     def save(self, name: str, value: object) -> None:
-        """Stores or replaces a value, such as a cursor, and returns when it is durable."""
-        finish(self._steps(blocking=True).save(name, value))
+        """Stores or replaces a value, such as a cursor, and returns when it is durable.
+
+        A value that is saved inside a `loop` is discarded with its round.
+        """
+        finish(_steps.save(self._call(blocking=True), name, value))
 
     @overload
     def saved(self, name: str, default: None = None) -> Any: ...
@@ -53,15 +73,22 @@ class StepMethods:
     def saved(self, name: str, default: D, *, returns: type[R]) -> R | D: ...
     def saved(self, name: str, default: object = None, *, returns: Any = None) -> Any:
         """The latest value of `save`, as plain JSON or decoded as `returns`. Without one, `default`."""
-        return finish(self._steps(blocking=True).saved(name, default, returns))
+        return finish(_steps.saved(self._call(blocking=True), name, default, returns))
 
-    def pause(self, name: str, duration: Duration | datetime) -> None:
+    @overload
+    def pause(self, name: str, duration: Duration | datetime) -> None: ...
+    @overload
+    def pause(self, name: str, duration: Duration | datetime, *, signal: str) -> bool: ...
+    def pause(self, name: str, duration: Duration | datetime, *, signal: str | None = None) -> bool | None:
         """Waits for so long, or until a time, without occupying a worker.
 
         Every wait ends the handler with an exception that `except Exception` does not catch, so `finally`
         blocks run. The handler later starts again from its first line, with `attempts` back at 1.
+
+        With `signal`, it returns true as soon as that signal has been sent, or false at the end of the pause.
+        Unlike the timeout of `wait_for`, this leaves the signal open. Use `wait_for` to read its value.
         """
-        finish(self._steps(blocking=True).pause(name, duration))
+        return finish(_waits.pause(self._call(blocking=True), name, duration, signal))
 
     @overload
     def wait_for(self, name: str, timeout: Duration | None = None, default: object = ...) -> Any: ...
@@ -75,13 +102,13 @@ class StepMethods:
         """Waits for `Client.signal` as `pause` waits, and returns the value. The signal may come first.
 
         After `timeout`, it returns `default`, or raises `SignalTimeout` if you gave none. A value that does
-        not fit `returns` raises `Reject`.
+        not fit `returns` raises `Reject`. In strict mode, a boolean `default` implies `returns=bool`.
         """
-        return finish(self._steps(blocking=True).wait_for(name, timeout, default, returns))
+        return finish(_waits.wait_for(self._call(blocking=True), name, timeout, default, returns))
 
     def wait_for_any(self, names: Sequence[str], timeout: Duration | None = None) -> tuple[str, Any]:
         """Returns the name and the value of the first of up to 32 signals, or raises `SignalTimeout`."""
-        return finish(self._steps(blocking=True).wait_for_any(names, timeout))
+        return finish(_waits.wait_for_any(self._call(blocking=True), names, timeout))
 
     @overload
     def gather(
@@ -116,25 +143,55 @@ class StepMethods:
 
         `combine` then runs as a step. It gets the list of results in order, decoded as the annotation of its
         parameter. If parts have failed or timed out, the step's outcome is a `Reject`. `Split` explains the
-        other arguments. A job runs one `gather` at a time.
+        other arguments. Concurrent gathers of one job run one after another.
         """
-        return finish(self._steps(blocking=True).gather(name, parts, combine, timeout, require_success))
+        return finish(
+            _joins.gather(self._call(blocking=True), name, parts, combine, timeout, require_success)
+        )
+
+    def loop(self, name: str, function: Callable[[S], Again[S] | R], initial: S) -> R:
+        """Calls `function(state)` for as long as it returns `Again(state)`, and returns its last value.
+
+        Each round has its own step names. A finished round's checkpoints are discarded, and a replay resumes
+        in the current round, so everything that later rounds need must be in the state. The state and the
+        last value are up to 1 MiB of JSON, and are decoded as the function's annotations.
+
+        Only one round can take the value of a signal. Loops cannot be nested or concurrent.
+        """
+        return cast(R, finish(_loops.loop(self._call(blocking=True), name, function, initial)))
+
+    def step_key(self, name: str) -> str:
+        """An idempotency key for a step: `origin/name`, or `origin/loop/round/name` inside a `loop`."""
+        require_name(name)
+        call = self._call(blocking=True)
+        return "/".join([call.item.origin, *([call.round.label] if call.round else []), name])
 
     @overload
     async def once_async(
-        self, name: str, function: Callable[[], Awaitable[R] | R], *, returns: type[R]
+        self,
+        name: str,
+        function: Callable[[], Awaitable[R] | R],
+        *,
+        returns: type[R],
+        attempts: int | None = None,
     ) -> R: ...
     @overload
-    async def once_async(self, name: str, function: Callable[[], Awaitable[J]]) -> J: ...
+    async def once_async(
+        self, name: str, function: Callable[[], Awaitable[J]], *, attempts: int | None = None
+    ) -> J: ...
     @overload
-    async def once_async(self, name: str, function: Callable[[], object]) -> Any: ...
-    async def once_async(self, name: str, function: Callable[[], object], *, returns: Any = None) -> Any:
+    async def once_async(
+        self, name: str, function: Callable[[], object], *, attempts: int | None = None
+    ) -> Any: ...
+    async def once_async(
+        self, name: str, function: Callable[[], object], *, returns: Any = None, attempts: int | None = None
+    ) -> Any:
         """`once` for async handlers. If the function returns an awaitable, that is awaited."""
-        return await self._steps(blocking=False).once(name, function, returns)
+        return await _steps.once(self._call(blocking=False), name, function, returns, attempts)
 
     async def save_async(self, name: str, value: object) -> None:
         """`save` for async handlers."""
-        await self._steps(blocking=False).save(name, value)
+        await _steps.save(self._call(blocking=False), name, value)
 
     @overload
     async def saved_async(self, name: str, default: None = None) -> Any: ...
@@ -144,11 +201,17 @@ class StepMethods:
     async def saved_async(self, name: str, default: D, *, returns: type[R]) -> R | D: ...
     async def saved_async(self, name: str, default: object = None, *, returns: Any = None) -> Any:
         """`saved` for async handlers."""
-        return await self._steps(blocking=False).saved(name, default, returns)
+        return await _steps.saved(self._call(blocking=False), name, default, returns)
 
-    async def pause_async(self, name: str, duration: Duration | datetime) -> None:
+    @overload
+    async def pause_async(self, name: str, duration: Duration | datetime) -> None: ...
+    @overload
+    async def pause_async(self, name: str, duration: Duration | datetime, *, signal: str) -> bool: ...
+    async def pause_async(
+        self, name: str, duration: Duration | datetime, *, signal: str | None = None
+    ) -> bool | None:
         """`pause` for async handlers."""
-        await self._steps(blocking=False).pause(name, duration)
+        return await _waits.pause(self._call(blocking=False), name, duration, signal)
 
     @overload
     async def wait_for_async(
@@ -164,13 +227,13 @@ class StepMethods:
         self, name: str, timeout: Duration | None = None, default: object = ..., *, returns: Any = None
     ) -> Any:
         """`wait_for` for async handlers."""
-        return await self._steps(blocking=False).wait_for(name, timeout, default, returns)
+        return await _waits.wait_for(self._call(blocking=False), name, timeout, default, returns)
 
     async def wait_for_any_async(
         self, names: Sequence[str], timeout: Duration | None = None
     ) -> tuple[str, Any]:
         """`wait_for_any` for async handlers."""
-        return await self._steps(blocking=False).wait_for_any(names, timeout)
+        return await _waits.wait_for_any(self._call(blocking=False), names, timeout)
 
     @overload
     async def gather_async(
@@ -202,7 +265,24 @@ class StepMethods:
         require_success: bool = False,
     ) -> Any:
         """`gather` for async handlers. `combine` can be async too."""
-        return await self._steps(blocking=False).gather(name, parts, combine, timeout, require_success)
+        return await _joins.gather(self._call(blocking=False), name, parts, combine, timeout, require_success)
 
-    def _steps(self, blocking: bool) -> Steps:
-        return Steps(cast("Item[Any]", self), blocking)
+    async def loop_async(self, name: str, function: Callable[[S], Awaitable[Again[S] | R]], initial: S) -> R:
+        """`loop` for async handlers."""
+        return cast(R, await _loops.loop(self._call(blocking=False), name, function, initial))
+
+    def _call(self, blocking: bool) -> StepCall:
+        return StepCall(cast("Item[Any]", self), blocking)
+
+
+async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool) -> None:
+    """Stores what the next attempt needs, after the handler and its steps have ended."""
+    call = StepCall(item, blocking)
+    if not item.cancelled and not isinstance(call.attempt.ending, Exception):
+        with suppress(Suspended):  # The attempt's ending has the reason.
+            await settle_errors(call, raised)
+            if isinstance(call.attempt.ending, Gather):
+                await _joins.keep_last_results(call)
+    if not call.attempt.observer:  # The tracebacks would keep the handler's variables in a reference cycle.
+        call.journal.errors.clear()
+        call.journal.unstored_errors.clear()

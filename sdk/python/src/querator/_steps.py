@@ -1,316 +1,191 @@
-"""Steps, pauses, signals and joins, built on checkpoints. The stored names are the same in all SDKs."""
+"""Steps and cursors. Waits, joins and loops build on these functions."""
 
-from __future__ import annotations
-
-import hashlib
 import inspect
-import math
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from concurrent.futures import Future
+import sys
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
-from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any
 
-from ._attempt import SIGNALS_MAX, Attempt, Json, Key, Suspended, Wait, shielded
-from ._durations import Duration, parse_time
-from ._error_text import safe_str
-from ._errors import QueratorError
-from ._outputs import Gather
-from ._parts import Part, read_value
+from ._caught_errors import note_error, note_next_call, raise_stored_error, store_errors
+from ._error_copies import storable_text
+from ._error_text import describe, safe_str
+from ._journal import Json, prefixed, require_name
+from ._log import warn_of
 from ._payloads import to_json
-from ._values import argument_type, read_typed, require_json_type, return_type, write_value
-from ._verdicts import Reject, SignalTimeout
+from ._step_call import RunningStep, StepCall, in_step
+from ._step_values import encode, outcome, value_type
+from ._strict import refuse_or_warn
+from ._values import read_typed
+from ._verdicts import GiveBack, Reject
 
-if TYPE_CHECKING:
-    from ._items import Item, NewItem
-
-_NAME_BYTES_MAX = 256
-_REASON_CHARACTERS_MAX = 2000
-
-_LIMIT_ERRORS = ("name is invalid;", "value is invalid;")
-
-
-@dataclass
-class _RunningStep:
-    attempt: Attempt
-    unwound: bool = False
-    """The attempt has ended inside the step, so what the step returns or raises is not its outcome."""
+_IN_TRANSACTION = (
+    "a step runs inside a database transaction, whose rollback would undo the work of a stored step; "
+    "move transaction.atomic into the step"
+)
 
 
-_in_step: ContextVar[_RunningStep | None] = ContextVar("querator_step", default=None)
+async def once(
+    call: StepCall, name: str, function: Callable[[], object], returns: Any, attempts: int | None
+) -> Any:
+    if not callable(function):
+        raise TypeError(f"a step is a function, such as lambda: charge(order), not {function!r}")
+    if attempts is not None and (type(attempts) is not int or attempts < 1):
+        raise ValueError(f"attempts must be a whole number from 1, not {attempts!r}")
+    if call.item.cancelled:
+        message = "a step does not run because its job is cancelled or its lease has ended"
+        warn_of(call.item, f"{message}; clean up without a step, or in another job", step=name)
+    wanted = value_type(call, function, returns)
+    with call.attempt.running(call.round, nested=True):
+        await begin(call, name)
+        with repeatable(call):
+            raise_stored_error(call, name)
+            return await run_step(call, name, function, wanted, attempts)
 
 
-class Steps:
-    """One call of a checkpoint method. With `blocking`, its coroutines block instead of suspending."""
+async def save(call: StepCall, name: str, value: object) -> None:
+    await begin(call, name, reusable=True)
+    _require_no_transaction(call)
+    await call.write(name, value=encode(call, name, value), replace=True)
 
-    def __init__(self, item: Item[Any], blocking: bool) -> None:
-        self._item = item
-        self._attempt = item._attempt
-        self._blocking = blocking
-        step = _in_step.get()
-        self._enclosing = step if step and step.attempt is self._attempt else None
 
-    async def once(self, name: str, function: Callable[[], object], returns: Any) -> Any:
-        if not callable(function):
-            raise TypeError(f"a step is a function, such as lambda: charge(order), not {function!r}")
-        require_json_type(returns := returns or return_type(function))
-        with self._attempt.running(nested=bool(self._enclosing)):
-            await self._begin((name, False))
-            return await self._run(name, function, returns)
-
-    async def save(self, name: str, value: object) -> None:
-        await self._begin((name, False), reusable=True)
-        await self._write(name, value=write_value("checkpoint", value) or "null", replace=True)
-
-    async def saved(self, name: str, default: object, returns: Any) -> Any:
-        await self._load()
-        stored = self._stored(name)
-        return _outcome(stored, returns or Any) if stored else default
-
-    async def pause(self, name: str, duration: Duration | datetime) -> None:
-        await self._begin_wait((name, False))
-        deadline = await self._deadline(name, duration)
-        if self._attempt.clock() < deadline:
-            await self._suspend(Wait([], deadline))
-
-    async def wait_for(self, name: str, timeout: Duration | None, default: object, returns: Any) -> Any:
-        await self._begin_wait((name, True))
-        if await self._first_signal([name], timeout):
-            return self._signal_value(name, returns or Any)
-        if default is ...:
-            raise SignalTimeout(f"the signal {name!r} did not arrive in time")
+async def saved(call: StepCall, name: str, default: object, returns: Any) -> Any:
+    await call.load()
+    if not (stored := call.stored(name) or call.outside_rounds().stored(name)):
         return default
+    if returns and not stored.get("rejected"):  # A handler may catch this error to replace an old cursor.
+        return read_typed(stored.get("value", ""), returns)
+    return outcome(call, name, stored, Any)
 
-    async def wait_for_any(self, names: Sequence[str], timeout: Duration | None) -> tuple[str, Any]:
-        if isinstance(names, str) or not 1 <= len(names) <= SIGNALS_MAX:
-            raise ValueError(f"names must be a list of 1 to {SIGNALS_MAX} signal names, not {names!r}")
-        for name in names:
-            _require_name(name)
-        step = _step_name("first", names)
-        await self._begin_wait((step, False))
-        stored = self._stored(step) or await self._write(
-            step, value=to_json(await self._first_signal(names, timeout))
-        )
-        if winner := read_value(stored.get("value", "")):
-            return winner, self._signal_value(winner, Any)
-        raise SignalTimeout(f"none of the signals {list(names)} arrived in time")
 
-    async def gather(
-        self,
-        name: str,
-        parts: Iterable[NewItem],
-        combine: Callable[[Any], object],
-        timeout: Duration | None,
-        require_success: bool,
-    ) -> Any:
-        await self._begin_wait((name, False))
-        if stored := self._stored(name):
-            return _outcome(stored, return_type(combine))
-        if self._attempt.gather != name:
-            split = Gather(parts, timeout=timeout, require_success=require_success, name=name)
-            self._start_gather(name)
-            await self._suspend(split)
-        with self._attempt.running():
-            with self._calling_node():
-                listed = self._item.parts
-                ended = list(listed) if self._blocking else [each async for each in listed]
-            return await self._run(name, lambda: self._combine(name, ended, combine), return_type(combine))
+async def begin(call: StepCall, name: str, signal: bool = False, reusable: bool = False) -> None:
+    """Starts any call that shows that the handler has continued."""
+    require_name(name)
+    call.item.raise_if_cancelled()
+    if not call.enclosing:
+        note_next_call(call, name)
+    call.claim(name, signal, reusable)
+    await call.load()
+    if not call.enclosing:
+        await store_errors(call)
+        if call.attempt.observer and not reusable:
+            await call.attempt.observer.reached(call, name)
 
-    def _start_gather(self, name: str) -> None:
-        """A node keeps only the results of the last split, so another split would lose them."""
-        with self._attempt.lock:
-            if (last := self._attempt.gather) and not self._stored(last):
-                raise RuntimeError(
-                    f"the gather {name!r} cannot start before the gather {last!r} has a result"
-                )
-            self._attempt.gather = name
 
-    def _combine(self, name: str, ended: list[Part], combine: Callable[[Any], object]) -> object:
-        counts = self._item.parts
-        if counts.failed:
-            causes = (f"; part {each.number}: {each.error or each.reason}" for each in ended if not each.ok)
-            raise Reject(f"{counts.failed} of {counts.total} parts of {name!r} failed{next(causes, '')}")
-        if not counts.ok:
-            raise Reject(f"{counts.total - counts.completed} of {counts.total} parts of {name!r} timed out")
-        if len(ended) != counts.total:
-            raise RuntimeError(f"expected {counts.total} results for {name!r}, but the node has {len(ended)}")
-        results, wanted = [each.result for each in ended], argument_type(combine)
-        return combine(results if wanted is Any else read_typed(to_json(results), wanted))
+@contextmanager
+def repeatable(call: StepCall) -> Iterator[None]:
+    """Frees the name of a step that ends without an outcome."""
+    try:
+        yield
+    except BaseException as error:
+        if not isinstance(error, Reject):
+            call.release_names()
+        raise
 
-    async def _run(self, name: str, function: Callable[[], object], returns: Any) -> Any:
-        if stored := self._stored(name):
-            return _outcome(stored, returns)
-        self._item.raise_if_cancelled()
+
+async def run_step(
+    call: StepCall, name: str, function: Callable[[], object], wanted: Any, attempts: int | None = None
+) -> Any:
+    if not (stored := call.stored(name)):
+        call.item.raise_if_cancelled()
+        _require_no_transaction(call)
+        if call.attempt.observer:
+            function = call.attempt.observer.function_of(call, name, function)
+        with _room_for(call, name):
+            stored = await call.write(name, **await _execute(call, name, function, wanted, attempts))
+    value = outcome(call, name, stored, wanted)
+    with call.attempt.lock:
+        call.journal.successes += 1
+    return value
+
+
+@contextmanager
+def _room_for(call: StepCall, name: str) -> Iterator[None]:
+    with call.attempt.lock:
+        is_full = call.journal.is_full(with_signals=not call.attempt.can_loop)
+        call.journal.unstored_steps += 1
+    try:
+        if is_full:
+            call.reject(
+                f"the step {name!r} cannot start, because the job's checkpoints are full and its value "
+                "cannot be stored; use item.loop, or store large data elsewhere"
+            )
+        yield
+    finally:
+        with call.attempt.lock:
+            call.journal.unstored_steps -= 1
+
+
+async def _execute(
+    call: StepCall, name: str, function: Callable[[], object], wanted: Any, attempts: int | None
+) -> Json:
+    """Runs the function, and returns the fields of the step's record."""
+    try:
+        value = await _call_as_step(call, name, function)
+    except Reject as rejection:
+        call.item.raise_if_cancelled()
+        return {"value": storable_text(safe_str(rejection)), "rejected": True}
+    except Exception as error:
+        if attempts:
+            call.item.raise_if_cancelled()
+            return await _count_error(call, name, error, attempts)
+        if not call.enclosing:
+            note_error(call, name, error)
+        raise
+    call.item.raise_if_cancelled()  # The step may have returned before its work was complete.
+    return {"value": encode(call, name, value, wanted)}
+
+
+async def _count_error(call: StepCall, name: str, error: Exception, attempts: int) -> Json:
+    """Returns the step's rejection after its last attempt. An earlier error ends the job's attempt."""
+    if isinstance(error, GiveBack):
+        call.fail(error)
+    counter = prefixed("querator:attempts:", name)
+    count, text = (call.stored_value(counter) or {}).get("count", 0) + 1, storable_text(describe(error))
+    if count < attempts and not call.attempt.is_last:
+        await call.write(counter, value=to_json({"count": count, "error": text}), replace=True)
+        call.fail(error)
+    warn_of(call.item, "a step failed in its last attempt, and is rejected", error, step=name)
+    used = "1 attempt" if count == 1 else f"{count} attempts"
+    return {"value": f"the step {name!r} failed after {used}: {text}", "rejected": True}
+
+
+async def _call_as_step(call: StepCall, name: str, function: Callable[[], object]) -> object:
+    step = RunningStep(call, call.enclosing.outermost if call.enclosing else call.stored_name(name))
+    token = in_step.set(step)
+    try:
+        return await resolved(call, function())
+    finally:
+        in_step.reset(token)
+        if call.item.cancelled == "max-runtime":
+            message = "a step ran past max_runtime, so it is not stored and will run again"
+            warn_of(call.item, f"{message}; raise max_runtime or divide the step", step=name)
+        if step.unwound:
+            call.unwind()
+
+
+async def resolved(call: StepCall, value: object) -> object:
+    """Awaits what a function of the handler has returned."""
+    if not inspect.isawaitable(value):
+        return value
+    if call.blocking:
+        if inspect.iscoroutine(value):
+            value.close()
+        call.fail(TypeError("the function is async; use await item.once_async, gather_async or loop_async"))
+    return await value
+
+
+def _require_no_transaction(call: StepCall) -> None:
+    if _is_in_django_transaction():
         try:
-            value = await self._call(function)
-        except Reject as rejection:
-            self._item.raise_if_cancelled()
-            reason = safe_str(rejection)[:_REASON_CHARACTERS_MAX].replace("\0", " ")
-            text = reason.encode(errors="replace").decode()
-            return _outcome(await self._write(name, value=text, rejected=True), returns)
-        except Exception as error:
-            # The signal that a concurrent wait needs may depend on this step, so the job is retried instead.
-            if not self._enclosing and (self._attempt.waiters or self._attempt.ending is not None):
-                self._attempt.end(error)
-            raise
-        self._item.raise_if_cancelled()  # The step may have returned before its work was complete.
-        try:
-            text = write_value("checkpoint", value) or "null"
-        except Exception as error:
-            self._fail(_unstorable(name, error))
-        return _outcome(await self._write(name, value=text), returns)
-
-    async def _call(self, function: Callable[[], object]) -> object:
-        token = _in_step.set(step := _RunningStep(self._attempt))
-        try:
-            if not inspect.isawaitable(value := function()):
-                return value
-            if not self._blocking:
-                return await value
-            if inspect.iscoroutine(value):
-                value.close()
-            raise TypeError("the function is async; use await item.once_async or await item.gather_async")
-        finally:
-            _in_step.reset(token)
-            if step.unwound:
-                self._unwind()
-
-    @contextmanager
-    def _calling_node(self, name: str = "") -> Iterator[None]:
-        """Ends the attempt if a call fails. The handler would mistake the error for a failed step."""
-        with self._attempt.running(nested=True):
-            try:
-                yield
-            except Exception as error:
-                self._item.raise_if_cancelled()
-                if not isinstance(error, QueratorError):
-                    raise
-                self._fail(_unstorable(name, error) if str(error).startswith(_LIMIT_ERRORS) else error)
-
-    def _fail(self, error: Exception) -> NoReturn:
-        self._attempt.end(error)
-        self._unwind()
-
-    def _unwind(self) -> NoReturn:
-        if self._enclosing:
-            self._enclosing.unwound = True
-        raise Suspended
-
-    async def _first_signal(self, names: Sequence[str], timeout: Duration | None) -> str | None:
-        """Returns the name of the earliest signal, or `None` after the timeout. Otherwise the job waits."""
-        stored = {name: self._stored(name, signal=True) for name in names}
-        if sent := [(name, True) for name, each in stored.items() if each and not each.get("timed_out")]:
-            if len(sent) > 1:  # A node lists the signals in the order of their arrival.
-                sent.sort(key=list(self._attempt.checkpoints).index)
-            return sent[0][0]
-        if not (missing := [name for name, each in stored.items() if not each]):
-            return None
-        step = _step_name("deadline", names)
-        deadline = math.inf if timeout is None else await self._deadline(step, timeout)
-        if self._attempt.clock() < deadline:
-            await self._suspend(Wait(missing, deadline))
-        for name in missing:
-            if not (await self._write(name, timed_out=True)).get("timed_out"):
-                return name
-        return None
-
-    def _signal_value(self, name: str, returns: Any) -> Any:
-        require_json_type(returns)
-        try:
-            return read_typed(self._attempt.checkpoints[name, True].get("value", ""), returns)
-        except (ValueError, TypeError, ArithmeticError) as error:
-            raise Reject(f"cannot decode the signal {name!r}: {error}") from error
-
-    async def _deadline(self, name: str, wait: Duration | datetime) -> float:
-        _require_name(name)
-        stored = self._stored(name) or await self._write(name, value=to_json(self._end_of(wait)))
-        return parse_time(read_typed(stored.get("value", ""), str)).timestamp()
-
-    def _end_of(self, wait: Duration | datetime) -> str:
-        if not isinstance(wait, datetime):
-            seconds = wait.total_seconds() if isinstance(wait, timedelta) else wait
-            if not isinstance(seconds, int | float) or not 0 <= seconds < math.inf:
-                raise ValueError(f"the time to wait must be seconds or a timedelta from 0, not {wait!r}")
-            wait = datetime.fromtimestamp(self._attempt.clock() + seconds, timezone.utc)
-        if wait.utcoffset() is None:
-            raise ValueError("the end of a pause needs a time zone, as in datetime.now(timezone.utc)")
-        return wait.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
-
-    async def _suspend(self, ending: Wait | Gather) -> NoReturn:
-        if not self._blocking:
-            await self._attempt.let_others_proceed()
-        self._attempt.end(ending)
-        if not self._blocking:
-            await self._attempt.let_others_proceed()  # Their waits are merged with this one.
-        raise Suspended
-
-    async def _begin_wait(self, key: Key) -> None:
-        if self._enclosing:
-            raise RuntimeError(f"a step cannot wait, because it would run again; move {key[0]!r} out of it")
-        await self._begin(key)
-
-    async def _begin(self, key: Key, reusable: bool = False) -> None:
-        _require_name(key[0])
-        self._item.raise_if_cancelled()
-        with self._attempt.lock:
-            if not self._enclosing or self._enclosing.unwound:  # A step that is finishing can still save.
-                self._attempt.require_open()
-            if key in self._attempt.names and not (reusable and self._attempt.names[key]):
-                raise RuntimeError(
-                    f"the name {key[0]!r} is used twice in one attempt; in a loop, add a number or an id"
-                )
-            self._attempt.names[key] = reusable
-        await self._load()
-
-    async def _load(self) -> None:
-        attempt, pivot = self._attempt, ""
-        while not attempt.loaded:
-            with self._calling_node():
-                with attempt.lock:
-                    if pivot not in attempt.pages:
-                        attempt.pages[pivot] = attempt.send("queue.checkpoints", {"pivot": pivot})
-                page = await self._answer(attempt.pages[pivot])
-            for each in page.get("items", ()):
-                attempt.checkpoints.setdefault((each["name"], each.get("signal", False)), each)
-            if not (pivot := page.get("next", "")):
-                attempt.loaded = True
-
-    def _stored(self, name: str, signal: bool = False) -> Json | None:
-        return self._attempt.checkpoints.get((name, signal))
-
-    async def _write(self, name: str, **fields: object) -> Json:
-        request = {"name": name, "releases": self._item.releases, **fields}
-        with self._calling_node(name):
-            stored = await self._answer(self._attempt.send("queue.checkpoint", request))
-        self._attempt.checkpoints[name, "timed_out" in fields] = stored
-        return stored
-
-    async def _answer(self, call: Future[Json]) -> Json:
-        return call.result() if self._blocking else await shielded(call)
+            refuse_or_warn(call.item._strict, Reject(_IN_TRANSACTION))
+        except Reject as refusal:
+            call.fail(refusal)
 
 
-def _unstorable(name: str, error: Exception) -> Reject:
-    """The job is rejected, because each retry would repeat the step's effect and fail again."""
-    return Reject(f"the step {name!r} has run, but its value cannot be stored: {error}")
-
-
-def _step_name(purpose: str, signals: Sequence[str]) -> str:
-    """The name of a step that belongs to a wait. A name that would be too long is hashed."""
-    name = f"{purpose}:{','.join(signals)}"
-    if len(name.encode()) <= _NAME_BYTES_MAX:
-        return name
-    return f"{purpose}:{hashlib.sha256(name.encode()).hexdigest()}"
-
-
-def _outcome(stored: Json, returns: Any) -> Any:
-    if stored.get("rejected"):
-        raise Reject(stored.get("value", ""))
-    return read_typed(stored.get("value", ""), returns)
-
-
-def _require_name(name: str) -> None:
-    """A name that the node refuses must be noticed before its step has had an effect."""
-    if not isinstance(name, str) or not name.strip() or "\0" in name or len(name.encode()) > _NAME_BYTES_MAX:
-        raise ValueError(f"the name of a step or signal must be 1 to 256 bytes of text, not {name!r}")
+def _is_in_django_transaction() -> bool:
+    """The transaction around a `TestCase` does not count, as with Django's `atomic(durable=True)`."""
+    connections = getattr(sys.modules.get("django.db"), "connections", None)
+    if connections is None or not sys.modules["django.conf"].settings.configured:
+        return False
+    blocks = (block for each in connections.all() for block in getattr(each, "atomic_blocks", ()))
+    return any(not getattr(block, "_from_testcase", False) for block in blocks)

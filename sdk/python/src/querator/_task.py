@@ -22,7 +22,6 @@ from ._outputs import Done, Split
 from ._retries import Retries
 from ._strict import give_back_or_warn
 from ._task_types import TaskTypes
-from ._values import write_value
 from ._verdicts import Reject
 
 if TYPE_CHECKING:
@@ -126,7 +125,7 @@ class Task(Generic[P, R_co]):
     def job(self, job_id: str = "", *, alias: str = "") -> Job[Any]:
         """The handle of a job of this task, by its id or alias. This method makes no call."""
         job_fields(self._tasks.queue, job_id, alias)
-        return Job(self._tasks, self._types.result, job_id, alias)
+        return Job(self._tasks, self._types.result, job_id, alias, task=self.name)
 
     def using(
         self,
@@ -176,6 +175,7 @@ class Task(Generic[P, R_co]):
         if (limit := self._retries.max_attempts) and item.attempts > limit:
             # The worker of the last attempt crashed, so it could not reject the job.
             raise Reject(f"the task has used its {limit} attempts: {item.error or 'the lease ran out'}")
+        item._attempt.is_last |= item.attempts == limit
         item._strict = self._tasks.strict
         parsed = decoded(self._types.parse, item.data)
         if unknown := decoded(self._types.unknown, parsed):
@@ -199,8 +199,5 @@ def _output(returned: object, wanted: Any) -> Done | Split:
     if isinstance(returned, (Done, Split)):
         return returned
     done = Done(returned)
-    try:
-        done._encoded = write_value("result", returned, wanted)
-    except (TypeError, ValueError) as error:  # A retry would repeat the task's effects, and fail again.
-        raise Reject(f"the task has run, but its result cannot be stored: {error}") from error
+    done._type = wanted
     return done

@@ -14,7 +14,7 @@ from ._errors import QueratorError
 from ._flow import Flow
 from ._handlers import Middleware
 from ._items import Produced
-from ._job import Job
+from ._job import Job, tasks_by_queue
 from ._jobs import job_fields
 from ._queues import write_options, write_settings
 from ._retries import ErrorTypes, Retries, require_error_types
@@ -79,6 +79,7 @@ class Tasks:
             retry_delay_max=retry_delay_max,
         )
         self.queue = queue
+        tasks_by_queue[queue] = self
         self.strict = strict
         self._declaration = Declaration(queue, settings | write_options(drop_expired, tags))
         self._by_name: dict[str, Task[..., Any]] = {}
@@ -279,4 +280,6 @@ class Tasks:
         return items
 
     def _job_of(self, item: TaskItem[R], produced: Produced) -> Job[R]:
-        return Job(self, item._returns, produced.id, "" if produced.id else item.alias, produced.duplicate)
+        return Job(
+            self, item._returns, produced.id, "" if produced.id else item.alias, produced.duplicate, item.kind
+        )

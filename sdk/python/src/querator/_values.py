@@ -14,7 +14,7 @@ from ._payloads import PAYLOAD_RULE, convert, decode, to_json, writable
 from ._strict import refuse_or_warn, warn_once
 
 HALF_A_CHARACTER = "half of a surrogate pair, as in a text that was cut inside an emoji"
-_KIB_MAX = {"result": 64, "memo": 4, "checkpoint": 64, "signal": 64}
+_KIB_MAX = {"result": 64, "memo": 4, "checkpoint": 1024, "signal": 64}
 _RULES = {
     name: f"a {name} is up to {size} KiB of JSON, such as text, a dict or a dataclass"
     for name, size in _KIB_MAX.items()

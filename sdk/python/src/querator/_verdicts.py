@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from ._durations import Duration, seconds
-from ._error_text import describe, members, safe_str, stack_trace
+from ._error_text import describe, leaves_of, safe_str, stack_trace
 from ._outputs import Done, Split
 
 _ERROR_BYTES_MAX = 2000
@@ -31,12 +31,21 @@ class GiveBack(Exception):
 class Reject(Exception):
     """Raise it to move the item to the dead-letter queue. A queue without one deletes the item."""
 
+    _stored = False  # See `stored_rejection`.
+
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
 
 
 class SignalTimeout(Reject):
     """A signal did not arrive in time. Unless the handler catches this, the item is rejected."""
+
+
+def stored_rejection(reason: str, kind: type[Reject] = Reject) -> Reject:
+    """A `Reject` that every replay raises again, unlike one that the handler's own code raises."""
+    rejection = kind(reason)
+    rejection._stored = True
+    return rejection
 
 
 @dataclass(frozen=True)
@@ -84,7 +93,7 @@ def verdict_of(raised: BaseException) -> Verdict:
 
 
 def _requested(raised: BaseException) -> Verdict:
-    leaves = _leaves(raised)
+    leaves = leaves_of(raised)
     delay = max(_delay(each) for each in leaves)
     if all(isinstance(each, RetryLater) for each in leaves):
         return Verdict("retry", delay, _joined(getattr(each, "reason", "") for each in leaves))
@@ -93,17 +102,6 @@ def _requested(raised: BaseException) -> Verdict:
     if all(isinstance(each, Reject) for each in leaves):
         return Verdict("reject", error=_joined(leaves), cause=raised)
     return Verdict("retry", error=describe(raised), cause=raised)
-
-
-def _leaves(raised: BaseException) -> list[BaseException]:
-    leaves, pending = [], [raised]
-    while pending:
-        error = pending.pop()
-        if inner := members(error):
-            pending += reversed(inner)
-        else:
-            leaves.append(error)
-    return leaves
 
 
 def _delay(error: BaseException) -> float:

@@ -16,7 +16,7 @@ from typing import Any, cast
 
 import httpx
 
-from ._fake_checkpoints import FakeCheckpoints
+from ._fake_checkpoints import LEASE_FIELDS, FakeCheckpoints
 from ._fake_queue import FakeQueue, payload_bytes
 from ._handlers import Handler, Handlers, Middleware, Result
 from ._items import Item, NewItem, read_item, write_item
@@ -118,7 +118,11 @@ def _prepared(
     else:
         handlers = Handlers([Telemetry("", queue or "test")], middleware)
         handlers.add_all(handler)
-    item = read_item(queue or handlers.queues[0], 0, {**fields, "id": uuid.uuid4().hex, "attempts": attempts})
+    item = read_item(
+        queue or handlers.queues[0],
+        0,
+        {**fields, **LEASE_FIELDS, "id": uuid.uuid4().hex, "attempts": attempts},
+    )
     item.data = payload_bytes(fields)
     item._in_test = True
     return handlers, item

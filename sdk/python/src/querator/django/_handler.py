@@ -14,13 +14,14 @@ from django.tasks.backends.base import BaseTaskBackend
 from django.tasks.signals import task_finished, task_started
 from django.utils.json import normalize_json
 
+from .._blocking import finish
 from .._handlers import decoded
 from .._items import Item
 from .._log import warn_of
 from .._outputs import Done
 from .._strict import give_back_or_warn
 from .._values import write_value
-from .._verdicts import GiveBack, Reject, error_text, verdict_of
+from .._verdicts import GiveBack, Reject, error_text, stored_rejection, verdict_of
 from . import _registry
 from ._arguments import unknown_arguments
 from ._ids import id_of
@@ -53,27 +54,30 @@ class TaskHandler:
         result_id = id_of(item.queue, item.origin, item.alias)
         history = item.saved(HISTORY_NAME, History(), returns=History)
         history.start(self._worker_id)
-        item.save(HISTORY_NAME, history)
+        _store(item, history)
 
         def result(status: TaskResultStatus, **ending: Any) -> TaskResult[..., Any]:
             return task_result(task, result_id, status, call, history, **ending)
 
         running = result(TaskResultStatus.RUNNING)
         task_started.send_robust(self._sender, task_result=running)
+        has_run = False
         try:
-            value = _run(running, item)
+            returned, has_run = _run(running, item), True
+            write_value("result", value := normalize_json(returned))
         except BaseException as error:
             # Receivers are called inside `except`, because Django's own receiver logs `sys.exc_info()`.
             if _is_interrupted(item, error):
                 self._finished(result(TaskResultStatus.READY))
                 raise
             history.fail(error, item.data)
-            item.save(HISTORY_NAME, history)
-            if self._is_retried(item, error):
+            _store(item, history)
+            if not has_run and self._is_retried(item, error):
                 self._finished(result(TaskResultStatus.READY))
                 raise
             self._finished(result(TaskResultStatus.FAILED, finished_at=now()))
-            raise Reject(error_text(verdict_of(error))) from error
+            reason = error_text(verdict_of(error))
+            raise (stored_rejection(reason) if has_run else Reject(reason)) from error
         self._finished(result(TaskResultStatus.SUCCESSFUL, finished_at=now(), return_value=value))
         return Done(value)
 
@@ -84,6 +88,13 @@ class TaskHandler:
 
     def _finished(self, result: TaskResult[..., Any]) -> None:
         task_finished.send_robust(self._sender, task_result=result)
+
+
+def _store(item: Item[bytes], history: History) -> None:
+    """`item.save` would count as the task having continued after a step's error."""
+    finish(
+        item._call(blocking=True).write(HISTORY_NAME, value=write_value("checkpoint", history), replace=True)
+    )
 
 
 def _is_interrupted(item: Item[bytes], error: BaseException) -> bool:
@@ -108,8 +119,7 @@ def _run(result: TaskResult[..., Any], item: Item[bytes]) -> object:
     # These would end the attempt anyway, but only after `task_finished` had reported a success.
     item.raise_if_cancelled()
     item._attempt.require_open()
-    write_value("result", value := normalize_json(returned))
-    return value
+    return returned
 
 
 async def _forward_cancel(item: Item[bytes], task: asyncio.Task[Any] | None) -> None:

@@ -12,7 +12,10 @@ from django.tasks import Task, TaskResult, TaskResultStatus
 from django.tasks.base import TaskError
 from django.utils import timezone
 
+from .._handles import HANDLE_KINDS, HandleKind
+from .._journal import Json
 from .._payloads import decode, to_json
+from . import _registry
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -137,3 +140,27 @@ def _for_django(time: datetime | None) -> datetime | None:
 
 def _size(value: object) -> int:
     return len(to_json(value).encode())
+
+
+def _write_result(result: TaskResult[..., Any]) -> Json:
+    task = result.task
+    call = Call(result.args, result.kwargs, task.priority, task.run_after, result.enqueued_at)
+    return {
+        "backend": result.backend,
+        "queue_name": task.queue_name,
+        "id": result.id,
+        "task": task.module_path,
+        "call": call,
+    }
+
+
+def _read_result(fields: Json) -> TaskResult[..., Any]:
+    """The result as `enqueue` has returned it. `refresh` reads its current state."""
+    if (task := _registry.find(fields["task"])) is None:
+        raise LookupError(f"no Django task is named {fields['task']!r}; is its module missing in IMPORTS?")
+    call = read_call(to_json(fields["call"]).encode())
+    task = as_enqueued(task, fields["backend"], fields["queue_name"], call)
+    return task_result(task, fields["id"], TaskResultStatus.READY, call, History())
+
+
+HANDLE_KINDS["backend"] = HandleKind(TaskResult, _write_result, _read_result)

@@ -1,0 +1,188 @@
+"""Makes a replay take the same `except` branch as the attempt in which a step failed.
+
+A step's error is stored when the handler continues with another call, and a replay raises a copy of it. If
+the handler's own code fails afterwards, the record is withdrawn, so that the retry runs the step again.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from concurrent.futures import Future
+from dataclasses import dataclass
+from typing import Any
+
+from ._error_copies import read_error, write_error
+from ._error_text import cause_of, describe, leaves_of
+from ._journal import Json, Round, prefixed
+from ._parts import read_value
+from ._payloads import to_json
+from ._step_call import StepCall
+from ._verdicts import Reject
+
+_CAUSES_MAX = 100
+
+
+@dataclass(eq=False)
+class StepError:
+    """An error that one call of a step has raised in this attempt."""
+
+    step: str
+    round: Round | None
+    record_name: str
+    error: Exception
+    record: Json
+    successes: int
+    waits: int
+    """The journal's counts when the error was raised."""
+    stored: bool = False
+    incomplete: bool = False
+    write: Future[Json] | None = None
+    beside_wait: bool = False
+    """Another branch of the handler was already waiting."""
+    task: asyncio.Task[Any] | None = None
+
+    def may_be_unhandled(self) -> bool:
+        if "next" in self.record:
+            return False
+        task = self.task
+        return not task or (task.done() and not task.cancelled() and task.exception() is self.error)
+
+
+def raise_stored_error(call: StepCall, step: str) -> None:
+    if record := call.stored_value(_record_name(call, step)):
+        copy = read_error(record)
+        noted = _note(call, step, copy.error, record)
+        noted.stored, noted.incomplete = True, not (copy.same_class and record["complete"])
+        if not copy.same_class:
+            call.journal.inexact_copy = noted
+        raise copy.error
+
+
+def note_error(call: StepCall, step: str, error: Exception) -> None:
+    noted = _note(call, step, error, write_error(error) | {"final": False})
+    noted.beside_wait = bool(call.attempt.waiters) or call.attempt.ending is not None
+    noted.task = None if call.blocking else asyncio.current_task()
+    with call.attempt.lock:
+        call.journal.unstored_errors.append(noted)
+
+
+def _note(call: StepCall, step: str, error: Exception, record: Json) -> StepError:
+    journal, name = call.journal, _record_name(call, step)
+    # The copy keeps later changes of the error's attributes out of the record.
+    noted = StepError(
+        step, call.round, name, error, read_value(to_json(record)), journal.successes, journal.waits
+    )
+    with call.attempt.lock:
+        journal.errors.setdefault(call.stored_name(step), []).append(noted)
+    return noted
+
+
+def _record_name(call: StepCall, step: str) -> str:
+    """A handler may try a step again, so each call has its own record."""
+    number = len(call.journal.errors.get(call.stored_name(step), ())) + 1
+    return prefixed(f"querator:failed:{number}:", step)
+
+
+def note_next_call(call: StepCall, name: str) -> None:
+    """A copy with another class may have reached another `except`, which shows in the call that follows."""
+    with call.attempt.lock:
+        for each in call.journal.unstored_errors:
+            each.record.setdefault("next", name)
+        copy, call.journal.inexact_copy = call.journal.inexact_copy, None
+    if copy and copy.record.get("next", name) != name:
+        call.fail(_failed_on_copy(copy, f"{copy.record['next']!r} no longer follows it"))
+
+
+async def store_errors(call: StepCall) -> None:
+    """Concurrent branches share each write, so that none of them continues before it is durable."""
+    for each in list(call.journal.unstored_errors):
+        scoped = call.within(each.round)
+        request = scoped.request(each.record_name, value=to_json(each.record), replace=True)
+        with scoped.calling_node(each.step):
+            with call.attempt.lock:
+                each.write = each.write or call.attempt.send("queue.checkpoint", request)
+            stored = await call.answer(each.write)
+            with call.attempt.lock:
+                if not each.stored:
+                    each.stored = True
+                    call.journal.unstored_errors.remove(each)
+                    call.journal.put((request["name"], False), stored)
+
+
+async def settle_errors(call: StepCall, raised: BaseException | None) -> None:
+    """Decides which errors the next attempt sees. The handler and all of its steps have ended."""
+    errors = [each for of_step in call.journal.errors.values() for each in of_step]
+    if call.attempt.ending is None and raised is None:
+        note_next_call(call, "")
+    elif call.attempt.ending is None and raised is not None:
+        await _withdraw(call, errors, raised)
+    elif unhandled := _unhandled_beside_wait(errors, raised):
+        # The signal that the job would wait for may depend on this step, so the job is retried instead.
+        await _withdraw(call, errors, unhandled.error)
+        call.fail(unhandled.error)
+    else:
+        for each in errors:
+            if not each.record.get("final"):
+                await _replace(call, each, each.record | {"final": True})
+
+
+def _unhandled_beside_wait(errors: list[StepError], raised: BaseException | None) -> StepError | None:
+    thrown = set() if raised is None else set(map(id, leaves_of(raised)))
+    for each in errors:
+        if id(each.error) in thrown or (each.beside_wait and each.may_be_unhandled()):
+            return each
+    return None
+
+
+async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseException) -> None:
+    journal, thrown = call.journal, leaves_of(raised)
+    by_id = {id(leaf): each for each in errors for leaf in (each.error, *leaves_of(each.error))}
+    rethrown = {by_id[id(each)] for each in thrown if id(each) in by_id}
+    own = [each for each in thrown if id(each) not in by_id and not _is_stored_rejection(each)]
+    if not own and not any(each.write or each.stored for each in rethrown):
+        return  # Only a later step has failed.
+    for each in errors:
+        if each.incomplete and (each in rethrown or each.waits == journal.waits):
+            if all(isinstance(leaf, Reject) for leaf in thrown):
+                return
+            call.fail(_failed_on_copy(each, describe(raised)))
+        if each in rethrown and each.record.get("final") and each.successes < journal.successes:
+            call.reject(
+                f"the step {each.step!r} cannot run again, because the job has handled its error and waited "
+                f"({describe(raised)}); give the step attempts"
+            )
+    causes = (_step_behind(each, by_id) for each in thrown)
+    blamed = {by_id.get(id(each)) for each in causes if each is not None}
+    for each in errors:
+        is_permanent = each.record.get("final") or each.waits < journal.waits
+        # If another step is to blame, running this one again would add its effect to that of its fallback.
+        has_fallback = blamed and each not in blamed and each.successes < journal.successes
+        if (each.write or each.stored) and (each in rethrown or not (is_permanent or has_fallback)):
+            await _replace(call, each, None)
+
+
+def _step_behind(error: BaseException | None, by_id: dict[int, StepError]) -> BaseException | None:
+    """The nearest exception in the chain of causes that a step has raised."""
+    for _ in range(_CAUSES_MAX):
+        if error is None or id(error) in by_id or _is_stored_rejection(error):
+            return error
+        error = cause_of(error)
+    return None
+
+
+def _is_stored_rejection(error: BaseException) -> bool:
+    return isinstance(error, Reject) and error._stored
+
+
+async def _replace(call: StepCall, noted: StepError, record: Json | None) -> None:
+    if noted.write:  # The branch that began this write may have been cancelled.
+        with call.calling_node(noted.step):
+            await call.answer(noted.write)
+    await call.within(noted.round).write(noted.record_name, value=to_json(record), replace=True)
+
+
+def _failed_on_copy(copy: StepError, problem: str) -> Reject:
+    return Reject(
+        f"the handler failed on an incomplete copy of the error of the step {copy.step!r} "
+        f"({problem[:1000]}); catch the error inside the step, or give the step attempts and catch Reject"
+    )

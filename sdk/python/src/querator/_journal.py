@@ -1,0 +1,117 @@
+"""What one attempt knows about its job's checkpoints. The stored names are the same in all SDKs."""
+
+from __future__ import annotations
+
+import hashlib
+from concurrent.futures import Future
+from dataclasses import dataclass, field
+from threading import Thread
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from ._caught_errors import StepError
+
+Json = dict[str, Any]
+Key = tuple[str, bool]
+"""The name of a checkpoint, and whether it is a signal."""
+
+NAME_BYTES_MAX = 256
+RECORDS_MAX = 10_000
+BYTES_MAX = 16 << 20
+LOOP_PREFIX = "querator:loop:"
+ROUND_PREFIX = "querator:round:"
+
+
+def prefixed(prefix: str, name: str) -> str:
+    """The name of a record that belongs to a step. A name that would be too long is hashed."""
+    whole = (prefix + name).encode()
+    return prefix + (name if len(whole) <= NAME_BYTES_MAX else hashlib.sha256(whole).hexdigest())
+
+
+def require_name(name: str, bytes_max: int = NAME_BYTES_MAX) -> None:
+    """A name that the node refuses must be noticed before its step has had an effect."""
+    if not isinstance(name, str) or not name.strip() or "\0" in name or len(name.encode()) > bytes_max:
+        raise ValueError(f"the name of a step or signal must be 1 to {bytes_max} bytes of text, not {name!r}")
+
+
+def is_sent(record: Json | None) -> bool:
+    """Whether it is a signal that somebody has sent, as opposed to a record that a worker has written."""
+    return bool(record and record.get("signal") and not record.get("timed_out"))
+
+
+def size_of(record: Json) -> int:
+    return len(record.get("value", "").encode())
+
+
+@dataclass(eq=False)
+class Round:
+    """One round of a loop."""
+
+    journal: Journal
+    loop: str
+    number: int
+    older_threads: frozenset[Thread] | None
+    """Any other thread belongs to the loop. With `None`, a thread's context is the only evidence."""
+    ended: bool = False
+    keys: set[Key] = field(default_factory=set)
+    """The names that the round has used."""
+
+    @property
+    def label(self) -> str:
+        return f"{self.loop}/{self.number}"
+
+
+class Journal:
+    """The attempt's lock guards changes. A job without steps has no journal."""
+
+    def __init__(self) -> None:
+        self.pages: dict[str, Future[Json]] = {}
+        """Concurrent steps share the calls that list the checkpoints."""
+        self.records: dict[Key, Json] = {}
+        self.names: dict[Key, bool] = {}
+        """The names that this attempt has used, and whether each can be used again."""
+        self.gathers: set[str] = set()
+        """The gathers that the handler has called, even if the job was already waiting."""
+        self.round: Round | None = None
+        """The round of the loop that is running."""
+        self.errors: dict[str, list[StepError]] = {}
+        """By step, the errors that the handler has received in this attempt."""
+        self.unstored_errors: list[StepError] = []
+        self.inexact_copy: StepError | None = None
+        """An error that was raised again with another class, until the handler makes its next call."""
+        self.successes = 0
+        """How many steps have returned a value, including stored ones."""
+        self.waits = 0
+        """How many waits have ended."""
+        self.unstored_steps = 0
+        self._written_count = 0
+        self._written_bytes = 0
+        self._by_round: dict[tuple[str, int], set[Key]] = {}
+
+    def put(self, key: Key, record: Json) -> None:
+        self._count(self.records.get(key), -1)
+        self._count(record, 1)
+        self.records[key] = record
+        if record.get("loop"):
+            self._by_round.setdefault((record["loop"], record["round"]), set()).add(key)
+
+    def forget(self, finished: Round) -> None:
+        for key in self._by_round.pop((LOOP_PREFIX + finished.loop, finished.number), ()):
+            self._count(self.records.pop(key), -1)
+        for key in finished.keys:
+            self.names.pop(key, None)
+            if not key[1]:
+                self.errors.pop(key[0], None)
+
+    def is_full(self, with_signals: bool) -> bool:
+        """Before version 0.5.0, a node counts steps and signals together."""
+        count, size = self._written_count, self._written_bytes
+        if with_signals and count < len(self.records):
+            count = len(self.records)
+            size += sum(map(size_of, filter(is_sent, self.records.values())))
+        return count + self.unstored_steps >= RECORDS_MAX or size >= BYTES_MAX
+
+    def _count(self, record: Json | None, sign: int) -> None:
+        if record and not is_sent(record):
+            self._written_count += sign
+            self._written_bytes += sign * size_of(record)
