@@ -394,3 +394,52 @@ def test_a_wait_accepts_the_longest_names():
     job.reaches("waiting_for_signal")
     job.signal("b", 1)
     assert job.result() == ["b", 1]
+
+
+@pytest.mark.parametrize("deployed", [["new"], ["new", "old"]], ids=["removed", "moved"])
+def test_a_deploy_can_remove_or_move_the_gather_in_which_a_job_waits(world, deployed):
+    def handle(item):
+        if item.part is not None:
+            ran.append(item.payload)
+            return Done(item.payload)
+        return Done([item.gather(name, [NewItem(name)])[0] for name in (deployed if ran else ["old"])])
+
+    ran = []
+    assert world(handle).result() == deployed
+    assert ran == ["old", "new"]
+
+
+def test_concurrent_gathers_run_one_after_another(world):
+    async def handle(item):
+        if item.part is not None:
+            ran.append(item.payload)
+            return Done(item.payload)
+        return Done(await asyncio.gather(*(item.gather_async(name, [NewItem(name)]) for name in "abc")))
+
+    ran = []
+    assert world(handle).result() == [["a"], ["b"], ["c"]]
+    assert sorted(ran) == ["a", "b", "c"]
+
+
+def test_a_cancel_ends_the_wait_for_another_job_and_runs_no_step(client, queue, caplog):
+    def handle(item):
+        try:
+            client.result(queue, client.produce(queue, 0, delay=3600).id, timeout=300)
+        finally:
+            item.once("clean-up", lambda: effects.append(1))
+
+    effects, job = [], World(client, queue)
+    with Worker(queue, handle, client=client):
+        until(lambda: "use item.gather" in caplog.text)
+        client.cancel(queue, job.id)
+        until(lambda: "a step does not run" in caplog.text)
+    assert effects == []
+
+
+def test_the_log_explains_a_step_that_exceeds_max_runtime(client, queue, caplog):
+    def handle(item):
+        item.once("slow", lambda: item.sleep(60))
+
+    World(client, queue)
+    with Worker(queue, handle, client=client, max_runtime=0.5, grace=0):
+        until(lambda: "raise max_runtime or divide the step" in caplog.text)

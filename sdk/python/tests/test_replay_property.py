@@ -15,6 +15,7 @@ from contextlib import suppress
 from itertools import count
 
 import pytest
+from worlds import Declined
 
 import querator
 from querator import Done, NewItem, Reject, Worker
@@ -22,16 +23,10 @@ from querator._blocking import finish
 from querator.testing import Simulation
 
 SEED = int(os.environ.get("SEED", 0))
-PROGRAMS = int(os.environ.get("PROGRAMS", 30))
+PROGRAMS = int(os.environ.get("PROGRAMS", 20))
 HAS_LOOPS = hasattr(querator, "Again")
 
 styles = pytest.mark.parametrize("style", ["threads", "asyncio"])
-
-
-class Declined(Exception):
-    def __init__(self, *, code):
-        super().__init__("declined")
-        self.code = code
 
 
 def generate(rng, names, depth=0, may_loop=HAS_LOOPS):

@@ -32,3 +32,23 @@ class World:
 def simulated(handler, crashes=False, **options):
     simulation = Simulation(Worker("jobs", handler), crash_after_steps=crashes, **options)
     return World(simulation.client, "jobs", simulation.run)
+
+
+class Declined(Exception):
+    """It cannot be rebuilt by calling the class with its `args`."""
+
+    def __init__(self, *, code):
+        super().__init__("declined")
+        self.code = code
+
+
+class Effects(list):
+    def step(self, name, *errors):
+        """A function that records each of its runs. The first runs raise the `errors`."""
+
+        def run():
+            self.append(name)
+            if self.count(name) <= len(errors):
+                raise errors[self.count(name) - 1]
+
+        return run
