@@ -19,6 +19,7 @@ CHECKS = {
     "java-tests": programs.java_tests,
     "metrics": metrics.compare,
     "examples": programs.other_examples,
+    "python-workflows": programs.python_workflows,
     "java-api": interfaces.java_api,
     "typescript-api": interfaces.typescript_api,
     "python-api": interfaces.python_api,

@@ -37,6 +37,12 @@ def python_tests(release: Release) -> str:
     return _pytest(release, sys.executable, "tests")
 
 
+def python_workflows(release: Release) -> str:
+    with _node() as env:
+        run(sys.executable, HERE / "mixed_workers.py", release.sources / "sdk/python/src", env=env)
+    return "workflows survive an upgrade, a rollback, and a queue with both kinds of worker"
+
+
 def python_hosts(release: Release) -> str:
     """Runs the tests with Django 6, gunicorn, uWSGI and uvicorn, on an installed copy of the SDK."""
     venv, constraints = WORK / "hosts", "constraints/dev.txt"

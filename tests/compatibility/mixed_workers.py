@@ -1,0 +1,119 @@
+"""Runs workflows on one queue with workers of the released Python SDK and of today's.
+
+`mixed_workers.py RELEASED_SOURCES` runs the check. Its workers are this program without an argument.
+"""
+
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+import querator
+from querator import Job, Reject, Tasks, current_item
+
+EFFECTS = Path("effects.txt")
+STEPS = ["reserve", "coupon", "card", "bank", "part", "ship"]
+WAIT_SECONDS = 180
+
+tasks = Tasks("mixed-workers", keep=3600)
+
+
+def effect(order: str, step: str, error: Exception | None = None) -> str:
+    with EFFECTS.open("a") as file:
+        file.write(f"{order} {step} {querator.__file__}\n")
+    if error:
+        raise error
+    return step
+
+
+@tasks.task
+def part(name: str) -> str:
+    current_item().wait_for("part")
+    return effect(name, "part")
+
+
+@tasks.task
+def order(name: str) -> list[str]:
+    item = current_item()
+    values = [item.once("reserve", lambda: effect(name, "reserve"))]
+    with suppress(Reject):
+        values.append(item.once("coupon", lambda: effect(name, "coupon", Reject("expired"))))
+    try:
+        values.append(item.once("card", lambda: effect(name, "card", OSError("declined"))))
+    except OSError:
+        values.append(item.once("bank", lambda: effect(name, "bank")))
+    values.append(item.wait_for("absent", timeout=0.01, default="late"))
+    values.append(item.wait_for_any(["approval", "refusal"], timeout=3600)[0])
+    values += item.gather("parts", [part.using(alias=name).item(name)])
+    item.pause("nap", 0.01)
+    return [*values, item.once("ship", lambda: effect(name, "ship"))]
+
+
+@contextmanager
+def worker(sources: str) -> Iterator[None]:
+    command, environment = [sys.executable, __file__], os.environ | {"PYTHONPATH": sources}
+    with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        assert process.stdout
+        assert process.stdout.readline().decode().startswith(sources), f"the worker does not use {sources}"
+        yield
+
+
+def until_waiting(job: Job[object], signal: str) -> None:
+    deadline = time.monotonic() + WAIT_SECONDS
+    while signal not in job.awaited_signals():
+        assert time.monotonic() < deadline, f"{job} is {job.status()}, and does not wait for {signal}"
+        time.sleep(0.02)
+
+
+def begin(prefix: str, count: int) -> dict[str, Job[list[str]]]:
+    """Leaves half of the jobs waiting for a signal, and the others in their gather."""
+    jobs = {f"{prefix}-{n}": order.enqueue(f"{prefix}-{n}") for n in range(count)}
+    for job in jobs.values():
+        until_waiting(job, "approval")
+    for name in list(jobs)[::2]:
+        jobs[name].signal("approval")
+        until_waiting(part.job(alias=name), "part")
+    return jobs
+
+
+def finish(jobs: dict[str, Job[list[str]]]) -> None:
+    for job in jobs.values():
+        job.signal("approval")
+    for name, job in jobs.items():
+        until_waiting(part.job(alias=name), "part")
+        part.job(alias=name).signal("part")
+        assert job.result(WAIT_SECONDS) == ["reserve", "bank", "late", "approval", "part", "ship"]
+        steps = [step for owner, step, _ in effects() if owner == name]
+        # Version 0.4.0 runs a step again whose error was caught.
+        assert all(steps.count(each) == 1 for each in STEPS if each != "card"), f"{name} ran {steps}"
+
+
+def effects() -> list[list[str]]:
+    return [line.split(" ", 2) for line in EFFECTS.read_text().splitlines()]
+
+
+def check(released: str) -> None:
+    current = str(Path(querator.__file__).parents[1])
+    with worker(released):
+        upgraded = begin("upgraded", 2)
+    with worker(current):
+        finish(upgraded)
+        rolled_back = begin("rolled-back", 2)
+    with worker(released):
+        finish(rolled_back)
+        with worker(current):
+            finish(begin("mixed", 10))
+    sdks = {sdk for owner, _, sdk in effects() if owner.startswith("mixed")}
+    assert len(sdks) == 2, f"only {sdks} ran steps on the shared queue"
+
+
+if __name__ == "__main__":
+    if sys.argv[1:]:
+        check(sys.argv[1])
+    else:
+        with tasks.worker(concurrency=1):
+            print(querator.__file__, flush=True)
+            sys.stdin.read()
