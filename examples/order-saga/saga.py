@@ -7,7 +7,7 @@ from functools import partial
 
 from querator import Reject, RetryLater, Tasks, current_item
 
-tasks = Tasks("saga-orders", keep=3600)
+tasks = Tasks("saga-orders", keep=3600, strict=True)
 
 
 @tasks.task
@@ -18,9 +18,9 @@ def order(article: str, price: int, address: str) -> str:
         undo.append(("restock", partial(note, article, "back in stock")))
         if price > 1000 and not item.wait_for("approval", timeout=3 * 86400, default=False, returns=bool):
             raise Reject("not approved")
-        item.once("charge", lambda: note(article, "charged"))
+        item.once("charge", lambda: note(article, "charged"), attempts=3)
         undo.append(("refund", partial(note, article, "refunded")))
-        item.once("ship", lambda: ship(article, address))
+        item.once("ship", lambda: ship(article, address), attempts=3)
     except Reject as reason:
         for name, step in reversed(undo):
             item.once(name, step)
@@ -37,7 +37,7 @@ def ship(article: str, address: str) -> None:
 
 
 def note(article: str, text: str) -> None:
-    """Stands in for a service. A real call would send `item.origin` and the step as an idempotency key."""
+    """Stands in for a service. A real call would send `item.step_key(name)` as an idempotency key."""
     print(f"{article}: {text}")
 
 

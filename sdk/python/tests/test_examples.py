@@ -3,6 +3,7 @@
 import asyncio
 import os
 import re
+import runpy
 import subprocess
 import sys
 from contextlib import asynccontextmanager
@@ -13,6 +14,7 @@ import httpx
 import pytest
 from aiosmtpd.smtp import SMTP
 from support import output_of, running
+from worlds import Effects
 
 from querator import Reject, Tasks, current_item
 from querator.testing import Simulation
@@ -96,6 +98,33 @@ def test_order_saga(url):
     }
 
 
+def test_agent(url):
+    text = stdout_of(url, EXAMPLES / "agent/agent.py")
+    assert text.endswith("find_order succeeded, refund succeeded, close_account was refused\n")
+
+
+def test_agent_repeats_nothing_after_crashes(capsys):
+    example = runpy.run_path(EXAMPLES / "agent/agent.py")
+    with Simulation(example["tasks"], crash_after_steps=True, compare_replays=True) as simulation:
+        job = example["agent"].enqueue("Help")
+        simulation.run(example["REMINDER_SECONDS"])
+        for _ in range(2):
+            [approval] = job.awaited_signals()
+            job.signal(approval, True)
+            simulation.run(0)
+        assert job.status() == "completed"
+    assert capsys.readouterr().out.splitlines() == [
+        "the model reads a history of 1",
+        "calling find_order",
+        "the model reads a history of 3",
+        "reminder: refund needs an approval",
+        "calling refund",
+        "the model reads a history of 5",
+        "calling close_account",
+        "the model reads a history of 7",
+    ]
+
+
 def test_training_resumes_to_the_same_weights(url):
     _, after_kill = stdout_of(url, EXAMPLES / "training/training.py").split("was killed in epoch 13")
     assert re.search(r"starting with (\d+)", after_kill)[1] == "12"
@@ -114,17 +143,42 @@ def test_first_program_of_page(url, client, queue, page):
     client.delete_queue(f"{queue}-new", force=True)
 
 
+def run_from_workflow_guide(pattern, **names):
+    """Runs the code blocks that match the pattern, and returns their variables."""
+    text = (EXAMPLES.parent / "docs/guides/workflows.md").read_text("utf-8")
+    names |= {"tasks": Tasks("orders", keep=600, strict=True), "current_item": current_item, "Reject": Reject}
+    for block in re.findall(r"```python\n(.*?)```", text, re.DOTALL):
+        if re.search(pattern, block):
+            exec(block, names)
+    return names
+
+
+def test_fallback_of_the_guide():
+    effects = Effects()
+    card = effects.step("card", *[OSError()] * 3)
+    names = run_from_workflow_guide(
+        "def pay", charge=lambda key: card(), send_invoice=effects.step("invoice")
+    )
+    with Simulation(names["tasks"], crash_after_steps=True) as simulation:
+        names["pay"].enqueue()
+        simulation.run()
+    assert effects == ["card", "card", "card", "invoice"]
+
+
+def test_reminders_of_the_guide():
+    effects = Effects()
+    run_from_workflow_guide("review", send_reminder=effects.step("mail"))
+    assert effects == ["mail", "mail"]
+
+
 @pytest.mark.parametrize(
     ("approvals", "charged"), [([True, True, True], 3), ([True], 1), ([True, "False", True], 1)]
 )
 def test_loop_of_the_guide_charges_once_for_each_approval(approvals, charged):
-    text = (EXAMPLES.parent / "docs/guides/workflows.md").read_text("utf-8")
-    tasks, keys = Tasks("orders", keep=30 * 86400), []
-    names = {"tasks": tasks, "current_item": current_item, "Reject": Reject}
-    names["charge"] = lambda key: keys.append(key)
-    exec(re.search(r"## Loops.*?```python\n(.*?)```", text, re.DOTALL)[1], names)
+    keys = []
+    names = run_from_workflow_guide("def instalments", charge=lambda key: keys.append(key))
 
-    with Simulation(tasks, crash_after_steps=True) as simulation:
+    with Simulation(names["tasks"], crash_after_steps=True) as simulation:
         job = names["instalments"].enqueue(3)
         for n, approval in enumerate(approvals):
             job.signal(f"approval-{n}", approval)
