@@ -4,6 +4,7 @@ import asyncio
 import json
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from decimal import Decimal
 
@@ -101,6 +102,40 @@ def test_an_uncaught_error_just_before_a_concurrent_wait_is_retried():
     effects = Effects()
     simulated(handle).reaches("waiting_for_signal")
     assert effects == ["ask", "ask"]
+
+
+@pytest.mark.parametrize("style", ["threads", "threads in a step", "asyncio"])
+def test_one_retry_runs_all_failed_steps_of_a_fan_out(style):
+    def work(n):
+        return effects.step(n, *[OSError()] * (n % 2))
+
+    def in_threads(item):
+        with ThreadPoolExecutor(2) as pool:
+            futures = [pool.submit(item.once, str(n), work(n)) for n in range(20)]
+        return [each.result() for each in futures]
+
+    async def in_tasks(item):
+        steps = (item.once_async(str(n), work(n)) for n in range(20))
+        for error in filter(None, await asyncio.gather(*steps, return_exceptions=True)):
+            raise error
+
+    effects, handlers = Effects(), {"threads": in_threads, "asyncio": in_tasks}
+    simulated(handlers.get(style, lambda item: item.once("all", lambda: in_threads(item)))).result()
+    assert len(effects) == 30
+
+
+def test_a_later_fan_out_that_fails_keeps_the_fallback_of_an_earlier_one():
+    async def handle(item):
+        card = item.once_async("card", effects.step("card", OSError()))
+        if any(await asyncio.gather(card, return_exceptions=True)):
+            await item.once_async("bank", effects.step("bank"))
+        await asyncio.gather(
+            item.once_async("ship", effects.step("ship", OSError())), item.once_async("a", int)
+        )
+
+    effects = Effects()
+    simulated(handle).result()
+    assert effects == ["card", "bank", "ship", "ship"]
 
 
 ERRORS = [

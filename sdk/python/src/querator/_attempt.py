@@ -38,6 +38,8 @@ class Attempt:
     """Any thread can use it. `lock` guards the journal, the running steps and the ending."""
 
     journal: Journal | None = None
+    thread = 0
+    """The thread of a plain handler."""
     observer: History | Replay | None = None
     """Set by a `Simulation` that compares replays."""
 

@@ -6,11 +6,11 @@ the handler's own code fails afterwards, the record is withdrawn, so that the re
 
 from __future__ import annotations
 
-import asyncio
+import threading
 from concurrent.futures import Future
 from dataclasses import dataclass
-from typing import Any
 
+from ._branches import Branch
 from ._error_copies import read_error, write_error
 from ._error_text import cause_of, describe, leaves_of
 from ._journal import Json, Round, prefixed
@@ -31,6 +31,8 @@ class StepError:
     record_name: str
     error: Exception
     record: Json
+    branch: Branch
+    number: int
     successes: int
     waits: int
     """The journal's counts when the error was raised."""
@@ -39,13 +41,9 @@ class StepError:
     write: Future[Json] | None = None
     beside_wait: bool = False
     """Another branch of the handler was already waiting."""
-    task: asyncio.Task[Any] | None = None
 
     def may_be_unhandled(self) -> bool:
-        if "next" in self.record:
-            return False
-        task = self.task
-        return not task or (task.done() and not task.cancelled() and task.exception() is self.error)
+        return "next" not in self.record and (not self.branch.task or self.branch.ended_with(self.error))
 
 
 def raise_stored_error(call: StepCall, step: str) -> None:
@@ -61,18 +59,18 @@ def raise_stored_error(call: StepCall, step: str) -> None:
 def note_error(call: StepCall, step: str, error: Exception) -> None:
     noted = _note(call, step, error, write_error(error) | {"final": False})
     noted.beside_wait = bool(call.attempt.waiters) or call.attempt.ending is not None
-    noted.task = None if call.blocking else asyncio.current_task()
     with call.attempt.lock:
         call.journal.unstored_errors.append(noted)
 
 
 def _note(call: StepCall, step: str, error: Exception, record: Json) -> StepError:
     journal, name = call.journal, _record_name(call, step)
-    # The copy keeps later changes of the error's attributes out of the record.
-    noted = StepError(
-        step, call.round, name, error, read_value(to_json(record)), journal.successes, journal.waits
-    )
+    record = read_value(to_json(record))  # The handler may still change the error's attributes.
     with call.attempt.lock:
+        journal.error_count += 1
+        branch = journal.failed_branch = Branch.current(call.blocking, journal.failed_branch)
+        counts = journal.error_count, journal.successes, journal.waits
+        noted = StepError(step, call.round, name, error, record, branch, *counts)
         journal.errors.setdefault(call.stored_name(step), []).append(noted)
     return noted
 
@@ -88,6 +86,8 @@ def note_next_call(call: StepCall, name: str) -> None:
     with call.attempt.lock:
         for each in call.journal.unstored_errors:
             each.record.setdefault("next", name)
+        if call.blocking and threading.get_ident() == call.attempt.thread:
+            call.journal.failed_branch = None  # The handler has continued after its fan-out.
         copy, call.journal.inexact_copy = call.journal.inexact_copy, None
     if copy and copy.record.get("next", name) != name:
         call.fail(_failed_on_copy(copy, f"{copy.record['next']!r} no longer follows it"))
@@ -100,10 +100,12 @@ async def store_errors(call: StepCall) -> None:
         request = scoped.request(each.record_name, value=to_json(each.record), replace=True)
         with scoped.calling_node(each.step):
             with call.attempt.lock:
+                if each not in call.journal.unstored_errors:
+                    continue
                 each.write = each.write or call.attempt.send("queue.checkpoint", request)
             stored = await call.answer(each.write)
             with call.attempt.lock:
-                if not each.stored:
+                if each in call.journal.unstored_errors:
                     each.stored = True
                     call.journal.unstored_errors.remove(each)
                     call.journal.put((request["name"], False), stored)
@@ -140,7 +142,7 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
     rethrown = {by_id[id(each)] for each in thrown if id(each) in by_id}
     own = [each for each in thrown if id(each) not in by_id and not _is_stored_rejection(each)]
     if not own and not any(each.write or each.stored for each in rethrown):
-        return  # Only a later step has failed.
+        errors = _failed_beside(errors, {*rethrown})  # Only a later step has failed, so the others are kept.
     for each in errors:
         if each.incomplete and (each in rethrown or each.waits == journal.waits):
             if all(isinstance(leaf, Reject) for leaf in thrown):
@@ -153,12 +155,40 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
             )
     causes = (_step_behind(each, by_id) for each in thrown)
     blamed = {by_id.get(id(each)) for each in causes if each is not None}
+    blamed.update(_failed_beside(errors, blamed))
     for each in errors:
         is_permanent = each.record.get("final") or each.waits < journal.waits
         # If another step is to blame, running this one again would add its effect to that of its fallback.
         has_fallback = blamed and each not in blamed and each.successes < journal.successes
         if (each.write or each.stored) and (each in rethrown or not (is_permanent or has_fallback)):
             await _replace(call, each, None)
+
+
+async def withdraw_inner_errors(call: StepCall, error: Exception, since: int) -> None:
+    """Steps that a failed step has run in other threads look like steps of the handler, but are nested."""
+    if (journal := call.journal).error_count == since or not call.blocking:
+        return
+    with call.attempt.lock:
+        recent = [each for of_step in journal.errors.values() for each in of_step if each.number > since]
+    by_id = {id(each.error): each for each in recent}
+    if not (cause := by_id.get(id(_step_behind(error, by_id)))):
+        return
+    for each in {cause, *_failed_beside(recent, {cause})}:
+        with call.attempt.lock:
+            journal.errors.pop(call.within(each.round).stored_name(each.step), None)
+            journal.unstored_errors = [other for other in journal.unstored_errors if other is not each]
+        if each.write or each.stored:
+            await _replace(call, each, None)
+
+
+def _failed_beside(errors: list[StepError], blamed: set[StepError | None]) -> list[StepError]:
+    """A fan-out raises only its first error. The others were stored because its other steps continued."""
+    branches = [each.branch for each in blamed if each]
+    return [
+        each
+        for each in errors
+        if each.branch.ended_with(each.error) and any(map(each.branch.is_beside, branches))
+    ]
 
 
 def _step_behind(error: BaseException | None, by_id: dict[int, StepError]) -> BaseException | None:

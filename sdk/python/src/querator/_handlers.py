@@ -2,6 +2,7 @@
 
 import functools
 import inspect
+import threading
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, suppress
 from dataclasses import dataclass, field
@@ -170,6 +171,7 @@ class Handlers:
     def run(self, item: Item[Any], wait: Callable[[Coroutine[Any, Any, None]], object]) -> Result:
         """Runs a plain handler. If it only wraps an async one, `wait` runs what it returns."""
         result, token = Result(), running_item.set(item)
+        item._attempt.thread = threading.get_ident()
         try:
             with ExitStack() as stack:
                 returned, raised = None, None

@@ -9,6 +9,7 @@ from threading import Thread
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from ._branches import Branch
     from ._caught_errors import StepError
 
 Json = dict[str, Any]
@@ -77,6 +78,8 @@ class Journal:
         self.errors: dict[str, list[StepError]] = {}
         """By step, the errors that the handler has received in this attempt."""
         self.unstored_errors: list[StepError] = []
+        self.error_count = 0
+        self.failed_branch: Branch | None = None
         self.inexact_copy: StepError | None = None
         """An error that was raised again with another class, until the handler makes its next call."""
         self.successes = 0

@@ -7,7 +7,6 @@ import threading
 from collections.abc import Callable
 from typing import Any, get_args, get_origin
 
-from ._attempt import running_item
 from ._caught_errors import note_next_call, store_errors
 from ._handles import mentions_handle
 from ._journal import LOOP_PREFIX, Json, Round, require_name
@@ -26,7 +25,7 @@ async def loop(call: StepCall, name: str, body: Callable[[Any], object], initial
     if not callable(body):
         raise TypeError(f"a loop needs a function that takes the state and runs one round, not {body!r}")
     state_type, result_type = _types_of(call, name, body)
-    is_handlers_thread = call.blocking and running_item.get(None) is call.item
+    is_handlers_thread = call.blocking and threading.get_ident() == call.attempt.thread
     older_threads = frozenset(threading.enumerate()) if is_handlers_thread else None
     _enter(call, Round(call.journal, name, 0, None))
     try:

@@ -286,3 +286,4 @@ async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool
     if not call.attempt.observer:  # The tracebacks would keep the handler's variables in a reference cycle.
         call.journal.errors.clear()
         call.journal.unstored_errors.clear()
+        call.journal.failed_branch = call.journal.inexact_copy = None

@@ -6,7 +6,13 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from ._caught_errors import note_error, note_next_call, raise_stored_error, store_errors
+from ._caught_errors import (
+    note_error,
+    note_next_call,
+    raise_stored_error,
+    store_errors,
+    withdraw_inner_errors,
+)
 from ._error_copies import storable_text
 from ._error_text import describe, safe_str
 from ._journal import Json, prefixed, require_name
@@ -119,12 +125,14 @@ async def _execute(
     call: StepCall, name: str, function: Callable[[], object], wanted: Any, attempts: int | None
 ) -> Json:
     """Runs the function, and returns the fields of the step's record."""
+    errors_before = call.journal.error_count
     try:
         value = await _call_as_step(call, name, function)
     except Reject as rejection:
         call.item.raise_if_cancelled()
         return {"value": storable_text(safe_str(rejection)), "rejected": True}
     except Exception as error:
+        await withdraw_inner_errors(call, error, errors_before)
         if attempts:
             call.item.raise_if_cancelled()
             return await _count_error(call, name, error, attempts)
