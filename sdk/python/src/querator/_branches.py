@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import threading
+import traceback
 from dataclasses import dataclass
 from typing import Any
+
+_THREAD_POOL = "concurrent.futures.thread"
 
 
 @dataclass(frozen=True)
@@ -29,9 +32,16 @@ class Branch:
     def ended_with(self, error: BaseException) -> bool:
         if self.task:
             return self.task.done() and not self.task.cancelled() and self.task.exception() is error
-        # A traceback starts in the frame that last caught the exception.
-        trace = error.__traceback__
-        return bool(trace and trace.tb_frame.f_globals.get("__name__") == "concurrent.futures.thread")
+        return _modules_of(error)[:1] == [_THREAD_POOL]
+
+    def has_raised(self, error: BaseException) -> bool:
+        """Like `ended_with`, but the handler may since have taken the error from the branch's future."""
+        return self.ended_with(error) if self.task else _THREAD_POOL in _modules_of(error)
 
     def _code(self) -> object:
         return getattr(self.task.get_coro(), "cr_code", None) if self.task else None
+
+
+def _modules_of(error: BaseException) -> list[object]:
+    """The modules in the traceback, starting with the one that last caught the error."""
+    return [frame.f_globals.get("__name__") for frame, _ in traceback.walk_tb(error.__traceback__)]

@@ -42,6 +42,10 @@ class StepError:
     beside_wait: bool = False
     """Another branch of the handler was already waiting."""
 
+    @property
+    def is_written(self) -> bool:
+        return self.stored or self.write is not None
+
     def may_be_unhandled(self) -> bool:
         return "next" not in self.record and (not self.branch.task or self.branch.ended_with(self.error))
 
@@ -114,7 +118,9 @@ async def store_errors(call: StepCall) -> None:
 async def settle_errors(call: StepCall, raised: BaseException | None) -> None:
     """Decides which errors the next attempt sees. The handler and all of its steps have ended."""
     errors = [each for of_step in call.journal.errors.values() for each in of_step]
-    if call.attempt.ending is None and raised is None:
+    if isinstance(call.attempt.ending, Exception):
+        await _store_handled(call, raised)
+    elif call.attempt.ending is None and raised is None:
         note_next_call(call, "")
     elif call.attempt.ending is None and raised is not None:
         await _withdraw(call, errors, raised)
@@ -128,8 +134,20 @@ async def settle_errors(call: StepCall, raised: BaseException | None) -> None:
                 await _replace(call, each, each.record | {"final": True})
 
 
+async def _store_handled(call: StepCall, raised: BaseException | None) -> None:
+    """Stores the errors of branches that wanted to continue when another branch had ended the attempt."""
+    thrown = _ids_of(raised)
+    for each in list(call.journal.unstored_errors):
+        if "next" in each.record and id(each.error) not in thrown and not each.branch.ended_with(each.error):
+            await _replace(call, each, each.record)
+
+
+def _ids_of(raised: BaseException | None) -> set[int]:
+    return set() if raised is None else {id(raised), *map(id, leaves_of(raised))}
+
+
 def _unhandled_beside_wait(errors: list[StepError], raised: BaseException | None) -> StepError | None:
-    thrown = set() if raised is None else set(map(id, leaves_of(raised)))
+    thrown = _ids_of(raised)
     for each in errors:
         if id(each.error) in thrown or (each.beside_wait and each.may_be_unhandled()):
             return each
@@ -141,8 +159,11 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
     by_id = {id(leaf): each for each in errors for leaf in (each.error, *leaves_of(each.error))}
     rethrown = {by_id[id(each)] for each in thrown if id(each) in by_id}
     own = [each for each in thrown if id(each) not in by_id and not _is_stored_rejection(each)]
-    if not own and not any(each.write or each.stored for each in rethrown):
-        errors = _failed_beside(errors, {*rethrown})  # Only a later step has failed, so the others are kept.
+    # An error that has left its branch may have been stored because another branch continued.
+    if not own and all(not each.is_written or each.branch.has_raised(each.error) for each in rethrown):
+        # Only a later step has failed, so the errors outside its fan-out are kept.
+        await _store_handled(call, raised)
+        errors = list(rethrown.union(_failed_beside(errors, {*rethrown})))
     for each in errors:
         if each.incomplete and (each in rethrown or each.waits == journal.waits):
             if all(isinstance(leaf, Reject) for leaf in thrown):
@@ -160,7 +181,7 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
         is_permanent = each.record.get("final") or each.waits < journal.waits
         # If another step is to blame, running this one again would add its effect to that of its fallback.
         has_fallback = blamed and each not in blamed and each.successes < journal.successes
-        if (each.write or each.stored) and (each in rethrown or not (is_permanent or has_fallback)):
+        if each.is_written and (each in rethrown or not (is_permanent or has_fallback)):
             await _replace(call, each, None)
 
 
@@ -177,7 +198,7 @@ async def withdraw_inner_errors(call: StepCall, error: Exception, since: int) ->
         with call.attempt.lock:
             journal.errors.pop(call.within(each.round).stored_name(each.step), None)
             journal.unstored_errors = [other for other in journal.unstored_errors if other is not each]
-        if each.write or each.stored:
+        if each.is_written:
             await _replace(call, each, None)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 
@@ -36,6 +37,7 @@ async def gather(
     results_type, wanted = parameter_type(call, combine), value_type(call, combine)
     require_name(name)
     call.journal.gathers.add(stored_name := call.stored_name(name))
+    call.journal.gathers_in_threads |= call.blocking and threading.get_ident() != call.attempt.thread
     await begin_wait(call, name)
     kept = call.outside_rounds().stored_value(prefixed(_PARTS_PREFIX, stored_name))
 
@@ -72,7 +74,9 @@ async def keep_last_results(call: StepCall) -> None:
     kept, scope = prefixed(_PARTS_PREFIX, last), _round_fields(call, last)
     if not last or call.stored(last) or call.stored(kept) or scope is None:
         return
-    if last not in call.journal.gathers and _abandoned_count(call) >= _ABANDONED_MAX:
+    # The first gather stops the other threads, possibly before they have reached theirs.
+    is_removed = last not in call.journal.gathers and not call.journal.gathers_in_threads
+    if is_removed and _abandoned_count(call) >= _ABANDONED_MAX:
         call.reject(f"the name of a gather changes in every attempt, and was last {last!r}; use a fixed name")
     ended = await _ended_parts(call, last)
     try:

@@ -73,6 +73,7 @@ class Journal:
         """The names that this attempt has used, and whether each can be used again."""
         self.gathers: set[str] = set()
         """The gathers that the handler has called, even if the job was already waiting."""
+        self.gathers_in_threads = False
         self.round: Round | None = None
         """The round of the loop that is running."""
         self.errors: dict[str, list[StepError]] = {}

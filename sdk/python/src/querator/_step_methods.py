@@ -278,7 +278,7 @@ class StepMethods:
 async def conclude(item: Item[Any], raised: BaseException | None, blocking: bool) -> None:
     """Stores what the next attempt needs, after the handler and its steps have ended."""
     call = StepCall(item, blocking)
-    if not item.cancelled and not isinstance(call.attempt.ending, Exception):
+    if not item.cancelled:
         with suppress(Suspended):  # The attempt's ending has the reason.
             await settle_errors(call, raised)
             if isinstance(call.attempt.ending, Gather):
