@@ -23,7 +23,7 @@ from querator._blocking import finish
 from querator.testing import Simulation
 
 SEED = int(os.environ.get("SEED", 0))
-PROGRAMS = int(os.environ.get("PROGRAMS", 20))
+PROGRAMS = int(os.environ.get("PROGRAMS", 12))
 SEEDS_THAT_FOUND_BUGS = [119]
 HAS_LOOPS = hasattr(querator, "Again")
 

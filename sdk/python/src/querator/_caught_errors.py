@@ -180,7 +180,9 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
     for each in errors:
         is_permanent = each.record.get("final") or each.waits < journal.waits
         # If another step is to blame, running this one again would add its effect to that of its fallback.
-        has_fallback = blamed and each not in blamed and each.successes < journal.successes
+        # A replay may have ended before it reached the fallback of a copy.
+        is_copy = each.stored and not each.write
+        has_fallback = blamed and each not in blamed and (is_copy or each.successes < journal.successes)
         if each.is_written and (each in rethrown or not (is_permanent or has_fallback)):
             await _replace(call, each, None)
 
