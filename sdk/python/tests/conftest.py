@@ -5,7 +5,7 @@ from contextlib import ExitStack
 import pytest
 from worlds import World, simulated
 
-from querator import Client, Worker
+from querator import Client, Tasks, Worker
 from querator.testing import local_node
 
 
@@ -48,3 +48,17 @@ def world(request):
 
     with ExitStack() as stack:
         yield start
+
+
+@pytest.fixture
+def make_tasks(client, queue):
+    """Returns a function that makes `Tasks` with these queue settings. Their results are kept."""
+    name = f"{queue}-tasks"
+
+    def make(**settings):
+        settings = {"keep": 3600, "retry_delay": 0.001, "dead_queue": queue} | settings
+        client.put_queue(name, **settings)
+        return Tasks(name, client=client)
+
+    yield make
+    client.delete_queue(name, force=True)

@@ -9,12 +9,15 @@ driver.py enqueue URLS QUEUE CONCURRENCY
 import asyncio
 import json
 import os
+import runpy
 import sys
+import tempfile
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from querator import (
     Again,
@@ -54,8 +57,23 @@ class Declined(Exception):
 
 
 FOR_EVER = 86400
+IS_ASYNC = os.environ.get("DRIVER_ASYNC") == "1"
 
-seen = Counter()
+
+class SharedCounter:
+    """Counts across the child processes of a worker. A count is the size of a file."""
+
+    def __init__(self, folder):
+        self.folder = Path(folder)
+
+    def __getitem__(self, name):
+        return (self.folder / name).stat().st_size if (self.folder / name).exists() else 0
+
+    def __setitem__(self, name, count):
+        (self.folder / name).write_bytes(bytes(count))
+
+
+seen = SharedCounter(os.environ["DRIVER_COUNTS"]) if "DRIVER_COUNTS" in os.environ else Counter()
 add_tasks = {}
 
 
@@ -420,30 +438,54 @@ def export_spans():
     trace.set_tracer_provider(provider)
 
 
-def main(mode, urls, queue, concurrency, grace_ms=0):
+def set_up(urls, queue):
     if os.environ.get("OTEL_EXPORTER_OTLP_ENDPOINT"):
         export_spans()
-    is_async = os.environ.get("DRIVER_ASYNC") == "1"
     tasks = Tasks(queue, client=Client(urls))
-    task = add_tasks[queue] = tasks.task(name="add")(add_async if is_async else add)
+    add_tasks[queue] = tasks.task(name="add")(add_async if IS_ASYNC else add)
+    return tasks
+
+
+def make_worker(mode, urls, queue, concurrency, grace_ms):
+    tasks = set_up(urls, queue)
+    options = {"concurrency": int(concurrency), "grace": int(grace_ms) / 1000}
     if mode == "tasks":
+        return tasks.worker(**options)
+    handler, client = (handle_async, AsyncClient(urls)) if IS_ASYNC else (handle, Client(urls))
+    return Worker(queue, handler, client=client, **options)
+
+
+def worker_for_processes():
+    return make_worker(*json.loads(os.environ["DRIVER_ARGUMENTS"]))
+
+
+def work_in_processes(concurrency):
+    """Continues as `python -m querator`."""
+    with tempfile.TemporaryDirectory() as counts:
+        os.environ.update(DRIVER_COUNTS=counts, DRIVER_ARGUMENTS=json.dumps(sys.argv[1:]))
+        sys.argv[1:] = ["driver:worker_for_processes", "--processes", concurrency]
         say("ready")
-        tasks.worker(concurrency=int(concurrency), grace=int(grace_ms) / 1000).run()
-    elif mode == "enqueue" and is_async:
-        asyncio.run(enqueue_async(task))
-    elif mode == "enqueue":
-        enqueue(task)
-    elif mode == "work":
-        handler, client = (handle_async, AsyncClient(urls)) if is_async else (handle, Client(urls))
-        worker = Worker(
-            queue, handler, client=client, concurrency=int(concurrency), grace=int(grace_ms) / 1000
-        )
+        runpy.run_module("querator", run_name="__main__")
+
+
+def main(mode, urls, queue, concurrency, grace_ms=0):
+    if mode in ("enqueue", "produce"):
+        set_up(urls, queue)
+        task = add_tasks[queue]
+        if mode == "enqueue" and IS_ASYNC:
+            asyncio.run(enqueue_async(task))
+        elif mode == "enqueue":
+            enqueue(task)
+        elif IS_ASYNC:
+            asyncio.run(produce_async(urls, queue, int(concurrency)))
+        else:
+            produce(urls, queue, int(concurrency))
+    elif os.environ.get("DRIVER_PROCESSES") == "1":
+        work_in_processes(concurrency)
+    else:
+        worker = make_worker(mode, urls, queue, concurrency, grace_ms)
         say("ready")
         worker.run()
-    elif is_async:
-        asyncio.run(produce_async(urls, queue, int(concurrency)))
-    else:
-        produce(urls, queue, int(concurrency))
 
 
 if __name__ == "__main__":

@@ -5,9 +5,13 @@ import subprocess
 import sys
 import textwrap
 import time
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
+from http.client import HTTPConnection
 
 import httpx
+import pytest
+
+from querator import Dead
 
 
 def until(condition, seconds=60):
@@ -88,3 +92,21 @@ class Script(httpx.AsyncBaseTransport):
         code, details = self.answers[min(len(self.requests), len(self.answers) - 1)]
         self.requests.append(request)
         return httpx.Response(code, json={"code": code, "message": "scripted", "details": details})
+
+
+def probes(port):
+    """The responses of a worker's liveness and readiness probes, such as `200 ok`."""
+
+    def get(path):
+        with closing(HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
+            connection.request("GET", path)
+            response = connection.getresponse()
+            return f"{response.status} {response.read().decode().strip()}"
+
+    return get("/health/live"), get("/health/ready")
+
+
+def error_of(job):
+    with pytest.raises(Dead) as dead:
+        job.result(60)
+    return dead.value.error

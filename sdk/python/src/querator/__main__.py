@@ -9,11 +9,14 @@ import sys
 from typing import Any
 
 from ._errors import QueratorError
+from ._flags import add_flags, apply_flags
 from ._tasks import Tasks
 from ._worker import Worker
 
+_TASK_OPTIONS = ("concurrency", "prefetch", "grace", "max_runtime")
 
-def main() -> None:
+
+def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="python -m querator", description="Runs a Querator worker until SIGTERM or Ctrl-C."
     )
@@ -27,21 +30,34 @@ def main() -> None:
     parser.add_argument("--prefetch", type=int, help="how many jobs to lease in advance (default: 0)")
     parser.add_argument("--grace", type=float, help="seconds that tasks get after a stop (default: 25)")
     parser.add_argument("--max-runtime", type=float, help="seconds until a task is cancelled and retried")
-    options = {name: each for name, each in vars(parser.parse_args()).items() if each is not None}
-    loaded = [_load(each, parser) for each in options.pop("targets")]
+    add_flags(parser)
+    return parser
+
+
+def load_worker(arguments: list[str]) -> Worker:
+    """Imports the application and sets up logging. Each child process calls it too."""
+    parser = _parser()
+    flags = vars(parser.parse_args(arguments))
+    loaded = [_load(each, parser) for each in flags["targets"]]
     try:
-        worker = _worker_of(loaded, options)
+        worker = _worker_of(loaded, {name: flags[name] for name in _TASK_OPTIONS if flags[name] is not None})
+        apply_flags(worker, flags, "querator.__main__:load_worker", arguments)
         worker._require_startable()
     except (ValueError, RuntimeError) as error:
         parser.error(str(error))
     # This does nothing if the module has configured logging.
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(name)s: %(message)s")
+    return worker
+
+
+def main() -> None:
+    worker = load_worker(sys.argv[1:])
     log = logging.getLogger("querator")
     log.info("worker started: queues=%r concurrency=%d", worker._handlers.queues, worker._plan.concurrency)
     try:
         worker.run()
     except (QueratorError, ValueError) as error:
-        sys.exit(f"{parser.prog}: error: {error}")
+        sys.exit(f"{_parser().prog}: error: {error}")
     log.info("worker stopped: %s", worker.counts)
 
 

@@ -3,11 +3,12 @@
 import os
 import traceback
 from collections.abc import Sequence
+from contextlib import suppress
 
 _EXCEPTIONS_MAX = 8
 _NESTED_CHARACTERS_MAX = 600  # A node keeps 2,000 bytes, and a long outer message must not hide its cause.
 _TRACES_MAX = 3
-_SDK_FOLDER = os.path.dirname(__file__) + os.sep
+SDK_FOLDER = os.path.dirname(__file__) + os.sep
 
 
 def safe_str(value: object) -> str:
@@ -70,7 +71,7 @@ def stack_trace(error: BaseException, bytes_max: int) -> str:
     If they are too long, the frames that are nearest to each `raise` are kept.
     """
     try:
-        traces = [(each, frames) for each in _with_causes(error) if (frames := _frames(each))][:_TRACES_MAX]
+        traces = [(each, frames) for each in with_causes(error) if (frames := _frames(each))][:_TRACES_MAX]
         text = ""
         for index, (each, frames) in enumerate(traces):
             of = "" if each is error else f" of {type(each).__name__}"
@@ -81,20 +82,23 @@ def stack_trace(error: BaseException, bytes_max: int) -> str:
         return ""
 
 
-def _with_causes(error: BaseException) -> list[BaseException]:
+def with_causes(error: BaseException) -> list[BaseException]:
     found = [error]
     for each in found:
-        for inner in (*members(each), cause_of(each)):
-            if inner is not None and len(found) < _EXCEPTIONS_MAX and all(inner is not one for one in found):
-                found.append(inner)
+        with suppress(Exception):  # Any attribute of an exception can be a property that raises.
+            for inner in (*members(each), cause_of(each)):
+                if (
+                    inner is not None
+                    and len(found) < _EXCEPTIONS_MAX
+                    and all(inner is not one for one in found)
+                ):
+                    found.append(inner)
     return found
 
 
 def _frames(error: BaseException) -> list[str]:
     stack = [
-        each
-        for each in traceback.extract_tb(error.__traceback__)
-        if not each.filename.startswith(_SDK_FOLDER)
+        each for each in traceback.extract_tb(error.__traceback__) if not each.filename.startswith(SDK_FOLDER)
     ]
     return ["\n" + each.rstrip() for each in traceback.format_list(stack)]
 

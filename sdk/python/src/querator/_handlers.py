@@ -5,6 +5,7 @@ import inspect
 import threading
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, suppress
+from contextvars import Context, copy_context
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any, TypeVar, get_args, get_origin, get_type_hints
@@ -54,12 +55,23 @@ class Result:
     trace: Carrier = field(default_factory=dict)
     output: dict[str, Any] = field(default_factory=dict)
     """The request fields for a `Done` or `Split`."""
+    raised: list[BaseException] = field(default_factory=list)
+    """The exceptions whose tracebacks hold the handler's variables."""
+    context: Context | None = None
+    """The context variables of a handler that has failed."""
+
+    def fail(self, error: BaseException) -> None:
+        self.raised.append(error)
+        self.context = copy_context()
+        self.verdict = verdict_of(error)
 
     def accept(self, returned: object, raised: BaseException | None, attempt: Attempt) -> None:
         """Encodes the ending that a step has set, or else a `Done` or `Split` that the handler returned.
 
         Middleware therefore sees a wait as a normal return, and does not roll back what the steps have done.
         """
+        if raised is not None:
+            self.raised.append(raised)
         if attempt.ending is None and raised is not None:
             raise raised
         if isinstance(attempt.ending, Exception):
@@ -125,6 +137,8 @@ class Handlers:
         unknown_kind_delay: float | None = None,
     ) -> None:
         self.queues = [each.queue for each in queues]
+        self.max_runtimes: dict[tuple[str, str], float] = {}
+        """The limits of the tasks that have their own, by queue and kind."""
         self._telemetry = {each.queue: each for each in queues}
         self._routes: dict[tuple[str | None, str], _Route] = {}
         self._middleware = tuple(middleware)
@@ -187,7 +201,7 @@ class Handlers:
                     finish(conclude(item, raised, blocking=True))
                 result.accept(returned, raised, item._attempt)
         except BaseException as error:  # Even sys.exit() in a handler only fails its item.
-            result.verdict = verdict_of(error)
+            result.fail(error)
         running_item.reset(token)
         return result
 
@@ -207,7 +221,7 @@ class Handlers:
                     await conclude(item, raised, blocking=False)
                 result.accept(returned, raised, item._attempt)
         except BaseException as error:
-            result.verdict = verdict_of(error)
+            result.fail(error)
         with suppress(ValueError):  # The garbage collector closes an abandoned handler in another context.
             running_item.reset(token)
         return result

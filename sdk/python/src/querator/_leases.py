@@ -31,6 +31,8 @@ class Lease:
         self.loop = loop
         """The worker's loop. Before Python 3.12, looking it up takes a system call."""
         self.item = item
+        self.fields: Json = {}
+        """The item as the node sent it, without its payload. A child process reads its item from them."""
         self.isolated = isolated
         """An earlier lease ran out, so the item may crash its worker. It must run without other items."""
         self.cancellable = cancellable
@@ -233,7 +235,10 @@ class LeaseKeeper:
                 continue
             if "lease_left" in extension:
                 lease.deadline = time.monotonic() + parse(extension["lease_left"])
-            self.hold(lease)
+            if time.monotonic() < lease.deadline:
+                self.hold(lease)
+            else:
+                self._lose(lease)
 
 
 def _lease_ended(_call: str, _fields: Json) -> "Future[Json]":

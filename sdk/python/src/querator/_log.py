@@ -13,17 +13,34 @@ _logger = logging.getLogger("querator")
 
 def warn(message: str, cause: BaseException | None = None, **values: object) -> None:
     """The values are in the text, and in the record's attribute `querator` for structured logs."""
+    _log(logging.WARNING, message, cause, values)
+
+
+def warn_of(item: "Item[Any]", message: str, cause: BaseException | None = None, **values: object) -> None:
+    _log(logging.WARNING, message, cause, about(item) | values)
+
+
+def log_error(message: str, cause: BaseException | None = None, stack: str = "", **values: object) -> None:
+    _log(logging.ERROR, message, cause, values | {"stack": stack})
+
+
+def about(item: "Item[Any]") -> dict[str, Any]:
+    values = {"queue": item.queue, "id": item.origin, "attempt": item.attempts}
+    return values | {"kind": item.kind} if item.kind else values
+
+
+def _log(level: int, message: str, cause: BaseException | None, values: dict[str, object]) -> None:
+    """The value `stack` is printed on lines of its own."""
+    stack = str(values.pop("stack", "")).splitlines()
     text = " ".join(f"{name}={value!r}" for name, value in values.items())
+    text += "".join(f"\n  {line if line.isprintable() else repr(line)}" for line in stack)
+    template = message.replace("%", "%%") + ": %s"  # Sentry groups records by their template.
     try:
-        _logger.warning("%s: %s", message, text, exc_info=cause, extra={"querator": values})
+        _logger.log(level, template, text, exc_info=cause, extra={"querator": values})
     except Exception:
         if cause is None:
             raise
     else:
         return
     # The exception of a handler may be impossible to print. That must not end the worker.
-    warn(message, None, **values, error=f"{type(cause).__name__}: {safe_str(cause)}")
-
-
-def warn_of(item: "Item[Any]", message: str, cause: BaseException | None = None, **values: object) -> None:
-    warn(message, cause, queue=item.queue, id=item.origin, attempt=item.attempts, **values)
+    _log(level, message, None, values | {"error": f"{type(cause).__name__}: {safe_str(cause)}"})

@@ -1,6 +1,7 @@
 """Waits for items."""
 
 import asyncio
+import math
 import os
 import secrets
 import socket
@@ -21,12 +22,25 @@ _NEXT_TIMEOUT = "11ms"
 _CUT_SECONDS_MIN = 0.5
 _SHORT_POLLS = 100
 _PARTS_SECONDS = 60
+_FAILURE_SECONDS = 10
+
+
+class Contact:
+    """Whether the lease calls of a queue succeed. Owned by the worker's loop."""
+
+    failed_at = -math.inf
+
+    @property
+    def is_lost(self) -> bool:
+        """A failure expires, because the long poll that follows it may get no response for a long time."""
+        return time.monotonic() - self.failed_at < _FAILURE_SECONDS
 
 
 class Poller:
     """Makes one lease call at a time. Owned by the worker's loop."""
 
-    def __init__(self, connection: Connection, queue: str, telemetry: Telemetry) -> None:
+    def __init__(self, connection: Connection, queue: str, telemetry: Telemetry, contact: Contact) -> None:
+        self._contact = contact
         self._connection = connection
         self._queue = queue
         self._telemetry = telemetry
@@ -71,7 +85,7 @@ class Poller:
         return answer, self._read(answer, began)
 
     def _read(self, answer: Json, began: float) -> list[Lease]:
-        self._failures = 0
+        self._failures, self._contact.failed_at = 0, -math.inf
         loop, partition = asyncio.get_running_loop(), answer.get("partition", 0)
         leases = [
             Lease(
@@ -83,7 +97,9 @@ class Poller:
             )
             for each in answer.get("items", ())
         ]
-        for lease in leases:
+        for lease, fields in zip(leases, answer.get("items", ()), strict=True):
+            fields.pop("bytes", None)
+            lease.fields = fields
             if lease.item.step:
                 lease.item.parts._fetch = self._parts_of(lease.item.origin)
         if leases:
@@ -109,6 +125,7 @@ class Poller:
             self._short_until = time.monotonic() + _SHORT_POLLS * self._short_wait
             self._failures = 0
         self._failures += 1
+        self._contact.failed_at = time.monotonic()
         if self._failures % 20 == 1:
             warn("cannot lease; trying again", queue=self._queue, error=str(error))
         await asyncio.sleep(backoff(self._failures))

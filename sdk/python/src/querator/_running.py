@@ -4,105 +4,113 @@ import asyncio
 import contextvars
 import os
 import sys
+import threading
 import time
+import traceback
 from collections.abc import Callable, Coroutine
 from functools import partial
 from typing import Any
 
 from ._handlers import Handlers, Result
 from ._items import CancelReason, Item
-from ._leases import Lease
+from ._log import about, log_error, warn
+from ._run import CHECK_SECONDS, START_SECONDS_MAX, Run
 from ._threads import Inbox, ThreadPool, post
 
-
-class Run:
-    """One call of a handler. It begins late if another handler blocks the event loop."""
-
-    def __init__(self) -> None:
-        self.began: float | None = None
-        self.result: Result | None = None
-        self.on_end: Callable[[], object] | None = None
-
-    def end(self, result: Result) -> None:
-        """Called by the worker's loop."""
-        self.result = result
-        if self.on_end:
-            self.on_end()
-
-    def seconds(self) -> float:
-        return 0 if self.began is None else time.monotonic() - self.began
+_FRAMES_MAX = 50
 
 
-async def change_of(lease: Lease, run: Run, seconds: float | None) -> None:
-    """Waits until the handler ends or the lease is interrupted. It is much cheaper than `asyncio.wait`."""
-    changed = lease.loop.create_future()
+class ThreadRunner:
+    """A `Runner` with threads for plain handlers, and a loop for async ones. That loop owns `_tasks`."""
 
-    def wake() -> None:
-        if not changed.done():
-            changed.set_result(None)
-
-    lease.on_interrupt = run.on_end = wake
-    timer = None if seconds is None else lease.loop.call_later(seconds, wake)
-    try:
-        await changed
-    finally:
-        lease.on_interrupt = run.on_end = None
-        if timer:
-            timer.cancel()
-
-
-class Runner:
-    """Called by the worker's loop. `_tasks` is owned by the loop of the async handlers."""
+    missing = 0
 
     def __init__(
         self,
         handlers: Handlers,
-        concurrency: int,
+        pool: ThreadPool,
         handlers_loop: asyncio.AbstractEventLoop,
-        worker_loop: asyncio.AbstractEventLoop,
+        post_end: Callable[[Callable[[], None]], None],
     ) -> None:
-        self.handlers = handlers
-        self._pool = ThreadPool(concurrency)
+        self.obstacle = ""
+        self._handlers = handlers
+        self._pool = pool
         self._loop = handlers_loop
         self._starts = Inbox(handlers_loop)
-        self._ends = Inbox(worker_loop)
+        self._post_end = post_end
         self._process = os.getpid()
         self._tasks: dict[Item[Any], asyncio.Task[Any] | None] = {}
+        self._unstarted: dict[Run, bool] = {}
+        """The thread that removes a run decides whether it starts or is withdrawn."""
+        self._uses_loop = False
+        self._loop_thread: int | None = None
+        self._ping_answered = True
+        self._silent_checks = 0
+        post(handlers_loop, self._answer_ping)
 
-    def start(self, item: Item[Any]) -> Run:
-        run = Run()
-        if self.handlers.is_async(item):
-            self._starts.post(partial(self._start_task, item, run))
+    def check(self) -> None:
+        """It counts checks instead of seconds, so that a pause of the whole process is not a blocked loop."""
+        if not self._uses_loop:
+            return
+        if self._ping_answered:
+            self.obstacle, self._silent_checks, self._ping_answered = "", 0, False
+            post(self._loop, self._answer_ping)
+            return
+        self._silent_checks += 1
+        if not self.obstacle and self._silent_checks * CHECK_SECONDS >= START_SECONDS_MAX:
+            self.obstacle = "blocked"
+            message = "the event loop is blocked; the worker leases nothing until it continues"
+            warn(message, queue=", ".join(self._handlers.queues), stack=_stack_of(self._loop_thread))
+            for run in self._unstarted.copy():
+                if self._unstarted.pop(run, False):
+                    run.withdraw()
+
+    def start(self, run: Run) -> None:
+        if self.obstacle:
+            run.withdraw()
+        elif self._handlers.is_async(run.item):
+            self._uses_loop = self._unstarted[run] = True
+            self._starts.post(partial(self._start_task, run))
         else:
-            self._pool.submit(partial(self._run_plain, item, run))
-        return run
+            self._pool.submit(partial(self._run_plain, run))
 
-    def cancel(self, item: Item[Any], reason: CancelReason) -> None:
-        item._cancel(reason)
-        post(self._loop, self._cancel_task, item)
+    def cancel(self, run: Run, reason: CancelReason) -> None:
+        run.item._cancel(reason)
+        post(self._loop, self._cancel_task, run.item)
 
-    def stop(self) -> None:
+    def abort(self, run: Run) -> None:
+        task = self._tasks.get(run.item)
+        stack = (_awaits_of(task) or _stack_of(self._loop_thread)) if task else _stack_of(run.thread)
+        message = "a handler is stuck; it keeps its slot until it returns"
+        log_error(message, None, stack, **about(run.item), reason=run.item.cancelled)
+
+    async def stop(self) -> None:
         self._pool.stop()
 
-    def _run_plain(self, item: Item[Any], run: Run) -> None:
-        run.began = time.monotonic()
+    def _answer_ping(self) -> None:
+        self._loop_thread, self._ping_answered = threading.get_ident(), True
+
+    def _run_plain(self, run: Run) -> None:
+        run.began, run.thread, item = time.monotonic(), threading.get_ident(), run.item
         # A new context keeps one item's context variables from the next item on this thread.
-        self._report(run, contextvars.Context().run(self.handlers.run, item, partial(self._wait, item)))
+        self._report(run, contextvars.Context().run(self._handlers.run, item, partial(self._wait, item)))
 
     def _wait(self, item: Item[Any], work: Coroutine[Any, Any, None]) -> None:
+        self._uses_loop = True
         asyncio.run_coroutine_threadsafe(self._cancellable(item, work), self._loop).result()
 
-    def _start_task(self, item: Item[Any], run: Run) -> None:
-        self._loop.create_task(self._cancellable(item, self._run_async(item, run)))
+    def _start_task(self, run: Run) -> None:
+        self._loop.create_task(self._cancellable(run.item, self._run_async(run)))
 
-    async def _run_async(self, item: Item[Any], run: Run) -> None:
-        run.began = time.monotonic()
-        self._report(run, await self.handlers.run_async(item))
+    async def _run_async(self, run: Run) -> None:
+        if self._unstarted.pop(run, False):
+            run.began = time.monotonic()
+            self._report(run, await self._handlers.run_async(run.item))
 
     def _report(self, run: Run, result: Result) -> None:
         if os.getpid() != self._process:
             _exit_child(result.verdict.cause)
-        self._ends.post(partial(run.end, result))
+        self._post_end(partial(run.end, result))
 
     async def _cancellable(self, item: Item[Any], work: Coroutine[Any, Any, None]) -> None:
         self._tasks[item] = asyncio.current_task(self._loop)
@@ -114,6 +122,21 @@ class Runner:
     def _cancel_task(self, item: Item[Any]) -> None:
         if task := self._tasks.get(item):
             task.cancel(item.cancelled)
+
+
+def _stack_of(thread: int | None) -> str:
+    frame = sys._current_frames().get(thread or 0)
+    return "".join(traceback.format_stack(frame, _FRAMES_MAX)) if frame else ""
+
+
+def _awaits_of(task: "asyncio.Task[Any]") -> str:
+    """The stack of a suspended task, or nothing if it is running. `Task.get_stack` has only one frame."""
+    frames = []
+    coroutine: Any = task.get_coro()
+    while (frame := getattr(coroutine, "cr_frame", None)) and not coroutine.cr_running:
+        frames.append((frame, frame.f_lineno))
+        coroutine = coroutine.cr_await
+    return "".join(traceback.StackSummary.extract(frames[-_FRAMES_MAX:]).format())
 
 
 def _exit_child(raised: BaseException | None) -> None:

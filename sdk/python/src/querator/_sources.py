@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from ._connection import Call, Connection, Json
 from ._errors import QueratorError
 from ._leases import Lease, LeaseKeeper
-from ._polling import WAIT_SECONDS, Poller
+from ._polling import WAIT_SECONDS, Contact, Poller
 from ._settling import Refill, Settler
 from ._telemetry import Telemetry
 
@@ -40,6 +40,7 @@ class Source:
     ) -> None:
         self.keeper = LeaseKeeper(connection, telemetry.queue, spawn)
         self.settler = Settler(connection, telemetry.queue, telemetry, refill)
+        self.contact = Contact()
         self.busy = False
         """The last call returned items."""
         self._came_full = False
@@ -96,7 +97,7 @@ class Source:
         """Each call in flight needs its own client id."""
         if self._idle:
             return self._idle.pop()
-        return Poller(self._connection, self._telemetry.queue, self._telemetry)
+        return Poller(self._connection, self._telemetry.queue, self._telemetry, self.contact)
 
     def _keep(self, leases: list[Lease], asked: int) -> list[Lease]:
         self.keeper.take(leases)

@@ -9,7 +9,7 @@ from typing import Any, Literal, ParamSpec, TypeVar, overload
 from ._async_client import AsyncClient
 from ._client import Client
 from ._declaring import SCHEDULE_NOTE, Declaration
-from ._durations import Duration, parse, seconds
+from ._durations import Duration, parse, positive_seconds, seconds
 from ._errors import QueratorError
 from ._flow import Flow
 from ._handlers import Middleware
@@ -82,6 +82,7 @@ class Tasks:
         tasks_by_queue[queue] = self
         self.strict = strict
         self._declaration = Declaration(queue, settings | write_options(drop_expired, tags))
+        self._max_runtimes: dict[tuple[str, str], float] = {}
         self._by_name: dict[str, Task[..., Any]] = {}
         self._client = client._as(Client) if isinstance(client, AsyncClient) else client
         self._async_client = client if isinstance(client, AsyncClient) else None
@@ -110,6 +111,7 @@ class Tasks:
         *,
         name: str | None = None,
         max_attempts: int | None = None,
+        max_runtime: Duration | None = None,
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
         retry_on: ErrorTypes | None = None,
@@ -124,6 +126,7 @@ class Tasks:
         *,
         name: str | None = None,
         max_attempts: int | None = None,
+        max_runtime: Duration | None = None,
         retry_delay: Duration | None = None,
         retry_delay_max: Duration | None = None,
         retry_on: ErrorTypes | None = None,
@@ -136,6 +139,7 @@ class Tasks:
 
         - `name`: the `kind` of its jobs. Default: the function's name, without its module.
         - `max_attempts`: the worker rejects the job when this attempt fails. It cannot exceed the queue's.
+        - `max_runtime`: replaces the worker's `max_runtime` for this task.
         - `retry_delay`, `retry_delay_max`: replace the queue's back-off. The delay doubles with each attempt,
           and is up to a tenth shorter at random.
         - `retry_on`: an exception class, or a tuple of them. Any other exception rejects the job at once.
@@ -148,6 +152,7 @@ class Tasks:
             retries = dataclasses.replace(retries, retry_on=require_error_types(retry_on))
         if cron and not isinstance(cron, str):
             raise TypeError("cron must be an expression such as '0 2 * * *', or False to pause the schedule")
+        limit = None if max_runtime is None else positive_seconds("max_runtime", max_runtime)
         is_periodic = bool(cron) or every is not None
         if (time_zone or arguments) and not is_periodic and cron is not False:
             raise ValueError("time_zone and arguments belong to a schedule; also give cron or every")
@@ -170,6 +175,8 @@ class Tasks:
                 self._declaration.paused.add(task.name)
             if max_attempts:
                 self._declaration.max_attempts[task.name] = max_attempts
+            if limit:
+                self._max_runtimes[self.queue, task.name] = limit
             self._by_name[task.name] = task
             return task
 
@@ -215,6 +222,8 @@ class Tasks:
         stack_traces: bool = True,
         unknown_kind_delay: Duration = 10,
         prefetch: int = 0,
+        cancel_grace: Duration = 5,
+        health: int | str | None = None,
     ) -> Worker:
         """Returns a `Worker` for the tasks that are defined so far, and for those of `others`.
 
@@ -232,6 +241,8 @@ class Tasks:
             stack_traces=stack_traces,
             unknown_kind_delay=unknown_kind_delay,
             prefetch=prefetch,
+            cancel_grace=cancel_grace,
+            health=health,
         )
         for each in (self, *others):
             each._add_to(worker)
@@ -243,6 +254,7 @@ class Tasks:
         self._declaration.require_attempts_within(self._declaration.settings)
         worker._plan.declarations.append(self._declaration)
         worker._tasks.append(self)
+        worker._handlers.max_runtimes |= self._max_runtimes
         for task in self._by_name.values():
             task._types.resolve()
             handle = task._handle_async if inspect.iscoroutinefunction(task._function) else task._handle

@@ -85,7 +85,7 @@ class _Link(asyncio.Protocol):
         self._response: asyncio.Future[Response] | None = None
         self._failure: httpx.TransportError | None = None
         self._used_at = time.monotonic()
-        _open_sockets[self] = transport.get_extra_info("socket")
+        close_in_forks(self, transport.get_extra_info("socket"))
 
     def data_received(self, data: bytes) -> None:
         if not self._response or self._response.done():
@@ -142,7 +142,11 @@ class _Link(asyncio.Protocol):
             self._socket.abort()
 
 
-_open_sockets: weakref.WeakKeyDictionary[_Link, socket.socket] = weakref.WeakKeyDictionary()
+_open_sockets: weakref.WeakKeyDictionary[object, socket.socket] = weakref.WeakKeyDictionary()
+
+
+def close_in_forks(owner: object, opened: socket.socket) -> None:
+    _open_sockets[owner] = opened
 
 
 def _disconnect_child() -> None:

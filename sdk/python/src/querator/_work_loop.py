@@ -3,23 +3,25 @@
 import asyncio
 import time
 from collections import Counter, deque
-from collections.abc import Collection, Coroutine, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Collection, Coroutine
+from functools import partial
 from typing import Any
 
 from ._connection import ATTEMPT_SECONDS, AsyncConnection, Call, Json, backoff
-from ._declaring import Declaration
-from ._errors import QueratorError, ends_worker
+from ._errors import QueratorError
+from ._failures import AttemptLimits, free_variables
 from ._gathering import ITEMS_MAX
 from ._handlers import Handlers, Result
+from ._health import HealthServer
 from ._leases import Lease, by_group
 from ._log import warn, warn_of
+from ._plan import Plan
 from ._prefetch import PERIOD_SECONDS, Prefetch
-from ._running import Run, Runner, change_of
-from ._settings import Settings
+from ._reporting import Reporter
+from ._run import CHECK_SECONDS, Run, Runner
 from ._sources import Ask, Source, next_asks
-from ._telemetry import Telemetry
 from ._verdicts import Verdict
+from ._watching import Watcher
 
 _LONG_RUN_SECONDS = 3600
 _CANCEL_CHECK_SECONDS = 2.0
@@ -28,24 +30,11 @@ _CLEAN_UP_SECONDS = 0.5
 _LAST_CALLS_SECONDS = 4.0
 
 
-@dataclass(frozen=True)
-class Plan:
-    settings: Settings
-    queues: Sequence[Telemetry]
-    concurrency: int
-    grace: float
-    max_runtime: float | None
-    stack_traces: bool
-    prefetch: int
-    declarations: list[Declaration] = field(default_factory=list)
-
-
 class WorkLoop:
     """Owned by an event loop on which no handler runs."""
 
-    def __init__(self, plan: Plan, runner: Runner, counts: Counter[str]) -> None:
+    def __init__(self, plan: Plan, handlers: Handlers, threads: Runner, counts: Counter[str]) -> None:
         self._plan = plan
-        self._runner = runner
         self._counts = counts
         self._connection = AsyncConnection(plan.settings)
         self._sources = {
@@ -57,7 +46,6 @@ class WorkLoop:
         self._polls: dict[asyncio.Task[None], float] = {}
         """When each began."""
         self._items: set[asyncio.Task[None]] = set()
-        self._runs: dict[Lease, Run] = {}
         self._free = plan.concurrency
         self._prefetch = Prefetch(plan.concurrency, plan.prefetch)
         self._waiting: deque[deque[Lease]] = deque()
@@ -66,8 +54,16 @@ class WorkLoop:
         self._isolating = False
         """An item runs alone, or waits to. Meanwhile no other item is leased or started."""
         self._stopping = False
-        self._grace_over = False
+        self._declared = False
         self._failure: BaseException | None = None
+        limits = AttemptLimits(self._connection)
+        self._runner = threads
+        if plan.processes:
+            from ._processes.pool import ProcessPool  # Windows cannot import it.
+
+            self._runner = ProcessPool(plan, limits, self._spawn, self._changed.set)
+        self._watcher = Watcher(plan, handlers, self._runner)
+        self._reporter = Reporter(self._sources, handlers, limits, plan.stack_traces, counts, self._fail)
 
     def stop(self, grace: float) -> None:
         self._stopping = True
@@ -75,10 +71,9 @@ class WorkLoop:
         self._changed.set()
         asyncio.get_running_loop().call_later(grace, self._end_grace)
 
-    async def run(self) -> None:
-        if not self._plan.max_runtime:
-            self._spawn(self._warn_of_long_runs())
-        self._spawn(self._ask_for_cancels())
+    async def run(self, health: HealthServer | None) -> None:
+        probes = health and await health.start(self._problem)
+        self._spawn(self._check_regularly())
         if self._plan.prefetch:
             self._spawn(self._adapt_prefetch())
         try:
@@ -86,12 +81,15 @@ class WorkLoop:
                 declaring = self._spawn(self._declare())
                 while declaring in self._tasks and not self._stopping:
                     await self._change()
+            self._declared = True
             while not self._stopping:
                 self._start_polls()
                 await self._change()
             await self._wind_down()
         finally:
-            self._runner.stop()
+            await self._runner.stop()
+            if probes:
+                probes.close()
             for task in asyncio.all_tasks() - {asyncio.current_task()}:
                 task.cancel()
             await _wait(self._tasks, _CLEAN_UP_SECONDS)
@@ -99,9 +97,25 @@ class WorkLoop:
         if self._failure:
             raise self._failure
 
+    def _problem(self) -> str:
+        """What the health probes report. It is empty if all is well."""
+        if self._watcher.needs_restart():
+            return "stuck"
+        if self._stopping:
+            return "stopping"
+        if not self._declared:
+            return "starting"
+        is_cut_off = any(each.contact.is_lost for each in self._sources.values())
+        return self._runner.obstacle or ("unreachable" if is_cut_off else "")
+
+    def _is_halted(self) -> bool:
+        """Whether no handler can start, so that the worker must leave items to others."""
+        return self._stopping or self._watcher.all_stuck or bool(self._runner.obstacle)
+
     def _start_polls(self) -> None:
         self._free += self._prefetch.lend(self._free)
-        for ask in next_asks(self._rotation, 0 if self._isolating else min(self._free, ITEMS_MAX)):
+        free = 0 if self._isolating or self._is_halted() else self._free - self._runner.missing
+        for ask in next_asks(self._rotation, min(free, ITEMS_MAX)):
             self._free -= ask.reserved
             if self._prefetch.lent and ask.reserved:  # A long poll would keep the extra slots.
                 ask = ask._replace(wait=min(ask.wait, PERIOD_SECONDS))
@@ -130,38 +144,45 @@ class WorkLoop:
                 warn("cannot declare the queue; trying again", queue=pending[0].queue, error=str(error))
                 await asyncio.sleep(backoff(failures := failures + 1))
 
-    async def _ask_for_cancels(self) -> None:
-        """Asks every two seconds about handlers that have run that long, with one call for each partition."""
+    async def _check_regularly(self) -> None:
+        """One task is cheaper than timers for each item."""
         while True:
-            await asyncio.sleep(_CANCEL_CHECK_SECONDS / 8)
-            now = time.monotonic()
-            partitions: dict[tuple[str, int], list[Lease]] = {}
-            for lease, run in self._runs.items():
-                if run.seconds() >= _CANCEL_CHECK_SECONDS:
-                    partitions.setdefault((lease.item.queue, lease.item.partition), []).append(lease)
-            for (queue, _), leases in partitions.items():
-                if any(now - each.asked_at >= _CANCEL_CHECK_SECONDS for each in leases):
-                    for lease in leases:
-                        lease.asked_at = now
-                    self._spawn(self._sources[queue].keeper.ask(leases))
+            self._runner.check()
+            self._watcher.check()
+            self._ask_for_cancels()
+            if not self._plan.max_runtime:
+                self._warn_of_long_runs()
+            self._start_waiting()
+            self._changed.set()
+            await asyncio.sleep(CHECK_SECONDS)
 
-    async def _warn_of_long_runs(self) -> None:
-        """Warns once an hour for each handler. One task is cheaper than a timer for each item."""
-        warned: dict[Run, int] = {}
-        while True:
-            await asyncio.sleep(_LONG_RUN_SECONDS / 60)
-            hours = {run: int(run.seconds() // _LONG_RUN_SECONDS) for run in self._runs.values()}
-            for lease, run in self._runs.items():
-                if hours[run] > warned.get(run, 0):
-                    warn_of(lease.item, "a handler is still running", seconds=hours[run] * _LONG_RUN_SECONDS)
-            warned = hours
+    def _ask_for_cancels(self) -> None:
+        """Asks every two seconds about handlers that have run that long, with one call for each partition."""
+        now = time.monotonic()
+        partitions: dict[tuple[str, int], list[Lease]] = {}
+        for lease, run in self._watcher.runs.items():
+            if run.seconds() >= _CANCEL_CHECK_SECONDS:
+                partitions.setdefault((lease.item.queue, lease.item.partition), []).append(lease)
+        for (queue, _), leases in partitions.items():
+            if any(now - each.asked_at >= _CANCEL_CHECK_SECONDS for each in leases):
+                for lease in leases:
+                    lease.asked_at = now
+                self._spawn(self._sources[queue].keeper.ask(leases))
+
+    def _warn_of_long_runs(self) -> None:
+        for run in self._watcher.runs.values():
+            if (hours := int(run.seconds() // _LONG_RUN_SECONDS)) > run.hours_logged:
+                run.hours_logged = hours
+                warn_of(run.item, "a handler is still running", seconds=hours * _LONG_RUN_SECONDS)
 
     async def _wind_down(self) -> None:
         self._start_waiting()
         await self._end_polls()
-        while self._items and not self._grace_over:
+        while self._items and not self._watcher.grace_over:
             await self._change()
         deadline = time.monotonic() + _LAST_CALLS_SECONDS
+        if self._plan.processes:
+            deadline += self._plan.cancel_grace
         while self._items and (left := deadline - time.monotonic()) > 0:
             await _wait(self._items, left)  # A refill in flight can bring more items to give back.
         if self._items:
@@ -175,7 +196,7 @@ class WorkLoop:
             poll.cancel()
 
     def _end_grace(self) -> None:
-        self._grace_over = True
+        self._watcher.grace_over = True
         for source in self._sources.values():
             source.keeper.interrupt_all()
         self._changed.set()
@@ -210,7 +231,7 @@ class WorkLoop:
         self._changed.set()
 
     def _start_waiting(self) -> None:
-        while self._waiting and (self._stopping or self._isolating):
+        while self._waiting and (self._isolating or self._is_halted()):
             self._items.add(self._spawn(self._give_back(self._waiting.popleft())))
         while self._waiting and self._free > 0:
             self._free -= 1
@@ -225,9 +246,9 @@ class WorkLoop:
     async def _refill(self, complete: Call, ended: list[Lease]) -> Json | None:
         """Leases items for the slots of completed ones, unless a queue or a group is in line for them."""
         source = self._rotation[0]
-        if not source.may_refill or self._stopping or self._isolating or self._prefetch.is_shrinking:
+        if not source.may_refill or self._is_halted() or self._isolating or self._prefetch.is_shrinking:
             return None
-        if len(self._rotation) > 1 or any(lease.item.group for lease in ended):
+        if len(self._rotation) > 1 or self._runner.missing or any(lease.item.group for lease in ended):
             return None
         answer, leases = await source.refill(complete, ended)
         self._receive(leases)
@@ -237,16 +258,30 @@ class WorkLoop:
     def _receive(self, leases: list[Lease]) -> None:
         self._prefetch.inspect(leases)
         for group in by_group(leases):
-            if group[0].isolated and not (self._isolating or self._stopping):
+            if group[0].isolated and self._refuses(group):
+                continue
+            if group[0].isolated and not (self._isolating or self._is_halted()):
                 self._isolating = True
                 self._prefetch.dismiss_all()
                 self._items.add(self._spawn(self._work_alone(group)))
             else:
                 self._waiting.append(group)
 
+    def _refuses(self, group: deque[Lease]) -> bool:
+        """Refuses the items, without using a slot, if the worker still runs their job or their group."""
+        if earlier := self._watcher.conflict(group[0].item):
+            self._items.add(self._spawn(self._refuse(group, earlier)))
+        return earlier is not None
+
+    async def _refuse(self, group: deque[Lease], earlier: Run) -> None:
+        lease = group.popleft()
+        result = await self._watcher.refusal(lease.item, earlier)
+        await self._reporter.settle(lease, None if lease.lost else result)
+        await asyncio.gather(*map(self._reporter.drop, group))
+
     async def _give_back(self, group: deque[Lease]) -> None:
         release = Result(Verdict("release"))
-        await asyncio.gather(*(self._settle(each, None if each.lost else release) for each in group))
+        await asyncio.gather(*(self._reporter.settle(each, None if each.lost else release) for each in group))
 
     async def _work_alone(self, group: deque[Lease]) -> None:
         """Waits until the worker holds no other item, so that a crash uses up only this item's attempt."""
@@ -272,125 +307,46 @@ class WorkLoop:
 
         Each item begins when the node has removed the one before.
         """
-        admitted = not self._stopping and await self._prefetch.take_handler(group[0])
+        admitted = not self._is_halted() and await self._prefetch.take_handler(group[0])
         if not admitted or self._stopping:
             await self._give_back(group)
             return True
         if group[0].lost:
             self._prefetch.free_handler()
-            await self._settle(group.popleft(), None)
-            await asyncio.gather(*map(self._drop, group))
+            await self._reporter.settle(group.popleft(), None)
+            await asyncio.gather(*map(self._reporter.drop, group))
+            return True
+        if self._refuses(group):
+            self._prefetch.free_handler()
             return True
         while True:
             lease = group.popleft()
             if lease.cancelled:
                 lease.item._cancel("lease-lost")  # The handler is then not called.
-            run = self._runner.start(lease.item)
-            result = await self._watch(lease, run)
+            run = self._watcher.start(lease)
+            result = await self._watcher.watch(lease, run)
             if run.result and not group:
                 self._prefetch.free_handler()
-                await self._settle(lease, result)
+                await self._reporter.settle(lease, result)
+                free_variables(run.result)
                 return True
-            fate = await self._settle(lease, result)
-            removed = lease.confirmed and fate in ("complete", "reject")
+            fate = await self._reporter.settle(lease, result)
+            free_variables(run.result)
+            removed = run.result and lease.confirmed and fate in ("complete", "reject")
             if not group or not removed or self._stopping or self._isolating or group[0].lost:
                 break
         if group:
-            await asyncio.gather(*map(self._drop, group))
+            await asyncio.gather(*map(self._reporter.drop, group))
         if run.result:
-            self._end_run()
+            self._end_run(run)
         else:  # A handler that ignores its cancellation keeps its slot.
-            run.on_end = self._end_run
+            run.on_end = partial(self._end_run, run)
         return False
 
-    def _end_run(self) -> None:
+    def _end_run(self, run: Run) -> None:
+        free_variables(run.result)
         self._prefetch.free_handler()
         self._free_slots()
-
-    async def _drop(self, lease: Lease) -> None:
-        """Releases an unworked item. If the node has taken it back already, it has a new id and stays."""
-        source = self._sources[lease.item.queue]
-        source.keeper.drop(lease)
-        try:
-            if not lease.lost:
-                await source.settler.settle(lease, Result(Verdict("release")))
-        except QueratorError as error:
-            warn_of(lease.item, "cannot release; the item comes back when its lease ends", error=str(error))
-
-    async def _watch(self, lease: Lease, run: Run) -> Result | None:
-        """Returns what to tell the node; nothing if the lease is lost."""
-        item, limit = lease.item, self._plan.max_runtime
-        self._runs[lease] = run
-        while not (run.result or lease.interrupted):
-            if limit and run.seconds() >= limit:
-                lease.interrupt("max-runtime")
-            else:
-                await change_of(lease, run, limit and limit - run.seconds())
-        del self._runs[lease]
-        if lease.cancelled:
-            return await self._stop_cancelled(lease, run)
-        if run.result or not (reason := lease.interrupted):
-            return run.result
-        self._runner.cancel(item, reason)
-        await change_of(lease, run, _CLEAN_UP_SECONDS)
-        if lease.lost:
-            return None
-        warn_of(item, "handler cancelled", reason=reason)
-        verdict = (
-            Verdict("release")
-            if reason == "stopping"
-            else Verdict("retry", error=f"the handler ran for more than {limit} s")
-        )
-        return Result(verdict, run.result.trace if run.result else {})
-
-    async def _stop_cancelled(self, lease: Lease, run: Run) -> Result | None:
-        """Keeps the lease until the handler has ended, so that the group's next item does not overlap."""
-        limit = self._plan.max_runtime
-        self._runner.cancel(lease.item, "lease-lost")
-        while not (run.result or lease.lost or self._grace_over or (limit and run.seconds() >= limit)):
-            await change_of(lease, run, limit and limit - run.seconds())
-        return None if lease.lost else Result(Verdict("release"), run.result.trace if run.result else {})
-
-    async def _settle(self, lease: Lease, result: Result | None) -> str:
-        item, fate, source = lease.item, "lost", self._sources[lease.item.queue]
-        if result and result.verdict.action == "reject":
-            warn_of(item, "item rejected", error=result.verdict.error)
-        elif result and result.verdict.cause is not None:
-            warn_of(item, "handler failed", result.verdict.cause)
-            if not self._plan.stack_traces:
-                result.verdict = replace(result.verdict, cause=None)
-        try:
-            action = result and await _report(source, self._runner.handlers, lease, result)
-            if lease.cancelled:
-                fate = "release"
-                warn_of(item, "job cancelled", reason=item.cancel_message)
-            elif action:
-                fate = action
-            else:
-                warn_of(item, "lease lost; the item may be delivered again")
-        except QueratorError as error:
-            warn_of(item, "cannot report the result; the item may be delivered again", error=str(error))
-            if ends_worker(error):
-                self._fail(error)
-        finally:
-            source.keeper.drop(lease)
-        self._counts["complete" if fate == "split" else fate] += 1
-        return fate
-
-
-async def _report(source: Source, handlers: Handlers, lease: Lease, result: Result) -> str | None:
-    """Returns the action that took effect. An output that the node refuses fails the attempt instead."""
-    result.verdict = handlers.limited(lease.item, result.verdict)
-    try:
-        return result.verdict.action if await source.settler.settle(lease, result) else None
-    except QueratorError as error:
-        refused = error.code in (400, 403, 413, 455) and error.outcome != "unknown"
-        if not refused or result.verdict.output is None or error.reason == "no-queue":
-            raise
-        warn_of(lease.item, "the node refused what the handler returned", error=str(error))
-        return await _report(
-            source, handlers, lease, Result(Verdict("retry", error=str(error)), result.trace)
-        )
 
 
 async def _wait(futures: Collection[asyncio.Future[Any]], seconds: float) -> None:

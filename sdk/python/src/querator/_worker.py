@@ -12,12 +12,14 @@ from ._client import Client
 from ._durations import Duration, positive_seconds, seconds
 from ._gathering import ITEMS_MAX
 from ._handlers import Handler, Handlers, Middleware
-from ._running import Runner
+from ._health import HealthServer, health_address
+from ._plan import Plan
+from ._running import ThreadRunner
 from ._signals import repeat_seconds_left, stopped_by_signals
 from ._telemetry import Telemetry, TraceMode
-from ._threads import LoopThread, post, require_native_threads
+from ._threads import Inbox, LoopThread, ThreadPool, post, require_native_threads
 from ._verdicts import Counts
-from ._work_loop import Plan, WorkLoop
+from ._work_loop import WorkLoop
 
 if TYPE_CHECKING:
     from ._tasks import Tasks
@@ -53,6 +55,8 @@ class Worker:
         stack_traces: bool = True,
         unknown_kind_delay: Duration | None = None,
         prefetch: int = 0,
+        cancel_grace: Duration = 5,
+        health: int | str | None = None,
     ) -> None:
         """Starts nothing yet.
 
@@ -73,6 +77,9 @@ class Worker:
           retried. It uses no attempt, so it survives a rolling deploy.
         - `prefetch`: how many items a busy worker may lease in advance, up to 1,000. In a crash, each loses
           an attempt. Leave it at 0 for a queue with a rate or concurrency limit.
+        - `cancel_grace`: how long a cancelled handler has to end. After that, it is logged as stuck, or its
+          process is killed if you run the worker with `python -m querator module:worker --processes 4`.
+        - `health`: a port or `"host:port"` on which to serve `/health/live` and `/health/ready`.
         """
         names = _queue_names(queue)
         if not isinstance(concurrency, int) or not 1 <= concurrency <= ITEMS_MAX:
@@ -86,7 +93,15 @@ class Worker:
         limit = None if max_runtime is None else positive_seconds("max_runtime", max_runtime)
         queues = [Telemetry(settings.urls[0], name, trace) for name in names]
         self._plan = Plan(
-            settings, queues, concurrency, seconds("grace", grace), limit, stack_traces, prefetch
+            settings,
+            queues,
+            concurrency,
+            seconds("grace", grace),
+            limit,
+            stack_traces,
+            prefetch,
+            seconds("cancel_grace", cancel_grace),
+            None if health is None else health_address(health),
         )
         if unknown_kind_delay is not None:
             unknown_kind_delay = positive_seconds("unknown_kind_delay", unknown_kind_delay)
@@ -97,6 +112,12 @@ class Worker:
         self._counts: Counter[str] = Counter()
         self._stop: Callable[[float], None] | None = None
         self._stop_asked = False
+        self._health: HealthServer | None = None
+
+    @property
+    def health_port(self) -> int | None:
+        """The port of the health probes, once the worker has started. Use it if you asked for port 0."""
+        return self._health.port if self._health else None
 
     @property
     def counts(self) -> Counts:
@@ -198,13 +219,15 @@ class Worker:
         self._handlers.require_complete()
 
     def _start(self, handlers_loop: asyncio.AbstractEventLoop) -> None:
+        self._health = HealthServer(*self._plan.health) if self._plan.health else None
         thread = LoopThread("querator-worker")
-        runner = Runner(self._handlers, self._plan.concurrency, handlers_loop, thread.loop)
-        work = WorkLoop(self._plan, runner, self._counts)
+        pool = ThreadPool(self._plan.concurrency)
+        threads = ThreadRunner(self._handlers, pool, handlers_loop, Inbox(thread.loop).post)
+        work = WorkLoop(self._plan, self._handlers, threads, self._counts)
         self._stop = lambda grace: post(thread.loop, work.stop, grace)
         if self._stop_asked:
             self.stop()
-        self._ended: Future[None] = asyncio.run_coroutine_threadsafe(work.run(), thread.loop)
+        self._ended: Future[None] = asyncio.run_coroutine_threadsafe(work.run(self._health), thread.loop)
         self._ended.add_done_callback(lambda _: thread.stop())
 
 

@@ -271,6 +271,18 @@ def test_the_command_finds_tasks_and_repeats_one_after_a_crash(here, client, que
     assert client.call("queues.info", {"queue_name": queue})["keep"] == keep
 
 
+def test_a_crash_in_a_child_process_fails_only_that_attempt(here, client, queue):
+    client.put_queue(queue, keep=3600, lease_timeout=600, retry_delay=0.001)
+    crash = here(tasks.misbehave).enqueue("crash")
+    query = here(tasks.describe).enqueue(Order.objects.create(product="tea").pk)
+    with running(sys.executable, "-m", "django", "querator_worker", queue, "--processes", "1") as process:
+        assert (finished(crash).return_value, finished(query).return_value[:2]) == (2, ["tea", 1])
+        process.terminate()
+        output = output_of(process)
+    assert "the job's process was killed by SIGKILL" in output
+    assert "path=webshop.tasks.describe state=SUCCESSFUL" in output
+
+
 def test_run_after_can_be_a_timedelta(here, client, queue):
     result = here(tasks.echo, run_after=timedelta(hours=1)).enqueue()
     assert tasks.echo.get_result(result.id).task.run_after == result.enqueued_at + timedelta(hours=1)

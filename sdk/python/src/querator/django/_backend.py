@@ -128,6 +128,8 @@ class QueratorBackend(BaseTaskBackend):
         grace: Duration = 25,
         max_runtime: Duration | None = None,
         middleware: Sequence[Middleware] = (),
+        cancel_grace: Duration = 5,
+        health: int | str | None = None,
     ) -> Worker:
         """Returns a `Worker` for these queues, or for all `QUEUES`. It declares them when it starts."""
         if self.queues and (unknown := sorted(set(queues) - self.queues)):
@@ -144,6 +146,8 @@ class QueratorBackend(BaseTaskBackend):
             grace=grace,
             max_runtime=max_runtime,
             middleware=middleware,
+            cancel_grace=cancel_grace,
+            health=health,
         )
         worker._plan.declarations.extend(map(self._options.declaration, names))
         return worker

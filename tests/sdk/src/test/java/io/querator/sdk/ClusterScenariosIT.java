@@ -93,7 +93,7 @@ final class ClusterScenariosIT {
   }
 
   private void begin(Duration slowJob) throws IOException, InterruptedException {
-    for (Sdk sdk : Sdk.values()) {
+    for (Sdk sdk : Sdk.inOneProcess()) {
       if (sdk.isPresent()) {
         loads.put(sdk, new Load(sdk, nodes, slowJob));
       }
@@ -120,7 +120,7 @@ final class ClusterScenariosIT {
   private Stream<DynamicTest> verdicts() {
     loads.values().forEach(Load::stopFeeding);
     return DynamicTest.stream(
-        Stream.of(Sdk.values()),
+        Sdk.inOneProcess().stream(),
         Sdk::name,
         sdk -> {
           assumeTrue(sdk.isPresent(), "its language is not installed");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Cancelling, checkpoints and tasks behave the same in every SDK.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
-final class JobScenariosIT {
+class JobScenariosIT {
   private static final Duration LEASE = Duration.ofSeconds(9);
 
   /// Neither an extension nor an expiry happens during a test.
@@ -194,7 +194,7 @@ final class JobScenariosIT {
 
     try (Driver worker = queue.with(sdk).taskWorker()) {
       assertThat(unknown.awaitState(JobState.SCHEDULED).getAttempts()).isZero();
-      for (Sdk other : Sdk.values()) {
+      for (Sdk other : Sdk.inOneProcess()) {
         if (other != sdk && other.isPresent()) {
           try (Driver producer = queue.with(other).taskProducer()) {
             producer.send("add 2 3");

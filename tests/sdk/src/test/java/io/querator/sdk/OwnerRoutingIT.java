@@ -56,7 +56,7 @@ final class OwnerRoutingIT {
 
   @BeforeEach
   void startWorkers() throws IOException, InterruptedException {
-    for (Sdk sdk : Sdk.values()) {
+    for (Sdk sdk : Sdk.inOneProcess()) {
       if (sdk.isPresent()) {
         TestQueue queue = await().until(this::servedQueue, one -> areSpread(one.partitions(), ""));
         consumers.add(new Consumer(queue, queue.with(sdk).worker(4)));

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 enum Sdk {
   PYTHON,
   PYTHON_ASYNC,
+  PYTHON_PROCESSES,
   TYPESCRIPT,
   JAVA;
 
@@ -19,9 +20,18 @@ enum Sdk {
       Pattern.compile(
           "tests/sdk/target|client/target|querator-client|protobuf-java|/jackson-[^/]*$|opentelemetry");
 
+  static List<Sdk> inOneProcess() {
+    return Stream.of(values()).filter(sdk -> !sdk.hasProcesses()).toList();
+  }
+
+  /// Whether its worker runs the handlers in child processes.
+  boolean hasProcesses() {
+    return name().endsWith("_PROCESSES");
+  }
+
   boolean isPresent() {
     return switch (this) {
-      case PYTHON, PYTHON_ASYNC -> Toolchain.PYTHON.isPresent();
+      case PYTHON, PYTHON_ASYNC, PYTHON_PROCESSES -> Toolchain.PYTHON.isPresent();
       case TYPESCRIPT -> Toolchain.TYPESCRIPT.isPresent();
       case JAVA -> true;
     };
@@ -35,6 +45,8 @@ enum Sdk {
               Toolchain.PYTHON.file(".venv/bin/python"), Toolchain.PYTHON.file("tests/driver.py"));
       case PYTHON_ASYNC ->
           Stream.concat(Stream.of("env", "DRIVER_ASYNC=1"), PYTHON.driver().stream()).toList();
+      case PYTHON_PROCESSES ->
+          Stream.concat(Stream.of("env", "DRIVER_PROCESSES=1"), PYTHON.driver().stream()).toList();
       case TYPESCRIPT -> List.of("node", Toolchain.TYPESCRIPT.file("test/driver.mjs"));
       case JAVA ->
           Stream.concat(

@@ -19,6 +19,7 @@ final class TracesIT {
     "PYTHON, TYPESCRIPT",
     "PYTHON_ASYNC, JAVA",
     "TYPESCRIPT, PYTHON_ASYNC",
+    "PYTHON, PYTHON_PROCESSES",
     "JAVA, PYTHON"
   })
   void followsAnItemFromItsProducerThroughTwoNodesToItsEnd(Sdk from, Sdk to, Nodes nodes)
@@ -31,7 +32,11 @@ final class TracesIT {
     try (Driver producer =
             queue.with(from).through(nodes.uri(asked)).tracedTo(collector.uri()).producer();
         Driver worker =
-            queue.with(to).through(nodes.uri(asked)).tracedTo(collector.uri()).worker(10)) {
+            queue
+                .with(to)
+                .through(nodes.uri(asked))
+                .tracedTo(collector.uri())
+                .worker(to.hasProcesses() ? 2 : 10)) {
       producer.send(Job.of("a", "return"));
       producer.finish();
       queue.awaitEmpty();
@@ -62,6 +67,6 @@ final class TracesIT {
   }
 
   private static String service(Sdk sdk) {
-    return sdk.name().toLowerCase(Locale.ROOT).replace("_async", "");
+    return sdk.name().toLowerCase(Locale.ROOT).replaceFirst("_.*", "");
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class WorkerScenariosIT {
+class WorkerScenariosIT {
   /// Such scenarios begin first, and the others run while they wait.
   private static final int OUTLASTS_A_LEASE = 1;
 

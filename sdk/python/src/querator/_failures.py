@@ -1,0 +1,79 @@
+"""Logs failed attempts. A job's last failure is an error, so that tools such as Sentry report it."""
+
+import asyncio
+import time
+from contextvars import Context
+from dataclasses import replace
+from typing import Any
+
+from ._connection import Call, Connection
+from ._error_text import with_causes
+from ._errors import QueratorError
+from ._handlers import Handlers, Result
+from ._items import Item
+from ._log import about, log_error, warn_of
+from ._verdicts import Verdict
+
+_LIMIT_AGE_SECONDS_MAX = 60
+_LIMIT_CALL_SECONDS = 2
+
+
+class AttemptLimits:
+    """Looks up the `max_attempts` of queues, at most once a minute. Owned by the worker's loop."""
+
+    def __init__(self, connection: Connection) -> None:
+        self._connection = connection
+        self._lookups: dict[str, tuple[float, asyncio.Task[int | None]]] = {}
+
+    def of(self, queue: str) -> "asyncio.Future[int | None]":
+        """The result is 0 if retries are not limited, and `None` if the worker cannot find out."""
+        now = time.monotonic()
+        if queue not in self._lookups or now >= self._lookups[queue][0]:
+            self._lookups[queue] = (now + _LIMIT_AGE_SECONDS_MAX, asyncio.create_task(self._look_up(queue)))
+        return asyncio.shield(self._lookups[queue][1])
+
+    async def _look_up(self, queue: str) -> int | None:
+        try:
+            info = await self._connection.send(
+                Call("queues.info", {"queue_name": queue}), _LIMIT_CALL_SECONDS
+            )
+        except QueratorError:
+            return None
+        return int(info.get("max_attempts", 0)) if info.get("count_retries") else 0
+
+
+def judge(item: Item[Any], verdict: Verdict, handlers: Handlers, stack_traces: bool) -> Verdict:
+    """Logs a handler's failure as a warning, and returns the verdict under the task's retry settings."""
+    if verdict.action == "reject":
+        warn_of(item, "item rejected", error=verdict.error)
+    elif verdict.cause is not None:
+        warn_of(item, "handler failed", verdict.cause)
+    limited = handlers.limited(item, verdict)
+    return limited if stack_traces else replace(limited, error=verdict.error, cause=None)
+
+
+def log_if_last(item: Item[Any], result: Result, attempts_max: int | None) -> None:
+    """Takes the result as the handler gave it. For a rejected job, `attempts_max` is its own attempt."""
+    failure = result.verdict
+    if attempts_max is None and failure.delay is None:
+        message = "job failed, possibly for the last time"
+    elif attempts_max and item.attempts >= attempts_max:
+        message = "job failed permanently"
+    else:
+        return
+    error, _, stack = failure.error.partition("\n")
+    context = result.context or Context()  # It holds the tags and breadcrumbs that the handler gave Sentry.
+    context.run(
+        log_error, message, failure.cause, stack if failure.cause is None else "", **about(item), error=error
+    )
+
+
+def free_variables(result: Result | None) -> None:
+    """Frees the variables of a handler that has raised an exception.
+
+    An exception and the frames in its traceback refer to each other. The garbage collector would free them
+    only much later, because it counts objects and not bytes.
+    """
+    while result and result.raised:
+        for each in with_causes(result.raised.pop()):
+            BaseException.with_traceback(each, None)

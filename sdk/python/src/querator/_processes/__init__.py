@@ -1,0 +1,9 @@
+"""Runs handlers in child processes. Start reading at `pool.py`.
+
+    worker (pool.py, child.py)      holds the leases, and makes all calls about them
+      guard (guard.py)              one for each child; kills whatever is left below it
+        child (jobs.py)             imports the application, and runs one job at a time
+          the job's subprocesses
+
+The standard library's pools cannot kill one job, and leave a job's subprocesses running.
+"""

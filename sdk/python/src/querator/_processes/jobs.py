@@ -1,0 +1,165 @@
+"""The program of a child process. It runs the jobs that its worker sends, one at a time."""
+
+import binascii
+import faulthandler
+import itertools
+import json
+import os
+import pkgutil
+import resource
+import signal
+import socket
+import sys
+import threading
+import traceback
+from concurrent.futures import Future
+from contextlib import suppress
+from functools import partial
+from io import TextIOWrapper
+from typing import Any
+
+from .._connection import Json
+from .._failures import free_variables, judge, log_if_last
+from .._items import CancelReason, Item, read_item
+from .._plan import ProcessPlan
+from .._run import Run
+from .._running import ThreadRunner
+from .._signals import stopped_by_signals
+from .._threads import LoopThread, ThreadPool
+from .._worker import Worker
+from .messages import JOB_NUMBER, encode, read_error, write_result
+
+_PROGRESS_SECONDS = 0.25
+
+
+def main(setup: Json) -> None:
+    sys.argv[:] = setup["argv"]
+    channel, crash_file = socket.socket(fileno=setup["channel"]), setup["crash_file"]
+    channel.set_inheritable(False)
+    os.set_inheritable(crash_file, False)
+    if isinstance(sys.stdout, TextIOWrapper):  # A kill would lose what is in the buffer.
+        sys.stdout.reconfigure(line_buffering=True)
+    faulthandler.enable(crash_file)
+    faulthandler.register(signal.SIGUSR2, crash_file, chain=True)
+    plan = ProcessPlan(**setup["plan"])
+    try:
+        worker = pkgutil.resolve_name(plan.loader)(*plan.arguments)
+    except Exception:
+        channel.sendall(encode("failed", traceback.format_exc()))
+        sys.exit(1)
+    channel.setblocking(True)
+    # systemd sends SIGTERM to every process of a service, but the job must get its grace period.
+    with stopped_by_signals(lambda _: None, exclusive=True):
+        Jobs(worker, plan, channel, crash_file).run()
+
+
+class Jobs:
+    """Plain handlers run on the main thread. Another thread passes messages to the `on_` methods."""
+
+    def __init__(self, worker: Worker, plan: ProcessPlan, channel: socket.socket, crash_file: int) -> None:
+        self._worker = worker
+        self._plan = plan
+        self._channel = channel
+        self._crash_file = crash_file
+        self._sending = threading.Lock()
+        self._main_thread = ThreadPool(0)
+        loop = LoopThread("querator-async-handlers").loop
+        self._runner = ThreadRunner(worker._handlers, self._main_thread, loop, self._main_thread.submit)
+        self._run: Run | None = None
+        self._calls: dict[int, Future[Any]] = {}
+        self._call_ids = itertools.count()
+        self._progress_timer: threading.Timer | None = None
+
+    def run(self) -> None:
+        threading.Thread(target=self._read, name="querator-messages", daemon=True).start()
+        self._send("ready")
+        self._main_thread.serve()
+
+    def on_job(self, number: int, queue: str, partition: int, fields: Json, data: str) -> None:
+        os.pwrite(self._crash_file, JOB_NUMBER.pack(number), 0)
+        item = read_item(queue, partition, fields)
+        item.data = binascii.a2b_base64(data)
+        item._attempt.send = partial(self._call, number, "step")
+        item.parts._fetch = partial(self._call, number, "parts")
+        item._on_progress = partial(self._send_progress, number, item, "")
+        self._run = Run(item, fields, partial(self._finish, number))
+        self._runner.start(self._run)
+
+    def on_cancel(self, reason: CancelReason, message: str | None) -> None:
+        if run := self._run:
+            run.item.cancel_message = message
+            self._runner.cancel(run, reason)
+
+    def on_answer(self, call_id: int, answer: object, error: Json | None) -> None:
+        if error:
+            self._calls.pop(call_id).set_exception(read_error(error))
+        else:
+            self._calls.pop(call_id).set_result(answer)
+
+    def on_exit(self) -> None:
+        """Exits normally, so that `atexit` functions can flush traces and error reports."""
+        self._main_thread.submit(sys.exit)
+
+    def _read(self) -> None:
+        try:
+            with self._channel.makefile("rb") as lines, suppress(ConnectionError):
+                while self._dispatch(lines.readline()):
+                    pass
+        except Exception:
+            traceback.print_exc()
+        os.killpg(0, signal.SIGKILL)  # The guard may have been killed together with the worker.
+
+    def _dispatch(self, line: bytes) -> bool:
+        if not line.endswith(b"\n"):
+            return False
+        name, *arguments = json.loads(line)
+        getattr(self, f"on_{name}")(*arguments)
+        return True
+
+    def _send(self, *message: object) -> None:
+        line = encode(*message)
+        with self._sending:
+            self._channel.sendall(line)
+
+    def _call(self, number: int, *request: object) -> "Future[Any]":
+        answer: Future[Any] = Future()
+        answer.set_running_or_notify_cancel()
+        self._calls[call_id := next(self._call_ids)] = answer
+        self._send("call", number, call_id, *request)
+        return answer
+
+    def _send_progress(self, number: int, item: Item[Any], sent: str) -> None:
+        """Sends new progress, and then pauses, so that a handler can report it in a tight loop."""
+        if not (run := self._run) or run.item is not item:
+            return
+        item._on_progress = partial(self._send_progress, number, item, sent)
+        if (text := item._progress) != sent:
+            item._on_progress = None
+            self._send("progress", number, text)
+            timer = threading.Timer(_PROGRESS_SECONDS, self._send_progress, (number, item, text))
+            timer.daemon, self._progress_timer = True, timer
+            timer.start()
+
+    def _finish(self, number: int, run: Run) -> None:
+        assert run.result
+        self._run = run.item._on_progress = None
+        if self._progress_timer:
+            self._progress_timer.cancel()
+            self._progress_timer = None
+        item, verdict = run.item, run.result.verdict
+        if not item.cancelled:
+            verdict = judge(item, verdict, self._worker._handlers, self._worker._plan.stack_traces)
+            if verdict.action == "reject":
+                log_if_last(item, run.result, item.attempts)
+            elif verdict.action == "retry":
+                log_if_last(item, run.result, self._call(number, "limit").result())
+        written = write_result(verdict, run.result)
+        free_variables(run.result)
+        self._send("result", written, _resident_bytes() if self._plan.memory_bytes_max else 0)
+
+
+def _resident_bytes() -> int:
+    """The resident memory. Without Linux's `/proc`, it is the peak so far."""
+    with suppress(FileNotFoundError), open("/proc/self/statm", "rb") as statm:
+        return int(statm.read().split()[1]) * resource.getpagesize()
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1024)

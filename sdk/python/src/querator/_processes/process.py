@@ -1,0 +1,139 @@
+"""Starts a child under its guard, carries its messages, and finds out how it ended."""
+
+import asyncio
+import json
+import os
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable
+from contextlib import ExitStack, suppress
+from dataclasses import asdict
+from typing import NamedTuple
+
+from .._error_text import SDK_FOLDER
+from .._plan import ProcessPlan
+from .._threads import in_thread
+from . import guard
+from .messages import JOB_NUMBER, encode
+
+_LAST_MESSAGES_SECONDS = 1
+_STACK_BYTES_MAX = 100_000
+_PROGRAM = (
+    "import json, sys; setup = json.loads(sys.argv[1]); sys.path[:] = setup['path']; "
+    "from querator._processes.jobs import main; main(setup)"
+)
+
+
+class Exit(NamedTuple):
+    how: str
+    """For example `was killed by SIGSEGV`."""
+    stack: str
+    last_job: int
+    """The number of the last job that the child began."""
+
+
+class Process(asyncio.Protocol):
+    """Owned by the worker's loop."""
+
+    def __init__(self, receive: Callable[..., None]) -> None:
+        self._receive = receive
+        self._partial = bytearray()
+        self._guard: socket.socket | None = None
+        self._loop = asyncio.get_running_loop()
+        self._disconnected = self._loop.create_future()
+
+    async def run(self, plan: ProcessPlan) -> Exit:
+        """Returns when the child and all its descendants have ended."""
+        with ExitStack() as stack:
+            crash_file = stack.enter_context(tempfile.TemporaryFile(buffering=0))
+            crash_file.write(JOB_NUMBER.pack(0))
+            channel, child_end = map(stack.enter_context, socket.socketpair())
+            self._guard, guard_end = map(stack.enter_context, socket.socketpair())
+            self._transport, _ = await self._loop.create_unix_connection(lambda: self, sock=channel)
+            stack.callback(self._transport.abort)
+            with child_end, guard_end:
+                guard_end.setblocking(True)  # The application may have set a default timeout.
+                process = _start(plan, guard_end.fileno(), child_end.fileno(), crash_file.fileno())
+            code = await self._exit_code(process, self._guard)
+            await asyncio.wait([self._disconnected], timeout=_LAST_MESSAGES_SECONDS)
+            crash_file.seek(0)
+            [last_job] = JOB_NUMBER.unpack(crash_file.read(JOB_NUMBER.size))
+            return Exit(_describe(code), _stack(crash_file.read(_STACK_BYTES_MAX)), last_job)
+
+    def send(self, *message: object) -> None:
+        if not self._transport.is_closing():
+            self._transport.write(encode(*message))
+
+    def kill(self) -> None:
+        if self._guard:
+            with suppress(OSError):  # The guard has already ended.
+                self._guard.shutdown(socket.SHUT_WR)
+
+    def data_received(self, data: bytes) -> None:
+        self._partial += data
+        if b"\n" in data:
+            *lines, self._partial = self._partial.split(b"\n")
+            for line in lines:
+                self._receive(*json.loads(line))
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self._disconnected.set_result(None)
+        self.kill()
+
+    async def _exit_code(self, process: "subprocess.Popen[bytes]", link: socket.socket) -> int:
+        link.setblocking(False)
+        report = b""
+        while more := await self._loop.sock_recv(link, 64):
+            report += more
+        guard_code = await in_thread(process.wait)
+        match report.split():
+            case [_, code]:
+                return int(code)
+            case [pid]:  # The guard itself was killed.
+                guard.kill(-int(pid))
+        return guard_code
+
+
+def _start(plan: ProcessPlan, link: int, channel: int, crash_file: int) -> "subprocess.Popen[bytes]":
+    """Starts a new interpreter instead of forking, so that the child inherits no connections or locks."""
+    setup = {
+        "plan": asdict(plan),
+        "channel": channel,
+        "crash_file": crash_file,
+        "argv": sys.argv,
+        "path": list(map(str, sys.path)),
+    }
+    # `multiprocessing` passes on flags such as -O and -W with the same function.
+    flags = subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined]
+    child = [sys.executable, *flags, "-c", _PROGRAM, json.dumps(setup)]
+    return subprocess.Popen(
+        [sys.executable, "-S", guard.__file__, str(link), *child],
+        stdin=subprocess.DEVNULL,
+        pass_fds=(link, channel, crash_file),
+        start_new_session=True,
+    )
+
+
+def _describe(code: int) -> str:
+    if code >= 0:
+        return f"exited with status {code}"
+    if code == -signal.SIGKILL:
+        return "was killed by SIGKILL, possibly because it ran out of memory"
+    names = {each.value: each.name for each in signal.Signals}
+    return f"was killed by {names.get(-code, f'signal {-code}')}"
+
+
+def _stack(dump: bytes) -> str:
+    """Leaves the SDK's frames and idle threads out of a dump of `faulthandler`, because errors are cut."""
+    hidden = (SDK_FOLDER, '"<string>"', f"{os.sep}threading.py", f"{os.sep}asyncio{os.sep}")
+    waiting = (f"{os.sep}socket.py", f"{os.sep}selectors.py")
+    threads = []
+    for thread in reversed(dump.decode(errors="replace").split("\n\n")):
+        frames = [line for line in thread.splitlines() if line.startswith("  File ")]
+        frames = [line for line in frames if not any(each in line for each in hidden)]
+        if not all(any(each in line for each in waiting) for line in frames):
+            threads.append("\n".join(["Stack (most recent call first):", *frames]))
+    return "\n".join(threads)

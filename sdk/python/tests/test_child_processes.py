@@ -1,0 +1,253 @@
+"""`python -m querator --processes` with the jobs of `troubled.py`, which really hang, crash and leak."""
+
+import json
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+import pytest
+from support import error_of, probes, stored, until
+
+from querator import NewItem, Tasks, Worker
+from querator.__main__ import load_worker
+
+pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the tests read /proc")
+
+JOBS = int(os.environ.get("QUERATOR_TEST_JOBS", "500"))
+CAUSES = {
+    "hang": ("the handler ran for more than 1 s", "in hang"),
+    "segfault": ("the job's process was killed by SIGSEGV", "in segfault"),
+    "exits": ("the job's process exited with status 3", ""),
+    "killed": ("the job's process was killed by SIGKILL, possibly because it ran out of memory", ""),
+}
+
+
+class Application:
+    def __init__(self, url, tasks, folder):
+        self.tasks, self.folder = tasks, folder
+        self.environment = {
+            "QUERATOR_URL": url,
+            "QUEUE": tasks.queue,
+            "PYTHONPATH": str(Path(__file__).parent),
+        }
+
+    def enqueue(self, kind, **arguments):
+        return self.tasks.job(self.tasks.client.produce(self.tasks.queue, arguments, kind=kind).id)
+
+    @contextmanager
+    def worker(self, flags, target="tasks"):
+        """Stops the worker afterwards, and checks that it has left no process behind."""
+        command = [sys.executable, "-m", "querator", f"troubled:{target}", *flags.split()]
+        with (self.folder / "log").open("a") as log:
+            process = subprocess.Popen(
+                command, cwd=self.folder, env=os.environ | self.environment, stderr=log
+            )
+        try:
+            yield process
+            if process.returncode is None:
+                process.terminate()
+                assert process.wait(60) == 0
+            assert self.processes() == []
+        finally:
+            self.signal_all(signal.SIGKILL)
+            process.wait()
+            print(self.log()[-5000:])
+
+    def processes(self):
+        """The worker and all its descendants, which are the only processes that run in the test's folder."""
+        found = []
+        for each in Path("/proc").glob("[0-9]*"):
+            with suppress(OSError):
+                if (each / "cwd").readlink() == self.folder:
+                    found.append(int(each.name))
+        return found
+
+    def signal_all(self, number):
+        for pid in self.processes():
+            with suppress(ProcessLookupError):
+                os.kill(pid, number)
+
+    def records(self, name):
+        file = self.folder / name
+        return list(map(json.loads, file.read_text().splitlines())) if file.exists() else []
+
+    def log(self):
+        return (self.folder / "log").read_text()
+
+
+@pytest.fixture
+def app(url, make_tasks, tmp_path):
+    return Application(url, make_tasks(max_attempts=1), tmp_path.resolve())
+
+
+def test_one_bad_job_in_a_hundred_harms_no_other(app, client):
+    troubles = [*CAUSES, "leak"]
+    kinds = [troubles[n // 100 % len(troubles)] if n % 100 == 50 else "healthy" for n in range(JOBS)]
+    items = [NewItem({"number": n} if kind == "healthy" else {}, kind=kind) for n, kind in enumerate(kinds)]
+    batches = (client.produce_all(app.tasks.queue, items[n : n + 1000]) for n in range(0, JOBS, 1000))
+    jobs = [app.tasks.job(each.id) for batch in batches for each in batch]
+
+    with app.worker("--processes 4 --cancel-grace 0.2 --max-memory-per-process 150MB"):
+        for kind, job in zip(kinds, jobs, strict=True):
+            if kind in CAUSES:
+                cause, _, stack = error_of(job).partition("\n")
+                assert cause == CAUSES[kind][0]
+                assert CAUSES[kind][1] in stack
+            elif kind == "leak":
+                until(lambda job=job: job.result(60) not in app.processes())
+            else:
+                job.result(60)
+
+    assert sorted(app.records("ran")) == [n for n, kind in enumerate(kinds) if kind == "healthy"]
+    assert app.log().count("job failed permanently") == sum(kind in CAUSES for kind in kinds)
+    assert len(app.records("imported")) <= 1 + 4 + JOBS - kinds.count("healthy")
+
+
+def test_children_and_their_processes_end_when_the_parent_is_killed(app):
+    app.enqueue("hang_without_limit")
+    with app.worker("--processes 1") as worker:
+        until(lambda: len(app.records("grandchildren")) == 2)
+        assert set(app.records("grandchildren")) < set(app.processes())
+        worker.kill()
+        worker.wait()
+        until(lambda: not app.processes())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("cooperates", [False, True])
+def test_a_job_is_retried_only_after_its_processes_have_ended(app, make_tasks, cooperates):
+    make_tasks(max_attempts=2)
+    with app.worker(f"--processes 2 --cancel-grace {60 if cooperates else 1}"):
+        assert app.enqueue("survivors", cooperates=cooperates).result(60) == []
+    assert len(app.records("grandchildren")) == 3
+    assert ("its process is killed" in app.log()) != cooperates
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("cause", ["cancel", "lost lease"])
+def test_an_interrupted_job_is_killed_and_the_worker_continues(app, client, cause):
+    job = app.enqueue("hang_without_limit")
+    with app.worker("--processes 1 --cancel-grace 0.2"):
+        until(lambda: len(app.records("grandchildren")) == 2)
+        if cause == "cancel":
+            job.cancel()
+        else:
+            fields = {"queue_name": app.tasks.queue, "ids": stored(client, app.tasks.queue)}
+            client.call("queue.release", fields | {"delay": "1h"})
+        app.enqueue("healthy").result(60)
+        assert not set(app.records("grandchildren")) & set(app.processes())
+
+
+@pytest.mark.long
+def test_a_job_that_is_killed_after_the_grace_period_keeps_its_attempt(app, client):
+    app.enqueue("hang_without_limit")
+    with app.worker("--processes 1 --grace 0"):
+        until(lambda: app.records("grandchildren"))
+    seen = []
+    with Worker(app.tasks.queue, seen.append, client=client):
+        until(lambda: seen)
+    assert (seen[0].attempts, seen[0].releases) == (1, 1)
+
+
+@pytest.mark.long
+def test_a_job_reports_progress_and_finishes_although_every_process_gets_sigterm(app):
+    job = app.enqueue("wait_for_file")
+    with app.worker("--processes 1") as worker:
+        until(lambda: app.tasks.client.find(app.tasks.queue, job.id).progress == "1000/1000")
+        app.signal_all(signal.SIGTERM)
+        (app.folder / "proceed").touch()
+        assert worker.wait(60) == 0
+    job.result(0)
+
+
+@pytest.mark.long
+def test_a_child_that_cannot_start_is_reported_and_uses_no_attempt(app):
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    (app.folder / "broken").touch()
+    job = app.enqueue("healthy")
+    with app.worker(f"--processes 1 --health 127.0.0.1:{port}"):
+        until(lambda: app.log().count("ImportError: the deploy is incomplete") > 1)
+        assert probes(port) == ("200 ok", "503 starting")
+        (app.folder / "broken").unlink()
+        job.result(60)
+        assert probes(port) == ("200 ok", "200 ok")
+    assert "released=0" in app.log()
+
+
+@pytest.mark.long
+def test_a_child_is_reused_up_to_its_limit_and_inherits_no_connection(app):
+    jobs = [app.enqueue("healthy", padding="x" * size) for size in (0, 0, 4_000_000)]
+    with app.worker("--processes 1 --max-jobs-per-process 2") as worker:
+        first, second, third = (job.result(60) for job in jobs)
+        assert worker.pid != first == second != third
+        assert not sockets_of(third) & sockets_of(worker.pid)
+    assert app.records("ran") == [0, 0, 4_000_000]
+
+
+def sockets_of(pid):
+    links = (os.path.realpath(each) for each in Path(f"/proc/{pid}/fd").iterdir() if int(each.name) > 2)
+    return {each.partition("socket:")[2] for each in links} - {""}
+
+
+@pytest.mark.long
+def test_a_job_is_not_blamed_for_a_child_that_died_before_it_began(app):
+    with app.worker("--processes 1"):
+        child = app.enqueue("healthy").result(60)
+        os.kill(child, signal.SIGSTOP)
+        job = app.enqueue("healthy")
+        until(lambda: app.tasks.client.queue_stats(app.tasks.queue).leased)
+        os.kill(child, signal.SIGKILL)
+        assert job.result(60) != child
+
+
+@pytest.mark.long
+def test_workflows_logging_middleware_and_sentry_work_in_a_child(app, make_tasks):
+    make_tasks(max_attempts=2)
+    job = app.enqueue("workflow")
+    with app.worker("--processes 1", "monitored"):
+        job.signal("approval", True)
+        assert job.result(60) == [3, True]
+        assert "in fail" in error_of(app.enqueue("fail"))
+        assert "-absent" in error_of(app.enqueue("follow_up_nowhere"))
+    assert app.log().count("INFO shop: a step has run") == 1
+    failed, refused = app.records("events")
+    assert (failed["tags"], failed["exception"]["values"][0]["type"]) == ({"task": "fail"}, "KeyError")
+    assert refused["extra"]["querator"]["kind"] == "follow_up_nowhere"
+
+
+@pytest.mark.long
+def test_the_command_of_the_production_guide(app):
+    guide = (Path(__file__).parents[3] / "docs/guides/production.md").read_text()
+    [flags] = re.findall(r"^python -m querator shop:tasks (.*)", guide, re.MULTILINE)
+    with app.worker(flags.replace("8080", "127.0.0.1:0")):
+        app.enqueue("healthy").result(60)
+
+
+def unused_tasks():
+    tasks = Tasks("unused")
+    tasks.task(name="nothing")(lambda: None)
+    return tasks
+
+
+@pytest.mark.parametrize(
+    ("flags", "message"),
+    [
+        ("--processes 0", "from 1 to 1000"),
+        ("--processes 2 --concurrency 8", "without --concurrency"),
+        ("--max-jobs-per-process 5", "need --processes"),
+        ("--processes 2 --max-jobs-per-process 0", "at least 1"),
+        ("--processes 2 --max-memory-per-process 500000", "such as 500MB"),
+        ("--processes 2 --max-memory-per-process much", "such as 500MB"),
+        ("--cancel-grace nan", "must be seconds"),
+    ],
+)
+def test_the_command_explains_wrong_flags(flags, message, capsys):
+    with pytest.raises(SystemExit):
+        load_worker([f"{__name__}:unused_tasks", *flags.split()])
+    assert message in capsys.readouterr().err
