@@ -1,6 +1,7 @@
 package io.querator.api;
 
 import com.google.protobuf.Message;
+import io.querator.api.field.CheckpointFields;
 import io.querator.api.field.FlowFields;
 import io.querator.api.queue.RetryRules;
 import io.querator.api.schedule.ScheduleChecks;
@@ -10,6 +11,7 @@ import io.querator.client.JobFields;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
 import io.querator.client.SqsFields;
+import io.querator.client.Text;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueProduceItem;
@@ -25,6 +27,7 @@ import io.querator.storage.catalog.QueueDefinition;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
 import io.querator.storage.item.Subqueue;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +82,7 @@ public final class FeatureGate {
         Call.STORAGE_ITEMS_SEARCH,
         search -> search.getState().equals("cancelled"));
     gate.addJobCalls();
+    gate.addLoops();
     for (Call<QueueInfo, ?> call : List.of(Call.QUEUES_CREATE, Call.QUEUES_UPDATE)) {
       gate.addQueueSettings(call, service.queues());
     }
@@ -224,6 +228,17 @@ public final class FeatureGate {
             Call.QUEUE_CANCEL, Call.QUEUE_CHECKPOINT, Call.QUEUE_CHECKPOINTS, Call.QUEUE_SIGNAL)) {
       addCalls(Release.V0_4, call.path().substring("/v1/".length()) + " cannot be used", call);
     }
+  }
+
+  private void addLoops() {
+    add(Release.V0_5, "loops cannot be used", Call.QUEUE_CHECKPOINT, CheckpointFields::usesLoop);
+    add(
+        Release.V0_5,
+        "value is invalid; cannot be greater than '"
+            + CheckpointRecord.INLINE_BYTES_MAX
+            + "' bytes",
+        Call.QUEUE_CHECKPOINT,
+        step -> Text.utf8Bytes(step.getValue()) > CheckpointRecord.INLINE_BYTES_MAX);
   }
 
   private void addChains() {

@@ -248,7 +248,7 @@ public record Call<Q extends Message, A extends Message>(
           Permission.QUEUE_SIGNAL,
           QueueSignalRequest.getDefaultInstance(),
           Checkpoint.getDefaultInstance(),
-          Limits.CHECKPOINT_BODY,
+          Limits.SIGNAL_BODY,
           Repetition.HARMLESS);
 
   /// `queue.stats` also allows this call.

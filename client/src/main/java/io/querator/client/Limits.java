@@ -137,7 +137,9 @@ public final class Limits {
   public static final BodyLimit OTHER_BODY = BodyLimit.binary(256_000);
 
   /// Has room for the largest value, even if JSON escapes each of its characters.
-  public static final BodyLimit CHECKPOINT_BODY = BodyLimit.binary(512_000);
+  public static final BodyLimit CHECKPOINT_BODY = BodyLimit.binary(6_400_000);
+
+  public static final BodyLimit SIGNAL_BODY = BodyLimit.binary(512_000);
 
   /// For `queues.plan`.
   public static final BodyLimit PLAN_BODY = BodyLimit.decimal(4_000_000);

@@ -782,8 +782,9 @@ paths:
       summary: Stores the outcome of a step of a leased item.
       description: |
         The first write of a name wins unless `replace` is set, and the response has the stored value. The queue must have `keep`.
-      x-body-max-bytes: 512000
-      x-body-max-text: 500.0KiB
+        With `round`, the call starts, advances or ends a loop, or stores a step of its current round.
+      x-body-max-bytes: 6400000
+      x-body-max-text: 6.1MiB
       parameters:
         - $ref: '#/components/parameters/Accept'
       requestBody:
@@ -826,11 +827,21 @@ paths:
         - 400 name is invalid; a name cannot be empty
         - 400 name is invalid; cannot be greater than '256' bytes
         - 400 name is invalid; cannot contain a NUL character
-        - 400 value is invalid; cannot be greater than '65536' bytes
+        - 400 value is invalid; cannot be greater than '1048576' bytes
         - 400 value is invalid; cannot contain a NUL character
-        - 400 name is invalid; an item cannot have more than '10000' checkpoints and signals
-        - 400 value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes
+        - 400 name is invalid; an item cannot have more than '10000' checkpoints or signals
+        - 400 value is invalid; the checkpoints or signals of an item cannot exceed '16777216' bytes
         - 400 timed_out is invalid; cannot be used with value, replace or rejected
+        - 400 loop is invalid; cannot be greater than '256' bytes
+        - 400 loop is invalid; cannot contain a NUL character
+        - 400 round is invalid; the rounds of a loop count from 1
+        - 400 round is invalid; the timeout of a signal belongs to no round
+        - 400 finished is invalid; to end a loop, give it as name instead of loop
+        - 400 round is invalid; a loop cannot use replace, or rejected without finished
+        - 400 round is invalid; a step needs the current round of its loop, and a loop needs its next round and a name that no step has
+        - 400 loops cannot be used; a node of the cluster is too old
+        - 400 value is invalid; cannot be greater than '65536' bytes; a node of the cluster is too old
+        - 400 name is invalid; an item cannot have more than '64' unfinished loops
         - 400 item(s) cannot be checkpointed; '<id>' is not marked as leased
         - 400 queue keeps nothing; set keep on '<q>'
         - 400 invalid storage id; '<id>' does not exist
@@ -891,8 +902,8 @@ paths:
         - 400 name is invalid; cannot contain a NUL character
         - 400 value is invalid; cannot be greater than '65536' bytes
         - 400 value is invalid; cannot contain a NUL character
-        - 400 name is invalid; an item cannot have more than '10000' checkpoints and signals
-        - 400 value is invalid; the checkpoints and signals of an item cannot exceed '16777216' bytes
+        - 400 name is invalid; an item cannot have more than '10000' checkpoints or signals
+        - 400 value is invalid; the checkpoints or signals of an item cannot exceed '16777216' bytes
         - 400 alias is invalid; no item has the alias '<alias>'
         - 400 alias is invalid; give either an id or an alias
         - 400 alias is invalid; must be 1 to 128 visible ASCII characters
@@ -908,7 +919,7 @@ paths:
       operationId: queueCheckpoints
       summary: Lists one page of an item's checkpoints and signals.
       description: |
-        A page has at most 1,000 entries and 1 MiB. The permission `queue.stats` also allows this call.
+        A page has at most 1,000 entries and 1 MiB of values. The permission `queue.stats` also allows this call.
       x-body-max-bytes: 256000
       x-body-max-text: 250.0KiB
       parameters:

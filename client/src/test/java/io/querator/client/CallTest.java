@@ -107,7 +107,7 @@ class CallTest {
     "/v1/queue.produce,5000000,5.0MB",
     "/v1/storage/items.import,64000000,61.0MiB",
     "/v1/queues.update,512000,500.0KiB",
-    "/v1/queue.checkpoint,512000,500.0KiB",
+    "/v1/queue.checkpoint,6400000,6.1MiB",
     "/v1/queue.signal,512000,500.0KiB",
     "/v1/queues.plan,4000000,4.0MB",
     "/v1/queue.lease,256000,250.0KiB",

@@ -196,6 +196,11 @@ public final class Partition {
     return loop.usesJobFormat();
   }
 
+  /// Whether the partition has stored something that 0.4.0 cannot read.
+  public boolean usesLoopFormat() {
+    return loop.usesLoopFormat();
+  }
+
   /// Whether the partition has had kept items, follow-ups or parts.
   public boolean usesChains() {
     return loop.usesChains();

@@ -11,6 +11,7 @@ import io.querator.storage.state.StateKind;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.DiscardRecord;
+import io.querator.storage.state.checkpoint.Round;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The costs and the limits of checkpoints in one partition.
 final class CheckpointsTest {
@@ -40,6 +43,20 @@ final class CheckpointsTest {
     return new Command.Checkpoints<>(
         new CheckpointRequest.Write(
             id, new CheckpointRecord(CheckpointRecord.Kind.STEP, name, value, 0), replace));
+  }
+
+  private static Command<WriteResult> write(ItemId id, String name, String value, Round round) {
+    var checkpoint = new CheckpointRecord(CheckpointRecord.Kind.STEP, name, value, 0).with(round);
+    return new Command.Checkpoints<>(new CheckpointRequest.Write(id, checkpoint, false));
+  }
+
+  private static Command<WriteResult> enter(ItemId id, String loop, int round) {
+    return write(id, loop, "state", new Round("", round, false));
+  }
+
+  private static Command<WriteResult> signal(ItemId id, String name, String value) {
+    var signal = new CheckpointRecord(CheckpointRecord.Kind.SIGNAL, name, value, 0);
+    return new Command.Checkpoints<>(new CheckpointRequest.Signal(id, id.toString(), signal));
   }
 
   private WriteResult result(Command<WriteResult> command) {
@@ -181,6 +198,77 @@ final class CheckpointsTest {
     assertThat(result(write(job, "more", "x", false))).isEqualTo(WriteResult.Refused.TOO_LARGE);
     result(write(job, "step 0", "", true));
     assertThat(result(write(job, "more", largest, false))).isInstanceOf(WriteResult.Stored.class);
+  }
+
+  @Test
+  void signalsCannotUseUpTheRoomForSteps() {
+    ItemId job = leased(1).getFirst();
+    String largest = "x".repeat(64 << 10);
+    callAll(IntStream.range(0, 256).mapToObj(i -> signal(job, "signal " + i, largest)));
+
+    assertThat(result(signal(job, "more", "x"))).isEqualTo(WriteResult.Refused.TOO_LARGE);
+    assertThat(result(write(job, "charge", "17", false))).isInstanceOf(WriteResult.Stored.class);
+  }
+
+  @Test
+  void storesTheStepThatFillsAJobAndFreesItsRoomInTheNextRound() {
+    ItemId job = leased(1).getFirst();
+    String largest = "x".repeat(1 << 20);
+    result(enter(job, "loop", 1));
+    for (int i = 0; i < 16; i++) {
+      assertThat(result(write(job, "step " + i, largest, new Round("loop", 1, false))))
+          .isInstanceOf(WriteResult.Stored.class);
+    }
+    assertThat(result(write(job, "more", "x", false))).isEqualTo(WriteResult.Refused.TOO_LARGE);
+    assertThat(result(signal(job, "go", "x"))).isInstanceOf(WriteResult.Stored.class);
+
+    result(enter(job, "loop", 2));
+
+    assertThat(result(write(job, "more", "x", false))).isInstanceOf(WriteResult.Stored.class);
+    assertThat(harness.storedState(StateKind.LARGE_CHECKPOINT)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200,2", "5,40", "2,9999"})
+  void finishedRoundsTakeNoStorage(int rounds, int steps) {
+    ItemId job = leased(1).getFirst();
+    result(enter(job, "loop", 1));
+
+    for (int number = 1; number <= rounds; number++) {
+      Round round = new Round("loop", number, false);
+      callAll(IntStream.range(1, steps).mapToObj(i -> write(job, "step " + i, "1", round)));
+      assertThat(result(write(job, "last", "1", round))).isInstanceOf(WriteResult.Stored.class);
+      result(enter(job, "loop", number + 1));
+    }
+    harness.restart();
+    harness.advance(Duration.ofSeconds(2));
+
+    assertThat(harness.storedState(StateKind.CHECKPOINT)).hasSize(1);
+    assertThat(harness.storedState(StateKind.CHECKPOINT_IDS)).isEmpty();
+    assertThat(harness.storedKeys()).noneMatch(DiscardRecord::is);
+  }
+
+  @Test
+  void limitsTheUnfinishedLoopsAndKeepsThemApartFromSteps() {
+    ItemId job = leased(1).getFirst();
+    result(write(job, "step", "", false));
+    callAll(IntStream.range(0, 64).mapToObj(i -> enter(job, "loop " + i, 1)));
+
+    assertThat(result(enter(job, "more", 1))).isEqualTo(WriteResult.Refused.TOO_MANY_LOOPS);
+    result(write(job, "loop 0", "", new Round("", 2, true)));
+    assertThat(result(enter(job, "step", 1))).isEqualTo(WriteResult.Refused.WRONG_ROUND);
+    assertThat(result(write(job, "loop 1", "", true))).isEqualTo(WriteResult.Refused.WRONG_ROUND);
+    assertThat(result(enter(job, "more", 1))).isInstanceOf(WriteResult.Stored.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"65536,0,false", "65537,0,true", "1,1,true"})
+  void onlyLoopsAndLargeValuesLockThePreviousVersionOut(int bytes, int round, boolean locks) {
+    result(write(leased(1).getFirst(), "a", "x".repeat(bytes), new Round("", round, false)));
+
+    harness.restart();
+
+    assertThat(harness.loop.usesLoopFormat()).isEqualTo(locks);
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.querator.api.checkpoint;
 
 import io.querator.api.CallHandler;
+import io.querator.api.CallMemory;
+import io.querator.api.MovedException;
 import io.querator.api.QueueLookup;
 import io.querator.api.Refusals;
 import io.querator.api.RequestContext;
@@ -16,12 +18,16 @@ import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.Partition;
+import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.Round;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +60,7 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
     ItemId id = ItemSearches.id(request.getId());
-    CheckpointFields.check(request.getName(), request.getValue(), queue);
-    if (request.getTimedOut()
-        && (request.getReplace() || request.getRejected() || !request.getValue().isEmpty())) {
-      throw Refusals.invalid(
-          "timed_out is invalid; cannot be used with value, replace or rejected");
-    }
+    CheckpointFields.check(request, queue);
     PartitionSlot slot = queue.partition(id.partition());
     if (slot == null) {
       throw Refusals.invalid(
@@ -76,16 +77,34 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
       RequestContext context) {
     long deadline = deadlines.of(context, RequestTimeout.ofWorker(request.getRequestTimeout()));
     ItemId id = ItemSearches.id(request.getId());
-    var checkpoint = new CheckpointRecord(kind(request), request.getName(), request.getValue(), 0);
+    var checkpoint =
+        new CheckpointRecord(kind(request), request.getName(), request.getValue(), 0)
+            .with(new Round(request.getLoop(), request.getRound(), request.getFinished()));
     OptionalInt releases =
         request.hasReleases() ? OptionalInt.of(request.getReleases()) : OptionalInt.empty();
     var command =
         new Command.Checkpoints<>(
             new CheckpointRequest.Write(id, releases, checkpoint, request.getReplace()));
     WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
+    if (result instanceof WriteResult.Stored(var earlier, _) && earlier.omitted() != null) {
+      CallMemory.reserve(queues.memory(queue, context), MemoryPool.costOf(earlier.valueBytes()));
+      return CheckpointMessages.of(withValue(earlier, slot, deadline)).build();
+    }
     var refused = new RefusedIds.Request(queue, slot, "checkpointed", deadline);
     return CheckpointMessages.of(result, queues.memory(queue, context))
         .orElseThrow(() -> new RefusedIds(service.items()).explain(refused, List.of(id)));
+  }
+
+  private static CheckpointRecord withValue(
+      CheckpointRecord large, PartitionSlot slot, long deadline) {
+    Partition open = slot.partition(deadline);
+    if (open == null) {
+      throw new MovedException(slot.index());
+    }
+    return new CheckpointReader(open.store(), open.opened())
+        .withValues(List.of(large))
+        .orElseThrow(Refusals::notReady)
+        .getFirst();
   }
 
   private static CheckpointRecord.Kind kind(QueueCheckpointRequest request) {

@@ -19,6 +19,10 @@ final class CheckpointMessages {
         .setName(stored.name())
         .setValue(stored.value())
         .setAt(Timestamps.of(stored.at()))
+        .setLoop(stored.round().loop())
+        .setRound(stored.round().number())
+        .setFinished(stored.round().finished())
+        .setOmittedBytes(stored.omittedBytes())
         .setSignal(stored.kind().isSignal())
         .setRejected(stored.kind() == CheckpointRecord.Kind.REJECTED_STEP)
         .setTimedOut(stored.kind() == CheckpointRecord.Kind.TIMED_OUT_SIGNAL);
@@ -38,12 +42,20 @@ final class CheckpointMessages {
       case WriteResult.Refused.OUTDATED_ID -> Optional.empty();
       case WriteResult.Refused.TOO_MANY ->
           throw Refusals.invalid(
-              "name is invalid; an item cannot have more than '%s' checkpoints and signals"
+              "name is invalid; an item cannot have more than '%s' checkpoints or signals"
                   .formatted(WriteResult.JOB_CHECKPOINTS_MAX));
       case WriteResult.Refused.TOO_LARGE ->
           throw Refusals.invalid(
-              "value is invalid; the checkpoints and signals of an item cannot exceed '%s' bytes"
+              "value is invalid; the checkpoints or signals of an item cannot exceed '%s' bytes"
                   .formatted(WriteResult.JOB_BYTES_MAX));
+      case WriteResult.Refused.TOO_MANY_LOOPS ->
+          throw Refusals.invalid(
+              "name is invalid; an item cannot have more than '%s' unfinished loops"
+                  .formatted(WriteResult.JOB_LOOPS_MAX));
+      case WriteResult.Refused.WRONG_ROUND ->
+          throw Refusals.invalid(
+              "round is invalid; a step needs the current round of its loop, and a loop needs its next round and a name that no step has");
+      case WriteResult.Refused.UNREADABLE -> throw Refusals.notReady();
     };
   }
 

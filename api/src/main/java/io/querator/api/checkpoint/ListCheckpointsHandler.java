@@ -21,6 +21,7 @@ import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
+import io.querator.queue.budget.Reservation;
 import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.service.NodeService;
@@ -32,6 +33,7 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,9 @@ final class ListCheckpointsHandler
   private static final int PAGE_ITEMS = 1_000;
   private static final long PAGE_BYTES = 1 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// A page is read again if a round of the job's loop has ended during the read.
+  private static final int READS_MAX = 10;
 
   /// A pivot is the number of the first checkpoint of a page.
   private static final Pattern PIVOT = Pattern.compile("[0-9]{0,10}");
@@ -99,31 +104,73 @@ final class ListCheckpointsHandler
       RequestContext context) {
     long deadline = deadlines.of(context, TIMEOUT);
     Partition open = slot.partition(deadline);
-    CheckpointIndex index = index(queue, slot, ItemSearches.id(request.getId()), deadline);
+    ItemId id = ItemSearches.id(request.getId());
+    CheckpointIndex index = index(queue, slot, id, deadline);
     if (open == null) {
       throw new MovedException(slot.index());
     }
-    int from = Math.clamp(Long.parseLong("0" + request.getPivot()), index.first(), index.end());
-    int count = Math.min(index.end() - from, PAGE_ITEMS);
-    while (index.sizeOf(count) > PAGE_BYTES) {
-      count /= 2;
-    }
-    CallMemory.reserve(queues.memory(queue, context), MemoryPool.costOf(index.sizeOf(count)));
+    Reservation memory = queues.memory(queue, context);
+    long reserved = memory.bytes();
     Opened opened = open.opened();
-    Optional<List<CheckpointRecord>> page =
-        new CheckpointReader(open.store(), opened).page(index, from, from + count);
+    var reader = new CheckpointReader(open.store(), opened);
+    Optional<QueueCheckpointsResponse> page = page(reader, index, request, memory);
+    for (int reads = 1; page.isEmpty() && !index.loops().isEmpty() && reads < READS_MAX; reads++) {
+      memory.shrinkTo(reserved);
+      index = index(queue, slot, id, deadline);
+      page = page(reader, index, request, memory);
+    }
     // A former owner could leave out a step, which the worker would then run again. The owner
     // itself raises the epoch after a database error, so the epoch in `opened` may be outdated.
     Epoch current = new Epoch(open.stats().epoch());
     if (!open.store().superseded(Map.of(opened.key(), current)).isEmpty()) {
       throw new MovedException(slot.index());
     }
+    return page.orElseThrow(Refusals::notReady);
+  }
+
+  /// Returns empty if a checkpoint has been deleted since `index` was read.
+  private static Optional<QueueCheckpointsResponse> page(
+      CheckpointReader reader,
+      CheckpointIndex index,
+      QueueCheckpointsRequest request,
+      Reservation memory) {
+    int from = Math.clamp(Long.parseLong("0" + request.getPivot()), index.first(), index.end());
+    int count = Math.min(index.end() - from, PAGE_ITEMS);
+    while (index.sizeOf(count) > PAGE_BYTES) {
+      count /= 2;
+    }
+    CallMemory.reserve(memory, MemoryPool.costOf(index.sizeOf(count)));
+    return reader
+        .page(index, from, from + count)
+        .flatMap(
+            page -> request.getOmitLarge() ? Optional.of(page) : withValues(reader, page, memory))
+        .map(page -> response(page, from + page.size(), index));
+  }
+
+  /// Returns as many of `checkpoints` as fit into a page together with their large values.
+  private static Optional<List<CheckpointRecord>> withValues(
+      CheckpointReader reader, List<CheckpointRecord> checkpoints, Reservation memory) {
+    List<CheckpointRecord> page = new ArrayList<>();
+    long bytes = 0;
+    for (CheckpointRecord checkpoint : checkpoints) {
+      bytes += checkpoint.valueBytes();
+      if (bytes > PAGE_BYTES && !page.isEmpty()) {
+        break;
+      }
+      page.add(checkpoint);
+    }
+    long omitted = page.stream().mapToLong(CheckpointRecord::omittedBytes).sum();
+    if (omitted > 0) {
+      CallMemory.reserve(memory, MemoryPool.costOf(omitted));
+    }
+    return reader.withValues(page);
+  }
+
+  private static QueueCheckpointsResponse response(
+      List<CheckpointRecord> page, int next, CheckpointIndex index) {
     QueueCheckpointsResponse.Builder response = QueueCheckpointsResponse.newBuilder();
-    page.orElseThrow(Refusals::notReady)
-        .forEach(stored -> response.addItems(CheckpointMessages.of(stored)));
-    return response
-        .setNext(from + count < index.end() ? Integer.toString(from + count) : "")
-        .build();
+    page.forEach(stored -> response.addItems(CheckpointMessages.of(stored)));
+    return response.setNext(next < index.end() ? Integer.toString(next) : "").build();
   }
 
   private CheckpointIndex index(ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {

@@ -53,7 +53,7 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
   public Checkpoint handle(QueueSignalRequest request, RequestContext context) {
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     Duration timeout = RequestTimeout.ofWorker(request.getRequestTimeout());
-    CheckpointFields.check(request.getName(), request.getValue(), queue);
+    CheckpointFields.check(request, queue);
     JobRoutes jobs = new JobRoutes(service);
     if (request.getAlias().isEmpty()) {
       PartitionSlot slot =

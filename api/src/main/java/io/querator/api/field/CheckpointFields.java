@@ -1,21 +1,60 @@
 package io.querator.api.field;
 
 import io.querator.api.Refusals;
+import io.querator.client.Limits;
+import io.querator.client.message.QueueCheckpointRequest;
+import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.service.ServedQueue;
 
 /// Validates the names and values of checkpoints and signals.
 public final class CheckpointFields {
-  private static final int VALUE_BYTES_MAX = 64 << 10;
+  private static final int SIGNAL_BYTES_MAX = 64 << 10;
   private static final int NAME_BYTES_MAX = 256;
   private static final int AWAITED_MAX = 32;
 
   private CheckpointFields() {}
 
-  public static void check(String name, String value, ServedQueue queue) {
-    checkName("name", name);
-    Texts.checkSize("value", value, VALUE_BYTES_MAX);
+  public static void check(QueueSignalRequest request, ServedQueue queue) {
+    checkName("name", request.getName());
+    Texts.checkSize("value", request.getValue(), SIGNAL_BYTES_MAX);
     checkKeeps(queue);
+  }
+
+  public static void check(QueueCheckpointRequest request, ServedQueue queue) {
+    checkName("name", request.getName());
+    Texts.checkSize("value", request.getValue(), Limits.STEP_BYTES_MAX);
+    checkKeeps(queue);
+    if (request.getTimedOut()
+        && (request.getReplace() || request.getRejected() || !request.getValue().isEmpty())) {
+      throw Refusals.invalid(
+          "timed_out is invalid; cannot be used with value, replace or rejected");
+    }
+    if (usesLoop(request)) {
+      checkRound(request);
+    }
+  }
+
+  public static boolean usesLoop(QueueCheckpointRequest request) {
+    return request.getRound() != 0 || !request.getLoop().isEmpty() || request.getFinished();
+  }
+
+  private static void checkRound(QueueCheckpointRequest request) {
+    Texts.checkSize("loop", request.getLoop(), NAME_BYTES_MAX);
+    if (request.getRound() < 1) {
+      throw Refusals.invalid("round is invalid; the rounds of a loop count from 1");
+    }
+    if (request.getTimedOut()) {
+      throw Refusals.invalid("round is invalid; the timeout of a signal belongs to no round");
+    }
+    boolean isStep = !request.getLoop().isEmpty();
+    if (isStep && request.getFinished()) {
+      throw Refusals.invalid("finished is invalid; to end a loop, give it as name instead of loop");
+    }
+    if (!isStep && (request.getReplace() || (request.getRejected() && !request.getFinished()))) {
+      throw Refusals.invalid(
+          "round is invalid; a loop cannot use replace, or rejected without finished");
+    }
   }
 
   public static void checkKeeps(ServedQueue queue) {

@@ -8,6 +8,7 @@ import io.querator.client.GoDuration;
 import io.querator.client.MessageId;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueLeaseResponse;
+import io.querator.cluster.Release;
 import io.querator.queue.IdTexts;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.waiting.LeaseAnswer;
@@ -16,20 +17,21 @@ import io.querator.service.ServedQueue;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemExtra;
 import java.time.InstantSource;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /// Converts leases to API messages.
 ///
-/// @param supportsJobs whether all nodes of the cluster know cancelling and checkpoints
-public record LeaseMessages(InstantSource clock, BooleanSupplier supportsJobs) {
+/// @param clusterSupports whether all nodes of the cluster have the features of a release
+public record LeaseMessages(InstantSource clock, Predicate<Release> clusterSupports) {
   QueueLeaseResponse of(
       ServedQueue queue, Waiter request, LeaseAnswer.Leased leased, RequestContext context) {
     boolean usesSqs = !queue.record().definition().options().sqs().isEmpty();
     QueueLeaseResponse.Builder answer =
         QueueLeaseResponse.newBuilder().setQueueName(queue.name()).setPartition(leased.partition());
-    boolean supported = context.optionalFields() && supportsJobs.getAsBoolean();
+    boolean supported = context.optionalFields() && clusterSupports.test(Release.V0_4);
     answer.setCancellable(supported);
     boolean canCheckpoint = queue.settings().keeping().keeps() && supported;
+    boolean canLoop = canCheckpoint && clusterSupports.test(Release.V0_5);
     IdTexts ids = new IdTexts();
     Times times = null;
     for (LeasedItem item : leased.items()) {
@@ -47,7 +49,8 @@ public record LeaseMessages(InstantSource clock, BooleanSupplier supportsJobs) {
         ItemExtra extra = item.extra();
         ItemFields.copy(extra, message);
         if (canCheckpoint) {
-          message.setHasCheckpoints(extra.chain().hadCheckpoints());
+          message.setHasCheckpoints(extra.chain().hadCheckpoints()).setCanLoop(canLoop);
+          message.setLastAttempt(queue.settings().isExhausted(item.attempts()));
         }
         message.setLeaseLeft(times.left());
         if (usesSqs || message.getAttributesCount() > 0) {

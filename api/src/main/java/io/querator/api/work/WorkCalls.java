@@ -19,7 +19,6 @@ import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.QueueSplitRequest;
-import io.querator.cluster.Release;
 import io.querator.service.NodeService;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
@@ -67,8 +66,7 @@ public final class WorkCalls {
     InstantSource calendar = service.calendar();
     RefusedIds refusedIds = new RefusedIds(service.items());
     RetryItems retryItems = new RetryItems(calendar);
-    LeaseMessages messages =
-        new LeaseMessages(calendar, () -> service.clusterSupports(Release.V0_4));
+    LeaseMessages messages = new LeaseMessages(calendar, service::clusterSupports);
     ProduceHandler produce =
         new ProduceHandler(queues, deadlines, routes, quotas, service.admission());
     LeaseHandler lease =

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Caches the first ids and the indexes of leased jobs, so that most writes need no read. Waiting
 /// jobs are not cached. Owned by the partition loop.
 public final class CheckpointMemory {
-  private static final int JOB_BYTES = 700;
+  private static final int JOB_BYTES = 900;
   private static final int JOBS_MAX = 20_000;
 
   /// This many jobs are cached even if the node's budget is used up.
@@ -23,6 +23,8 @@ public final class CheckpointMemory {
 
   /// Whether the partition may have checkpoints. If not, no turn looks for any.
   boolean inUse;
+
+  private boolean usesLoopFormat;
 
   private final Map<Long, String> origins = new HashMap<>();
   private final Map<String, CheckpointIndex> indexes = new HashMap<>();
@@ -44,6 +46,15 @@ public final class CheckpointMemory {
     return inUse;
   }
 
+  /// Whether the partition has a [io.querator.storage.state.LoopFormatMark].
+  public boolean usesLoopFormat() {
+    return usesLoopFormat;
+  }
+
+  public void markLoopFormat() {
+    usesLoopFormat = true;
+  }
+
   /// Returns when a turn is needed even if no command arrives, or [Long#MAX_VALUE].
   public long nextStep() {
     return sweep.nextStep();
@@ -60,14 +71,19 @@ public final class CheckpointMemory {
   /// Caches the job that is leased at `position`, if there is room.
   void remember(long position, CheckpointIndex index) {
     boolean hasRoom = origins.size() < JOBS_MIN || (origins.size() < JOBS_MAX && budget.room() > 0);
-    if (hasRoom && origins.put(position, index.origin()) == null) {
+    if (hasRoom && isSmall(index) && origins.put(position, index.origin()) == null) {
       indexes.put(index.origin(), index);
       budget.add(JOB_BYTES);
     }
   }
 
   void changed(CheckpointIndex index) {
-    indexes.replace(index.origin(), index);
+    indexes.computeIfPresent(index.origin(), (_, _) -> isSmall(index) ? index : null);
+  }
+
+  /// Whether the index fits into [#JOB_BYTES].
+  private static boolean isSmall(CheckpointIndex index) {
+    return index.loops().size() <= 1;
   }
 
   /// Forgets the job that leaves `position`.

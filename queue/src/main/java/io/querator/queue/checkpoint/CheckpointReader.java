@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Gatherers;
@@ -41,7 +42,8 @@ public record CheckpointReader(PartitionStore store, Opened opened) {
     return indexes;
   }
 
-  /// Returns a job's checkpoints with the numbers from `from` up to but excluding `to`.
+  /// Returns a job's checkpoints with the numbers from `from` up to but excluding `to`. Large
+  /// values are omitted.
   ///
   /// @return empty if some of them have been deleted since `index` was read
   public Optional<List<CheckpointRecord>> page(CheckpointIndex index, int from, int to) {
@@ -53,6 +55,29 @@ public record CheckpointReader(PartitionStore store, Opened opened) {
             keys.stream()
                 .map(key -> CheckpointRecord.decode(requireNonNull(found.get(key))))
                 .toList());
+  }
+
+  /// Returns `checkpoints` with their omitted values.
+  ///
+  /// @return empty if one of those values has been deleted since its checkpoint was read
+  public Optional<List<CheckpointRecord>> withValues(List<CheckpointRecord> checkpoints) {
+    List<StateKey> keys =
+        checkpoints.stream()
+            .map(CheckpointRecord::omitted)
+            .filter(Objects::nonNull)
+            .map(CheckpointRecord.Omitted::key)
+            .toList();
+    Map<StateKey, StateEntry> found = read(keys);
+    if (found.size() < keys.size()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        checkpoints.stream()
+            .map(one ->
+                one.omitted() == null
+                    ? one
+                    : CheckpointRecord.decode(requireNonNull(found.get(one.omitted().key()))))
+            .toList());
   }
 
   /// Returns `rows` with a flag on the unfinished jobs that have checkpoints. The rows of other

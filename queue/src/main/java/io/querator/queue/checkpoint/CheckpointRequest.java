@@ -17,7 +17,7 @@ public sealed interface CheckpointRequest<R> {
     return 0;
   }
 
-  /// Stores a step or a timeout for the job that is leased under `id`.
+  /// Stores a step, a loop's next round or a timeout for the job that is leased under `id`.
   ///
   /// @param releases how often the job had been released when the worker leased it, if known
   record Write(ItemId id, OptionalInt releases, CheckpointRecord checkpoint, boolean replace)

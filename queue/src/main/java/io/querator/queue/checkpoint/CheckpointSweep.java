@@ -6,6 +6,8 @@ import io.querator.queue.loop.NumberedKeys;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.TurnChanges;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
@@ -14,12 +16,17 @@ import io.querator.storage.state.checkpoint.DiscardRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Deletes the checkpoints that [DiscardRecord]s name, one page in each turn. Owned by the
 /// partition loop.
 final class CheckpointSweep {
   private static final int JOBS_MAX = 250;
   private static final int CHECKPOINTS_MAX = 1_000;
+
+  /// A checkpoint that may be large counts as this many, which bounds the bytes that a turn
+  /// deletes.
+  private static final int LARGE_COST = 4;
 
   /// The pause when nothing is left, so that the checkpoints of small jobs are deleted in batches.
   private static final long PAUSE_MICROS = 1_000_000;
@@ -37,11 +44,23 @@ final class CheckpointSweep {
 
   /// Schedules the deletion of a job's checkpoints; see [DiscardRecord#before].
   void add(String origin, long before, TurnChanges changes) {
-    ItemId id = ItemId.parse(origin);
-    discards.add(
-        new DiscardRecord(before, id.second(), id.partition().bits(), id.serial()).encode(),
-        changes);
+    discards.add(discard(origin, before), changes);
     request();
+  }
+
+  /// Schedules the deletion of the checkpoints that `index` hides, unless that is under way.
+  /// Blocks.
+  void addHidden(CheckpointIndex index, ItemMoves moves) {
+    KeyHash hash = discard(index.origin(), index.generation()).hash();
+    if (moves.changes.removes(hash)
+        || moves.rows().keysFrom(KeyEntry.KEPT, Set.of(hash)).isEmpty()) {
+      add(index.origin(), index.generation(), moves.changes);
+    }
+  }
+
+  private static KeyEntry discard(String origin, long before) {
+    ItemId id = ItemId.parse(origin);
+    return new DiscardRecord(before, id.second(), id.partition().bits(), id.serial()).encode();
   }
 
   long nextStep() {
@@ -65,8 +84,9 @@ final class CheckpointSweep {
     for (DiscardRecord job : jobs) {
       CheckpointIndex stored = records.index(origin(job));
       CheckpointIndex index = stored.generation() < job.before() ? stored.discarded() : stored;
-      int to = Math.min(index.first(), index.deleted() + room);
-      room -= to - index.deleted();
+      int cost = index.usage().hadLarge() ? LARGE_COST : 1;
+      int to = Math.min(index.first(), index.deleted() + Math.ceilDiv(room, cost));
+      room = Math.max(0, room - cost * (to - index.deleted()));
       slices.add(new Slice(index, to));
       records.put(index.deletedBelow(to));
       if (to < index.first()) {
@@ -88,7 +108,9 @@ final class CheckpointSweep {
     for (Slice slice : slices) {
       CheckpointIndex index = slice.index();
       int endOfFullPages = slice.to() - slice.to() % CheckpointIndex.PAGE_IDS;
-      index.recordKeys(index.deleted(), slice.to(), pages).forEach(changes::deleteState);
+      for (String id : index.ids(index.deleted(), slice.to(), pages)) {
+        index.keysToDelete(id).forEach(changes::deleteState);
+      }
       index.pageKeys(index.deleted(), endOfFullPages).forEach(changes::deleteState);
     }
   }

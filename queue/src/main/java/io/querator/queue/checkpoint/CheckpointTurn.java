@@ -15,6 +15,7 @@ import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.Round;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Adds checkpoints and signals to a turn. Owned by the partition loop; lives for one turn. Its
 /// methods may block.
@@ -40,6 +40,7 @@ public final class CheckpointTurn {
   private final ItemMoves moves;
   private final PartitionMemory memory;
   private final TurnRecords records;
+  private final CheckpointWriter writer;
 
   /// The rows for which the turn's commands have signals, by position.
   private Map<Long, ItemHead> recipients = Map.of();
@@ -54,6 +55,7 @@ public final class CheckpointTurn {
     this.moves = moves;
     memory = moves.memory;
     records = new TurnRecords(store, moves);
+    writer = new CheckpointWriter(moves, records);
   }
 
   /// Whether `command` must be passed to [#prepare].
@@ -142,10 +144,7 @@ public final class CheckpointTurn {
     }
     String origin = records.origin(write.id());
     memory.checkpoints.remember(write.id().position(), records.index(origin));
-    CheckpointRecord earlier = records.find(Name.of(origin, write.checkpoint()));
-    return earlier == null || write.replace()
-        ? store(origin, write.checkpoint(), earlier)
-        : new WriteResult.Stored(earlier, false);
+    return writer.write(origin, write.checkpoint(), write.replace());
   }
 
   private WriteResult signal(CheckpointRequest.Signal signal) {
@@ -160,37 +159,11 @@ public final class CheckpointTurn {
         || !(isLeased(signal.id()) || moves.rows().waits(head))) {
       return WriteResult.Refused.OUTDATED_ID;
     }
-    WriteResult result = store(signal.origin(), signal.checkpoint(), null);
+    WriteResult result = writer.write(signal.origin(), signal.checkpoint(), false);
     if (result instanceof WriteResult.Stored) {
       signalled.computeIfAbsent(head, _ -> new HashSet<>()).add(signal.checkpoint().name());
     }
     return result;
-  }
-
-  private WriteResult store(
-      String origin, CheckpointRecord checkpoint, @Nullable CheckpointRecord replaced) {
-    CheckpointIndex index =
-        records
-            .index(origin)
-            .resized(replaced == null ? 0 : replaced.valueBytes(), checkpoint.valueBytes());
-    if (replaced == null && index.count() >= WriteResult.JOB_CHECKPOINTS_MAX) {
-      return WriteResult.Refused.TOO_MANY;
-    }
-    if (index.bytes() > WriteResult.JOB_BYTES_MAX) {
-      return WriteResult.Refused.TOO_LARGE;
-    }
-    if (index.isEmpty()) {
-      index = index.withGeneration(nextNumber());
-    }
-    String id = index.id(checkpoint.kind().isSignal(), checkpoint.name());
-    CheckpointRecord stored = checkpoint.storedAt(moves.now);
-    records.put(index.recordKey(id), stored);
-    records.put(replaced == null ? index.plus(id, moves.changes::putState) : index);
-    return new WriteResult.Stored(stored, true);
-  }
-
-  private long nextNumber() {
-    return Position.number(memory.nextNotReady());
   }
 
   // Waiting
@@ -203,7 +176,9 @@ public final class CheckpointTurn {
   }
 
   private List<Name> signals(ItemId leased, List<String> names) {
-    return names.stream().map(name -> new Name(records.origin(leased), true, name)).toList();
+    return names.stream()
+        .map(name -> new Name(records.origin(leased), true, name, Round.NONE))
+        .toList();
   }
 
   /// Returns the jobs that wait for a signal which this turn has stored. Must be called after the
@@ -258,7 +233,7 @@ public final class CheckpointTurn {
       if (moves.changes.hasRoomForState()) {
         records.put(records.index(origin).discarded());
       }
-      memory.checkpoints.sweep.add(origin, nextNumber(), moves.changes);
+      memory.checkpoints.sweep.add(origin, writer.nextNumber(), moves.changes);
     }
   }
 

@@ -6,9 +6,12 @@ import io.querator.queue.ItemId;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.state.LoopFormatMark;
+import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.Round;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,10 +38,13 @@ final class TurnRecords {
   /// A null value means that there is no such checkpoint.
   private final Map<StateKey, @Nullable CheckpointRecord> records = new HashMap<>();
 
+  /// The pages of ids that this turn has written.
+  private final Map<StateKey, StateEntry> pages = new HashMap<>();
+
   /// The name of a signal or a step of the job `origin`.
-  record Name(String origin, boolean signal, String text) {
+  record Name(String origin, boolean signal, String text, Round round) {
     static Name of(String origin, CheckpointRecord checkpoint) {
-      return new Name(origin, checkpoint.kind().isSignal(), checkpoint.name());
+      return new Name(origin, checkpoint.kind().isSignal(), checkpoint.name(), checkpoint.round());
     }
   }
 
@@ -116,16 +122,42 @@ final class TurnRecords {
   /// Returns null if the index shows that the checkpoint does not exist.
   private @Nullable StateKey possibleKey(Name name) {
     CheckpointIndex index = index(name.origin());
-    String id = index.id(name.signal(), name.text());
+    String id = index.id(name.signal(), name.text(), name.round());
     return index.mayHave(id) ? index.recordKey(id) : null;
+  }
+
+  /// Returns a job's ids from this number on. Those of a missing page are left out.
+  List<String> idsFrom(CheckpointIndex index, int number) {
+    List<StateKey> keys = index.pageKeys(number, index.end());
+    Map<StateKey, StateEntry> found =
+        reader.read(keys.stream().filter(key -> !pages.containsKey(key)).toList());
+    found.putAll(pages);
+    return index.ids(number, index.end(), found);
+  }
+
+  void putPage(StateEntry page) {
+    pages.put(page.key(), page);
+    moves.changes.putState(page);
   }
 
   void put(StateKey key, CheckpointRecord checkpoint) {
     moves.useJobFormat();
     moves.chain.trackDepartures();
     cache.inUse = true;
-    records.put(key, checkpoint);
+    if (!cache.usesLoopFormat() && (checkpoint.isLarge() || checkpoint.round().isLoop())) {
+      cache.markLoopFormat();
+      moves.changes.putState(new LoopFormatMark().encode());
+    }
+    CheckpointRecord replaced = records.put(key, checkpoint);
+    if (checkpoint.isLarge()) {
+      moves.changes.putContent(checkpoint.encode(CheckpointRecord.largeKey(key)));
+      moves.changes.putContent(checkpoint.withoutValue(key).encode(key));
+      return;
+    }
     moves.changes.putContent(checkpoint.encode(key));
+    if (replaced != null && replaced.isLarge()) {
+      moves.changes.deleteState(CheckpointRecord.largeKey(key));
+    }
   }
 
   /// Stores an index, or deletes it together with the last of its checkpoints.

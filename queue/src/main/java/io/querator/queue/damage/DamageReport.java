@@ -39,7 +39,8 @@ public record DamageReport(String cause, String remedy) {
   static DamageReport ofRecord(PartitionKey stored, StateKey key) {
     String effect =
         switch (key.kind()) {
-          case CHECKPOINT, CHECKPOINT_IDS, CHECKPOINT_INDEX -> "Its job is not delivered.";
+          case CHECKPOINT, LARGE_CHECKPOINT, CHECKPOINT_IDS, CHECKPOINT_INDEX ->
+              "Its job is not delivered.";
           case TRANSFER_RECEIPT, OUTBOX_RECEIPT -> "The items of that sender wait.";
           case TRANSFER_BATCH -> "The partition sends nothing to other partitions.";
           case TOMBSTONE ->

@@ -110,7 +110,7 @@ final class RowChecks {
         case SUBSCRIPTION_CURSOR -> SubscriptionCursor.decode(entry).key().equals(entry.key());
         case JOB_FORMAT -> true;
         case CHECKPOINT_INDEX, CHECKPOINT_IDS -> CheckpointIndex.isComplete(entry);
-        case CHECKPOINT -> CheckpointRecord.decode(entry) != null;
+        case CHECKPOINT, LARGE_CHECKPOINT -> CheckpointRecord.decode(entry) != null;
         case REFUSED_RESUMES -> RefusedResumes.decode(entry) != null;
         case CANCEL_MARK -> !CancelMark.decode(entry).positions().isEmpty();
         case TOMBSTONE -> Tombstone.decode(entry).cancellation() != null;

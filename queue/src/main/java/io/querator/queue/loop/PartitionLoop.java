@@ -184,6 +184,11 @@ public final class PartitionLoop {
     return publisher.usesJobFormat();
   }
 
+  /// Whether the partition has stored something that 0.4.0 cannot read. Thread-safe.
+  public boolean usesLoopFormat() {
+    return publisher.usesLoopFormat();
+  }
+
   /// Whether the partition has had kept items, follow-ups or parts. Thread-safe.
   public boolean usesChains() {
     return publisher.usesChains();

@@ -25,6 +25,7 @@ final class StatsPublisher {
   private volatile boolean usesBatches;
   private volatile boolean usesChains;
   private volatile boolean usesJobFormat;
+  private volatile boolean usesLoopFormat;
   private volatile boolean sendsDead;
   private volatile PendingWork pending = PendingWork.NONE;
   private volatile long nextReturn = Long.MAX_VALUE;
@@ -55,6 +56,10 @@ final class StatsPublisher {
 
   boolean usesJobFormat() {
     return usesJobFormat;
+  }
+
+  boolean usesLoopFormat() {
+    return usesLoopFormat;
   }
 
   boolean usesBatches() {
@@ -95,6 +100,9 @@ final class StatsPublisher {
     }
     if (!usesJobFormat && memory != null && memory.usesJobFormat()) {
       usesJobFormat = true;
+    }
+    if (!usesLoopFormat && memory != null && memory.checkpoints.usesLoopFormat()) {
+      usesLoopFormat = true;
     }
     if (!usesChains && memory != null && memory.chains.isInUse()) {
       usesChains = true;

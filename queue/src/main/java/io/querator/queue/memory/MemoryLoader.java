@@ -19,6 +19,7 @@ import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LeaseRecord;
+import io.querator.storage.state.LoopFormatMark;
 import io.querator.storage.state.ReleaseRecord;
 import io.querator.storage.state.SqsNames;
 import io.querator.storage.state.StateEntry;
@@ -97,15 +98,18 @@ public final class MemoryLoader {
     return seal;
   }
 
-  /// Loads the state records. The two marks that say which kinds can exist share one query.
+  /// Loads the state records. The marks that say which kinds can exist share one query.
   private void state() {
     if (!opened.mayHaveState()) {
       return;
     }
     TransferStart start = null;
-    for (StateEntry mark : store.state(opened, Set.of(JobFormatMark.KEY, TransferStart.KEY))) {
+    for (StateEntry mark :
+        store.state(opened, Set.of(JobFormatMark.KEY, LoopFormatMark.KEY, TransferStart.KEY))) {
       if (mark.key().equals(TransferStart.KEY)) {
         start = TransferStart.decode(mark);
+      } else if (mark.key().equals(LoopFormatMark.KEY)) {
+        memory.checkpoints.markLoopFormat();
       } else {
         memory.markJobFormat();
         memory.checkpoints.load(store, opened);

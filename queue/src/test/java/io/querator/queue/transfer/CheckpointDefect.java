@@ -10,9 +10,10 @@ import io.querator.storage.item.Move;
 import io.querator.storage.state.LeaseRecord;
 import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateEntry;
-import io.querator.storage.state.StateKind;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.DiscardRecord;
+import io.querator.storage.state.checkpoint.Round;
 import java.util.List;
 
 /// A fault that a [CheckpointHistory] plants in its commits, to show that its checks notice.
@@ -27,7 +28,11 @@ enum CheckpointDefect {
   /// A dead letter does not record that it had checkpoints.
   FLAG_LOST,
   /// Discarded checkpoints are never deleted.
-  DISCARD_LOST;
+  DISCARD_LOST,
+  /// A loop discards its round, but does not store the next one.
+  ROUND_LOST,
+  /// A large value is not stored with its checkpoint.
+  LARGE_VALUE_LOST;
 
   Batch plant(Batch batch) {
     return new Batch(
@@ -52,9 +57,14 @@ enum CheckpointDefect {
   }
 
   private boolean stores(StateEntry entry) {
-    return this != INDEX_LOST
-        || entry.key().kind() != StateKind.CHECKPOINT_INDEX
-        || CheckpointIndex.decode(entry).count() < 2;
+    return switch (entry.key().kind()) {
+      case CHECKPOINT_INDEX -> this != INDEX_LOST || CheckpointIndex.decode(entry).count() < 2;
+      case CHECKPOINT ->
+          this != ROUND_LOST
+              || !CheckpointRecord.decode(entry).round().equals(new Round("", 3, false));
+      case LARGE_CHECKPOINT -> this != LARGE_VALUE_LOST;
+      default -> true;
+    };
   }
 
   private Move plant(Move move) {

@@ -43,6 +43,7 @@ import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.CheckpointRecord.Kind;
 import io.querator.storage.state.checkpoint.DiscardRecord;
+import io.querator.storage.state.checkpoint.Round;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,10 +54,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One random history of jobs that write checkpoints, wait for signals, die and are redriven, on
-/// real partition loops. Several calls share a turn. Commits fail, owners are replaced, workers
+/// One random history of jobs that write checkpoints, loop, wait for signals, die and are redriven,
+/// on real partition loops. Several calls share a turn. Commits fail, owners are replaced, workers
 /// write after they have lost their leases, and jobs are deleted or cleared.
 final class CheckpointHistory {
   private static final String JOBS = "jobs";
@@ -222,13 +224,28 @@ final class CheckpointHistory {
     CheckpointIndex index =
         CheckpointIndex.decode(
             truth.state(jobs.reader(), Set.of(CheckpointIndex.key(origin))).getFirst());
-    return new CheckpointReader(truth, jobs.reader())
-        .page(index, index.first(), index.end())
-        .orElseThrow();
+    var reader = new CheckpointReader(truth, jobs.reader());
+    List<CheckpointRecord> all =
+        reader
+            .page(index, index.first(), index.end())
+            .flatMap(reader::withValues)
+            .orElseThrow(() -> new AssertionError("every listed checkpoint exists"));
+    for (Kind kind : List.of(Kind.STEP, Kind.SIGNAL)) {
+      int[] sizes =
+          all.stream()
+              .filter(one -> (one.kind() == Kind.SIGNAL) == kind.isSignal())
+              .mapToInt(CheckpointRecord::valueBytes)
+              .toArray();
+      assertThat(index.usage().count(kind)).as("the totals are exact").isEqualTo(sizes.length);
+      assertThat(index.usage().bytes(kind))
+          .as("the totals are exact")
+          .isEqualTo(IntStream.of(sizes).sum());
+    }
+    return all;
   }
 
   private void work(LeasedItem item) {
-    switch (random.nextInt(16)) {
+    switch (random.nextInt(22)) {
       case 0 -> end(item, new Command.Complete(List.of(item.id())));
       case 1, 2, 3 ->
           end(
@@ -254,13 +271,38 @@ final class CheckpointHistory {
       case 8 -> write(item, Kind.TIMED_OUT_SIGNAL, pick(SIGNALS), false);
       case 9 -> write(item, Kind.STEP, "cursor", true);
       case 10 -> random.ints(20, 0, 40).forEach(name -> write(item, Kind.STEP, "" + name, false));
+      case 11, 12, 13, 14, 15, 16 -> runRounds(item, pick(List.of("poll", "poll", "chat")));
       default ->
           write(item, pick(List.of(Kind.STEP, Kind.REJECTED_STEP)), "" + random.nextInt(5), false);
     }
   }
 
+  /// Runs a few rounds within one turn. Some workers are a round behind or ahead.
+  private void runRounds(LeasedItem item, String loop) {
+    int first = Math.max(1, ledger(origin(item)).round(loop) + pick(List.of(-1, 0, 0, 1, 1, 2)));
+    int end = first + random.nextInt(1, 4);
+    for (int round = first; round < end; round++) {
+      write(
+          item,
+          checkpoint(Kind.STEP, loop).with(new Round("", round, random.nextInt(25) == 0)),
+          false);
+      for (int step = pick(List.of(0, 1, 2, 3, 4, 18)); step > 0; step--) {
+        write(
+            item, checkpoint(Kind.STEP, "" + step).with(new Round(loop, round, false)), step == 1);
+      }
+    }
+  }
+
+  private CheckpointRecord checkpoint(Kind kind, String name) {
+    int padding = random.nextInt(30) == 0 ? CheckpointRecord.INLINE_BYTES_MAX : 0;
+    return new CheckpointRecord(kind, name, "value " + ++values + " ".repeat(padding), 0);
+  }
+
   private void write(LeasedItem item, Kind kind, String name, boolean replace) {
-    var checkpoint = new CheckpointRecord(kind, name, "value " + ++values, 0);
+    write(item, checkpoint(kind, name), replace);
+  }
+
+  private void write(LeasedItem item, CheckpointRecord checkpoint, boolean replace) {
     add(
         new Command.Checkpoints<>(new CheckpointRequest.Write(item.id(), checkpoint, replace)),
         outcome -> ledger(origin(item)).wrote(item, checkpoint, replace, outcome));

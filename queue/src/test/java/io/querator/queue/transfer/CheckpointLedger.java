@@ -6,6 +6,7 @@ import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.checkpoint.WriteResult;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
+import io.querator.storage.state.checkpoint.Round;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,9 +31,10 @@ final class CheckpointLedger {
 
   private boolean redriven;
 
-  private record Name(boolean signal, String text) {
+  private record Name(boolean signal, String text, Round round) {
     static Name of(CheckpointRecord checkpoint) {
-      return new Name(checkpoint.kind().isSignal(), checkpoint.name());
+      Round round = checkpoint.round().isStep() ? checkpoint.round() : Round.NONE;
+      return new Name(checkpoint.kind().isSignal(), checkpoint.name(), round);
     }
   }
 
@@ -45,7 +47,21 @@ final class CheckpointLedger {
   }
 
   boolean hasSignal(String name) {
-    return acknowledged.containsKey(new Name(true, name));
+    return acknowledged.containsKey(new Name(true, name, Round.NONE));
+  }
+
+  /// Returns the round that a loop is known to be in, or 0.
+  int round(String loop) {
+    CheckpointRecord stored = acknowledged.get(new Name(false, loop, Round.NONE));
+    return stored == null ? 0 : stored.round().number();
+  }
+
+  private void forgetRoundsBefore(CheckpointRecord loop) {
+    acknowledged
+        .keySet()
+        .removeIf(name ->
+            name.round().loop().equals(loop.name())
+                && name.round().number() < loop.round().number());
   }
 
   /// @param writer null for a signal
@@ -57,7 +73,10 @@ final class CheckpointLedger {
     Name name = Name.of(checkpoint);
     if (outcome instanceof Outcome.Unknown<WriteResult>) {
       sent.add(checkpoint.value());
-      if (replace) {
+      if (checkpoint.round().isLoop()) {
+        forgetRoundsBefore(checkpoint);
+      }
+      if (replace || checkpoint.round().isLoop()) {
         acknowledged.remove(name);
       }
     } else if (outcome instanceof Outcome.Done<WriteResult>(WriteResult.Stored result)
@@ -67,7 +86,15 @@ final class CheckpointLedger {
       }
       sent.add(checkpoint.value());
       CheckpointRecord earlier = acknowledged.put(name, result.checkpoint());
-      assertThat(replace || earlier == null).as("the first write wins").isTrue();
+      if (checkpoint.round().isLoop()) {
+        forgetRoundsBefore(checkpoint);
+        Round previous = new Round("", checkpoint.round().number() - 1, false);
+        assertThat(earlier == null || earlier.round().equals(previous))
+            .as("a loop enters each round once")
+            .isTrue();
+      } else {
+        assertThat(replace || earlier == null).as("the first write wins").isTrue();
+      }
     }
   }
 
@@ -91,6 +118,11 @@ final class CheckpointLedger {
         .as("a job sees only the checkpoints of its current run")
         .allMatch(one -> sent.contains(one.value()));
     listed.forEach(one -> acknowledged.put(Name.of(one), one));
+    assertThat(listed)
+        .as("a job sees no step of a finished round")
+        .map(CheckpointRecord::round)
+        .filteredOn(Round::isStep)
+        .allMatch(step -> step.number() == round(step.loop()));
     resumes += redriven && !restarts && hasCheckpoints() ? 1 : 0;
     redriven = false;
     holder = item;

@@ -39,7 +39,9 @@ final class CheckpointModelTest {
     "LEASE_LOST,only the holder of the lease writes",
     "WAIT_LOST,no signal is lost",
     "FLAG_LOST,a redrive never restarts a job silently",
-    "DISCARD_LOST,no checkpoint outlives its job"
+    "DISCARD_LOST,no checkpoint outlives its job",
+    "ROUND_LOST,a loop enters each round once",
+    "LARGE_VALUE_LOST,every listed checkpoint exists"
   })
   void findsAPlantedDefect(CheckpointDefect defect, String promise) {
     assertThat(LongStream.range(0, 100).anyMatch(seed -> violation(seed, defect).contains(promise)))

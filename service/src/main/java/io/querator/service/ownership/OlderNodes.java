@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /// A 0.1.0 node has no flow control, so it would neither lease items from subqueues nor enforce
 /// limits. A 0.2.0 node has no transfer batches, so it can neither accept a batch nor open a
 /// partition that has sent or received one, or that keeps items. A 0.3.0 node cannot open a
-/// partition that has stored a cancellation, an alias or a checkpoint.
+/// partition that has stored a cancellation, an alias or a checkpoint, and a 0.4.0 node cannot open
+/// one that has stored a loop or a large checkpoint.
 ///
 /// This rule cannot be part of the ownership table, because seed nodes of older versions must
 /// compute the same table. Each process is drained only once, so that an operator can undrain it in
@@ -72,6 +73,10 @@ public final class OlderNodes {
         Release.V0_3, queue -> queue.record().definition().push() != null, "push delivery");
     drainOlderThan(
         Release.V0_4, queue -> anyOpen(queue, Partition::usesJobFormat), "the stored jobs");
+    drainOlderThan(
+        Release.V0_5,
+        queue -> anyOpen(queue, Partition::usesLoopFormat),
+        "loops and large checkpoints");
   }
 
   private void drainOlderThan(Release release, Predicate<ServedQueue> uses, String feature) {

@@ -16,6 +16,7 @@ import io.querator.storage.state.LowWater;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
+import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -44,8 +45,8 @@ public final class PartitionCopy implements AutoCloseable {
   /// A larger item is left out of its page, and copied after its own memory has been reserved.
   private static final long ITEM_BYTES = 64 << 10;
 
-  /// A checkpoint can have up to [#ITEM_BYTES], and its size is not known before it is read.
-  private static final int PAGE_CHECKPOINTS = 64;
+  /// The size of a checkpoint is not known before it is read, so a page assumes the largest.
+  private static final int PAGE_CHECKPOINT_BYTES = 4 << 20;
 
   /// How many changes the loop may make while one page is copied. Allowing three for every four
   /// copied rows ensures that the copy catches up.
@@ -256,14 +257,20 @@ public final class PartitionCopy implements AutoCloseable {
   /// A page may miss a record that changes during the read, or have an outdated value. The next
   /// [#follow] corrects both.
   private void state(StateKind kind, BooleanSupplier isWanted) {
-    boolean isLarge = kind == StateKind.CHECKPOINT;
-    int max = Math.min(pageItems, isLarge ? PAGE_CHECKPOINTS : PartitionStore.STATE_PAGE_MAX);
+    boolean hasValues = kind == StateKind.CHECKPOINT || kind == StateKind.LARGE_CHECKPOINT;
+    int largest =
+        kind == StateKind.CHECKPOINT
+            ? CheckpointRecord.INLINE_BYTES_MAX
+            : StateEntry.VALUE_BYTES_MAX;
+    int max =
+        Math.min(
+            pageItems, hasValues ? PAGE_CHECKPOINT_BYTES / largest : PartitionStore.STATE_PAGE_MAX);
     String last = "";
     List<StateEntry> page;
     do {
       follow();
-      if (isLarge) {
-        reserve(MemoryPool.costOf(max * ITEM_BYTES));
+      if (hasValues) {
+        reserve(MemoryPool.costOf((long) max * largest));
       }
       page = source.state(from, kind, last, max);
       target.putState(page);

@@ -121,7 +121,7 @@ final class Ids {
   static List<Bson> unstampedState() {
     return List.of(
         between("s", statePrefix(StateKind.CHECKPOINT_INDEX)),
-        between("s%04d/".formatted(StateKind.CHECKPOINT.number()), "t"));
+        between("s%04d/".formatted(StateKind.LARGE_CHECKPOINT.number()), "t"));
   }
 
   static Bson allState(StateKind kind) {

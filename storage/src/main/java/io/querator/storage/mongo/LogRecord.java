@@ -67,8 +67,11 @@ sealed interface LogRecord {
     /// The format of a partition that has a [io.querator.storage.state.JobFormatMark].
     static final int JOB_FORMAT = 4;
 
+    /// The format of a partition that has a [io.querator.storage.state.LoopFormatMark].
+    static final int LOOP_FORMAT = 5;
+
     /// The highest format that this version can read.
-    static final int FORMAT = JOB_FORMAT;
+    static final int FORMAT = LOOP_FORMAT;
 
     /// Returns a format that versions without support for a base refuse to open, if there is a
     /// base. They would delete the copied data as uncommitted.

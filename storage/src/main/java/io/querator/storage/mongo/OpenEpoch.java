@@ -105,7 +105,12 @@ final class OpenEpoch {
   /// to open the partition. This needs no fence. A new owner reads the opening after it has seen
   /// the last turn, so it finds the raised format if that turn or an earlier one changed state.
   void allowState(StateChanges changes) {
-    int needed = changes.marksJobFormat() ? LogRecord.Open.JOB_FORMAT : LogRecord.Open.STATE_FORMAT;
+    int needed =
+        switch (changes.format()) {
+          case STATE -> LogRecord.Open.STATE_FORMAT;
+          case JOBS -> LogRecord.Open.JOB_FORMAT;
+          case LOOPS -> LogRecord.Open.LOOP_FORMAT;
+        };
     if (format() < needed) {
       new PartitionLog(documents).raiseFormat(opening.number(), needed);
       synchronized (this) {

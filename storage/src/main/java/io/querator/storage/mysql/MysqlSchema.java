@@ -3,6 +3,7 @@ package io.querator.storage.mysql;
 import io.querator.storage.StorageException;
 import io.querator.storage.sql.Query;
 import io.querator.storage.sql.SchemaVersion;
+import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateKey;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,6 +38,9 @@ final class MysqlSchema {
   /// The first version that knows cancellations, aliases and checkpoints. It changes no table.
   static final int WITH_JOBS = 4;
 
+  /// The first version that knows loops and large checkpoints. It changes no table.
+  static final int WITH_LOOPS = 5;
+
   private static final int LOCK_SECONDS = 60;
   private static final int LOCK_NAME_MAX = 64;
 
@@ -49,12 +53,21 @@ final class MysqlSchema {
     this.tables = tables;
   }
 
+  static int oldestReader(StateChanges.Format format) {
+    return switch (format) {
+      case STATE -> WITH_STATE;
+      case JOBS -> WITH_JOBS;
+      case LOOPS -> WITH_LOOPS;
+    };
+  }
+
   private List<Step> steps(boolean mariadb) {
     return List.of(
         new Step(1, 1, List.of(fence(), lease(), key(), due(), lowWater(), queue(mariadb))),
         new Step(WITH_ACCESS, 1, List.of(access(mariadb), accessUse(mariadb))),
         new Step(WITH_STATE, 1, List.of(state())),
-        new Step(WITH_JOBS, 1, List.of()));
+        new Step(WITH_JOBS, 1, List.of()),
+        new Step(WITH_LOOPS, 1, List.of()));
   }
 
   private String fence() {

@@ -353,9 +353,8 @@ final class TurnText {
   /// Raises the partition's format and the schema's oldest reader. That happens in the turn's
   /// transaction, so no backup or replica has state without the lock-out.
   private void addLockOut(StateChanges changes) {
-    boolean jobs = changes.marksJobFormat();
-    int format = jobs ? Fence.JOB_FORMAT : Fence.STATE_FORMAT;
-    int oldestReader = jobs ? MysqlSchema.WITH_JOBS : MysqlSchema.WITH_STATE;
+    int format = Fence.numberOf(changes.format());
+    int oldestReader = MysqlSchema.oldestReader(changes.format());
     statement("UPDATE ");
     text.add(tables.fence()).add(" SET format = ").add(format);
     text.add(" WHERE partition_key = ").add(partition).add(" AND format < ").add(format);

@@ -2,6 +2,7 @@ package io.querator.storage.postgres;
 
 import io.querator.storage.sql.Query;
 import io.querator.storage.sql.SchemaVersion;
+import io.querator.storage.state.StateChanges;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -29,6 +30,9 @@ final class PostgresSchema {
 
   /// The first version that knows cancellations, aliases and checkpoints. It changes no table.
   static final int WITH_JOBS = 5;
+
+  /// The first version that knows loops and large checkpoints. It changes no table.
+  static final int WITH_LOOPS = 6;
 
   private static final List<Step> STEPS =
       List.of(
@@ -165,7 +169,8 @@ final class PostgresSchema {
               COMMENT ON TABLE ${s}.state IS
                 'State records of partitions; the kind defines the format of key and value';
               """),
-          new Step(WITH_JOBS, 1, "SELECT 1"));
+          new Step(WITH_JOBS, 1, "SELECT 1"),
+          new Step(WITH_LOOPS, 1, "SELECT 1"));
 
   private static final int CURRENT = STEPS.getLast().version();
 
@@ -173,6 +178,14 @@ final class PostgresSchema {
 
   PostgresSchema(String schema) {
     this.schema = schema;
+  }
+
+  static int oldestReader(StateChanges.Format format) {
+    return switch (format) {
+      case STATE -> WITH_STATE;
+      case JOBS -> WITH_JOBS;
+      case LOOPS -> WITH_LOOPS;
+    };
   }
 
   /// Creates or updates the tables. An advisory lock serializes concurrent calls. The lock is

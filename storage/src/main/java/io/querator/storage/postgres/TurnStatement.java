@@ -4,6 +4,7 @@ import io.querator.storage.Batch;
 import io.querator.storage.sql.Fence;
 import io.querator.storage.sql.TurnWriter.Outcome;
 import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.StateChanges;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -191,7 +192,7 @@ final class TurnStatement {
   /// The partition's first change of state also raises its format and the schema's oldest reader.
   /// That happens in the same statement, so no backup or standby has state without the lock-out.
   private void appendState(StringBuilder sql) {
-    boolean jobs = batch.state().marksJobFormat();
+    StateChanges.Format format = batch.state().format();
     sql.append(
         """
         , p AS MATERIALIZED (SELECT u.*, (%6$s) AS stored
@@ -208,8 +209,8 @@ final class TurnStatement {
                 tables.state(),
                 tables.fence(),
                 tables.schemaVersion(),
-                jobs ? Fence.JOB_FORMAT : Fence.STATE_FORMAT,
-                jobs ? PostgresSchema.WITH_JOBS : PostgresSchema.WITH_STATE,
+                Fence.numberOf(format),
+                PostgresSchema.oldestReader(format),
                 PostgresQueries.stateRecord(tables, "ctid")));
   }
 

@@ -2,6 +2,7 @@ package io.querator.storage.sql;
 
 import io.querator.storage.Claim;
 import io.querator.storage.Epoch;
+import io.querator.storage.state.StateChanges;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,19 @@ public record Fence(
   /// The format of a partition that has a [io.querator.storage.state.JobFormatMark].
   public static final int JOB_FORMAT = 3;
 
+  /// The format of a partition that has a [io.querator.storage.state.LoopFormatMark].
+  public static final int LOOP_FORMAT = 4;
+
   /// The highest format that this version can open.
-  public static final int FORMAT = JOB_FORMAT;
+  public static final int FORMAT = LOOP_FORMAT;
+
+  public static int numberOf(StateChanges.Format format) {
+    return switch (format) {
+      case STATE -> STATE_FORMAT;
+      case JOBS -> JOB_FORMAT;
+      case LOOPS -> LOOP_FORMAT;
+    };
+  }
 
   /// Whether `claim` holds the partition, or may take it over, with this version of the program.
   boolean mayBeHeldBy(Claim claim) {

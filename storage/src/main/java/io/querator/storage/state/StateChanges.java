@@ -34,9 +34,24 @@ public record StateChanges(List<StateEntry> puts, List<StateKey> deletes) {
     return puts.isEmpty() && deletes.isEmpty();
   }
 
-  /// Whether these changes write the [JobFormatMark].
-  public boolean marksJobFormat() {
-    return puts.stream().anyMatch(entry -> entry.key().equals(JobFormatMark.KEY));
+  /// What a version must know in order to open a partition. Each store has a number for each
+  /// format.
+  public enum Format {
+    STATE,
+    JOBS,
+    LOOPS
+  }
+
+  /// Returns the format that the partition has at least after these changes.
+  public Format format() {
+    if (writes(LoopFormatMark.KEY)) {
+      return Format.LOOPS;
+    }
+    return writes(JobFormatMark.KEY) ? Format.JOBS : Format.STATE;
+  }
+
+  private boolean writes(StateKey key) {
+    return puts.stream().anyMatch(entry -> entry.key().equals(key));
   }
 
   /// The keys that are put or deleted.

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param value at most [#VALUE_BYTES_MAX] bytes, in a format that the key's kind defines
 public record StateEntry(StateKey key, byte[] value) {
-  public static final int VALUE_BYTES_MAX = 128 << 10;
+  public static final int VALUE_BYTES_MAX = 1025 << 10;
 
   public StateEntry {
     requireNonNull(key, "key");

@@ -21,7 +21,7 @@ public enum StateKind implements StoredKind {
   /// How far one subscription has copied this partition's kept items.
   SUBSCRIPTION_CURSOR(6),
 
-  /// See [JobFormatMark].
+  /// See [JobFormatMark] and [LoopFormatMark].
   JOB_FORMAT(7),
 
   /// The totals and the latest ids of one job's checkpoints.
@@ -32,6 +32,9 @@ public enum StateKind implements StoredKind {
 
   /// The outcome of one step of a job, or one signal.
   CHECKPOINT(12),
+
+  /// A checkpoint whose value is too large for its [#CHECKPOINT] record, under the same key.
+  LARGE_CHECKPOINT(13),
 
   /// The jobs that this partition took back during a redrive, because they could not be resumed.
   REFUSED_RESUMES(14),
@@ -53,7 +56,7 @@ public enum StateKind implements StoredKind {
 
   /// Whether the kind belongs to checkpoints, of which a partition may have millions.
   public boolean isCheckpoint() {
-    return CHECKPOINT_INDEX.number <= number && number <= CHECKPOINT.number;
+    return CHECKPOINT_INDEX.number <= number && number <= LARGE_CHECKPOINT.number;
   }
 
   /// The value of the `kind` column, from 1 to 9999.

@@ -1,6 +1,7 @@
 package io.querator.storage.state.checkpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import io.querator.storage.encoding.StoredJson;
 import io.querator.storage.state.KeyHash;
@@ -11,8 +12,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The totals and the ids of one job's [CheckpointRecord]s. With it, checkpoints are listed and
 /// deleted by their keys, so one query serves many jobs and never reads an unneeded value.
@@ -27,9 +30,10 @@ import java.util.stream.IntStream;
 /// @param deleted the checkpoints below this number have been deleted
 /// @param first the checkpoints below this number have been discarded
 /// @param end the number of the next checkpoint
-/// @param bytes the total size of the values that have not been discarded
+/// @param bytes the total size of the values that are neither discarded nor large
 /// @param largest an upper bound for the size of one of those values
 /// @param recent the concatenated ids after the last full page
+/// @param loops the job's unfinished loops
 public record CheckpointIndex(
     String origin,
     long generation,
@@ -38,14 +42,21 @@ public record CheckpointIndex(
     int end,
     int bytes,
     int largest,
-    String recent) {
+    String recent,
+    JobUsage usage,
+    List<OpenLoop> loops) {
   public static final int PAGE_IDS = 16;
 
   private static final int ID_LENGTH = 22;
 
+  public CheckpointIndex {
+    usage = requireNonNullElse(usage, JobUsage.NONE); // Version 0.4.0 does not store it.
+    loops = List.copyOf(loops);
+  }
+
   /// Returns the index of a job that has no stored index.
   public static CheckpointIndex none(String origin) {
-    return new CheckpointIndex(origin, 0, 0, 0, 0, 0, 0, "");
+    return new CheckpointIndex(origin, 0, 0, 0, 0, 0, 0, "", JobUsage.NONE, List.of());
   }
 
   public int count() {
@@ -56,10 +67,24 @@ public record CheckpointIndex(
     return first == end;
   }
 
-  /// Returns the id of a signal or a step.
-  public String id(boolean signal, String name) {
-    KeyHash hash = KeyHash.of(signal ? 'g' : 's', generation + "/" + name);
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(hash.bytes());
+  /// Returns the id of a signal, a step or a loop.
+  public String id(boolean signal, String name, Round round) {
+    if (!round.isStep()) {
+      return hash(signal ? 'g' : 's', generation + "/" + name);
+    }
+    String loop = id(false, round.loop(), Round.NONE);
+    return (OpenLoop.stepPrefix(loop) + hash('s', loop + "/" + round.number() + "/" + name))
+        .substring(0, ID_LENGTH);
+  }
+
+  private static String hash(char kind, String text) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(KeyHash.of(kind, text).bytes());
+  }
+
+  /// Returns the unfinished loop with this name.
+  public Optional<OpenLoop> loop(String name) {
+    String id = id(false, name, Round.NONE);
+    return loops.stream().filter(loop -> loop.id().equals(id)).findAny();
   }
 
   /// Returns false if the job certainly has no checkpoint with this id.
@@ -67,7 +92,8 @@ public record CheckpointIndex(
     return !isEmpty() && (first < firstRecent() || recent.contains(id));
   }
 
-  /// Returns an upper bound for the stored size of any `records` of the job's checkpoints.
+  /// Returns an upper bound for the stored size of any `records` of the job's checkpoints, without
+  /// their large values.
   public long sizeOf(int records) {
     return Math.min(bytes, (long) records * largest)
         + (long) records * CheckpointRecord.OVERHEAD_BYTES;
@@ -76,10 +102,11 @@ public record CheckpointIndex(
   // Changes
 
   public CheckpointIndex withGeneration(long number) {
-    return new CheckpointIndex(origin, number, deleted, first, end, bytes, largest, recent);
+    return new CheckpointIndex(
+        origin, number, deleted, first, end, bytes, largest, recent, usage, loops);
   }
 
-  /// Adds a checkpoint with an empty value.
+  /// Gives a checkpoint the next number.
   ///
   /// @param fullPage gets a page that must be stored together with the new index
   public CheckpointIndex plus(String id, Consumer<StateEntry> fullPage) {
@@ -88,29 +115,75 @@ public record CheckpointIndex(
       fullPage.accept(new StateEntry(pageKey(end / PAGE_IDS), ids.getBytes(UTF_8)));
       ids = "";
     }
-    return new CheckpointIndex(origin, generation, deleted, first, end + 1, bytes, largest, ids);
+    return new CheckpointIndex(
+        origin, generation, deleted, first, end + 1, bytes, largest, ids, usage, loops);
   }
 
-  /// Changes the size of one value.
-  public CheckpointIndex resized(int oldBytes, int newBytes) {
+  /// Removes the ids from `number` on, which must be the start of a page, so that they can be added
+  /// again in another order.
+  public CheckpointIndex truncated(int number) {
+    List<OpenLoop> moved = loops.stream().map(loop -> loop.renumberedFrom(number)).toList();
+    return new CheckpointIndex(
+        origin, generation, deleted, first, number, bytes, largest, "", usage, moved);
+  }
+
+  /// Adds a write to the totals.
+  public CheckpointIndex counting(
+      String id, CheckpointRecord written, @Nullable CheckpointRecord replaced) {
+    int more = written.valueBytes() - (replaced == null ? 0 : replaced.valueBytes());
+    int moreInline = written.inlineBytes() - (replaced == null ? 0 : replaced.inlineBytes());
     return new CheckpointIndex(
         origin,
         generation,
         deleted,
         first,
         end,
-        bytes - oldBytes + newBytes,
-        Math.max(largest, newBytes),
-        recent);
+        bytes + moreInline,
+        Math.max(largest, written.inlineBytes()),
+        recent,
+        usage.plus(written.kind(), replaced == null ? 1 : 0, more).withLarge(written.isLarge()),
+        loops.stream().map(loop -> loop.hasStep(id) ? loop.plus(more, moreInline) : loop).toList());
+  }
+
+  /// Begins a round of the loop with this name.
+  public CheckpointIndex withRound(String name, int round) {
+    List<OpenLoop> all = new ArrayList<>(loops);
+    all.add(new OpenLoop(id(false, name, Round.NONE), round, end, 0, 0));
+    return new CheckpointIndex(
+        origin, generation, deleted, first, end, bytes, largest, recent, usage, all);
+  }
+
+  /// Removes a round with this many steps from the totals.
+  public CheckpointIndex withoutRound(OpenLoop ended, int steps) {
+    return new CheckpointIndex(
+        origin,
+        generation,
+        deleted,
+        first,
+        end,
+        bytes - ended.inlineBytes(),
+        largest,
+        recent,
+        usage.plus(CheckpointRecord.Kind.STEP, -steps, -ended.bytes()),
+        loops.stream().filter(loop -> !loop.id().equals(ended.id())).toList());
   }
 
   /// Hides all checkpoints. Their records still have to be deleted.
   public CheckpointIndex discarded() {
-    return new CheckpointIndex(origin, generation, deleted, end, end, 0, 0, recent);
+    JobUsage none = JobUsage.NONE.withLarge(usage.hadLarge());
+    return new CheckpointIndex(
+        origin, generation, deleted, end, end, 0, 0, recent, none, List.of());
+  }
+
+  /// Hides checkpoints that the totals no longer include.
+  public CheckpointIndex discardedBelow(int number) {
+    return new CheckpointIndex(
+        origin, generation, deleted, number, end, bytes, largest, recent, usage, loops);
   }
 
   public CheckpointIndex deletedBelow(int number) {
-    return new CheckpointIndex(origin, generation, number, first, end, bytes, largest, recent);
+    return new CheckpointIndex(
+        origin, generation, number, first, end, bytes, largest, recent, usage, loops);
   }
 
   // Keys
@@ -121,6 +194,12 @@ public record CheckpointIndex(
 
   public StateKey recordKey(String id) {
     return new StateKey(StateKind.CHECKPOINT, origin + "/" + id);
+  }
+
+  /// Returns the keys that must be deleted in order to delete a checkpoint.
+  public List<StateKey> keysToDelete(String id) {
+    StateKey key = recordKey(id);
+    return usage.hadLarge() ? List.of(key, CheckpointRecord.largeKey(key)) : List.of(key);
   }
 
   /// Returns the keys of the full pages that have the numbers from `from` up to but excluding `to`.
@@ -136,16 +215,21 @@ public record CheckpointIndex(
   ///
   /// @param pages the records with the [#pageKeys]. The checkpoints of a missing page are left out
   public List<StateKey> recordKeys(int from, int to, Map<StateKey, StateEntry> pages) {
-    List<StateKey> keys = new ArrayList<>();
+    return ids(from, to, pages).stream().map(this::recordKey).toList();
+  }
+
+  /// Like [#recordKeys], but returns the ids.
+  public List<String> ids(int from, int to, Map<StateKey, StateEntry> pages) {
+    List<String> ids = new ArrayList<>();
     for (int number = from; number < to; number++) {
       int offset = number % PAGE_IDS * ID_LENGTH;
       if (number >= firstRecent()) {
-        keys.add(recordKey(recent.substring(offset, offset + ID_LENGTH)));
+        ids.add(recent.substring(offset, offset + ID_LENGTH));
       } else if (pages.get(pageKey(number / PAGE_IDS)) instanceof StateEntry page) {
-        keys.add(recordKey(new String(page.value(), offset, ID_LENGTH, UTF_8)));
+        ids.add(new String(page.value(), offset, ID_LENGTH, UTF_8));
       }
     }
-    return keys;
+    return ids;
   }
 
   private int firstRecent() {
@@ -176,6 +260,7 @@ public record CheckpointIndex(
     }
     CheckpointIndex index = decode(entry);
     return index.origin.equals(entry.key().name())
+        && index.loops.stream().allMatch(loop -> loop.id().length() == ID_LENGTH)
         && index.recent.length() == index.end % PAGE_IDS * ID_LENGTH;
   }
 }

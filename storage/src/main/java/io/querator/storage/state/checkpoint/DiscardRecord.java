@@ -8,7 +8,8 @@ import io.querator.storage.state.KeyKind;
 /// `serial` are the parts of the job's first id.
 ///
 /// @param before only a [CheckpointIndex#generation] below this position number is meant, because
-///   the job may have been restarted since. No two records have the same number
+///   the job may have been restarted since. No two records have the same number. With the current
+///   generation, only the checkpoints that the index already hides are deleted
 public record DiscardRecord(long before, int second, long partition, long serial) {
   public static final KeyEntry START = KeyKind.DISCARDED_CHECKPOINTS.start();
 

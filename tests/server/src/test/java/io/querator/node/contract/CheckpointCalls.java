@@ -47,6 +47,14 @@ record CheckpointCalls(ChainCalls chains, String queue) {
     return write(job, name, request -> request.setValue(value));
   }
 
+  Checkpoint enterRound(Leased job, String loop, int round, String state) {
+    return write(job, loop, request -> request.setRound(round).setValue(state));
+  }
+
+  Checkpoint stepOfRound(Leased job, String loop, int round, String name, String value) {
+    return write(job, name, request -> request.setLoop(loop).setRound(round).setValue(value));
+  }
+
   Checkpoint write(Leased job, String name, UnaryOperator<QueueCheckpointRequest.Builder> change) {
     var request = QueueCheckpointRequest.newBuilder().setQueueName(queue).setId(job.item().getId());
     request.setReleases(job.item().getReleases());

@@ -20,23 +20,42 @@ record CheckpointRules(String queue, String ended, String leased, String waiting
     Rules.Builder rules = on(contract, Call.QUEUE_CHECKPOINT, ",'name':'a'");
     Contract.workerTimeout(rules);
     Contract.malformedIds(rules, "'id':'%s'");
-    nameAndValue(rules, contract)
+    nameAndValue(rules, contract, 1 << 20)
         .refuses(
             "timed_out is invalid; cannot be used with value, replace or rejected",
             "{'timed_out':true,'value':'1'}",
             "{'timed_out':true,'replace':true}",
             "{'timed_out':true,'rejected':true}");
+    ChainRules.text(rules, "loop", 256, "{'loop':'%s'}")
+        .refuses(
+            "round is invalid; the rounds of a loop count from 1",
+            "{'loop':'l','round':0}",
+            "{'round':-1,'loop':null}")
+        .refuses(
+            "round is invalid; the timeout of a signal belongs to no round",
+            "{'round':1,'timed_out':true,'value':null}")
+        .refuses(
+            "finished is invalid; to end a loop, give it as name instead of loop",
+            "{'round':1,'loop':'l','finished':true}")
+        .refuses(
+            "round is invalid; a loop cannot use replace, or rejected without finished",
+            "{'round':1,'loop':null,'timed_out':null,'replace':true}",
+            "{'round':1,'loop':null,'timed_out':null,'rejected':true}");
     return unknownId(rules)
         .refuses(
             "item(s) cannot be checkpointed; '" + waiting + "' is not marked as leased",
             "{'id':'" + waiting + "'}")
+        .refuses(
+            "round is invalid; a step needs the current round of its loop, and a loop needs its next round and a name that no step has",
+            "{'round':7,'loop':'l'}",
+            "{'round':7,'loop':null}")
         .build();
   }
 
   Rules signal(Contract contract) {
     Rules.Builder rules = on(contract, Call.QUEUE_SIGNAL, ",'name':'a'");
     Contract.workerTimeout(rules);
-    nameAndValue(rules, contract)
+    nameAndValue(rules, contract, 64 << 10)
         .refuses(
             "alias is invalid; give either an id or an alias",
             "{'alias':'a','id':'" + leased + "'}")
@@ -88,11 +107,12 @@ record CheckpointRules(String queue, String ended, String leased, String waiting
     return contract.onQueue(call, "'queue_name':'%s','id':'%s'%s".formatted(queue, leased, more));
   }
 
-  private static Rules.Builder nameAndValue(Rules.Builder rules, Contract contract) {
+  private static Rules.Builder nameAndValue(
+      Rules.Builder rules, Contract contract, int valueBytes) {
     rules.refuses("name is invalid; a name cannot be empty", "{'name':null}");
     ChainRules.text(rules, "name", 256, "{'name':'%s'}");
     return ChainRules.keepsNothing(
-        ChainRules.text(rules, "value", 65536, "{'value':'%s'}"), contract);
+        ChainRules.text(rules, "value", valueBytes, "{'value':'%s'}"), contract);
   }
 
   private static Rules.Builder unknownId(Rules.Builder rules) {

@@ -8,6 +8,7 @@ import io.querator.client.message.Checkpoint;
 import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.PartitionsMoveRequest;
 import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueueProduceItem;
@@ -209,6 +210,51 @@ class CheckpointsIT {
     repair.redrive(RepairCalls.of(calls.queue(), dead));
     assertThat(calls.values(calls.lease())).containsExactly("17");
     assertThat(repair.results(calls.queue(), dead)).containsExactly("0.ts");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLoopWithLargeValuesSurvivesAMoveAndAResume(JobNodes.Database database) {
+    CheckpointCalls calls = CheckpointCalls.on(database);
+    String origin = calls.produce();
+    Leased job = calls.lease();
+    String state = "'".repeat(1 << 20);
+    String answer = "é".repeat(40_000);
+    assertThat(job.item().getCanLoop()).isTrue();
+    calls.enterRound(job, "chat", 1, "start");
+    calls.stepOfRound(job, "chat", 1, "ask", answer);
+    calls.signal(origin, "approval", "yes");
+    assertThat(calls.enterRound(job, "chat", 2, state).getCreated()).isTrue();
+    assertThat(calls.stepOfRound(job, "chat", 2, "ask", answer).getCreated()).isTrue();
+    calls.reject(job);
+
+    moveToSecondStorage(calls);
+    calls.redrive(request -> request);
+
+    job = calls.lease();
+    assertThat(calls.enterRound(job, "chat", 2, "repeated").getValue()).isEqualTo(state);
+    assertThat(calls.values(job)).containsExactly(state, "yes", answer);
+    var list = QueueCheckpointsRequest.newBuilder().setQueueName(calls.queue()).setId(origin);
+    assertThat(calls.client().checkpoints(list.build()).getItemsCount()).isOne();
+    assertThat(calls.client().checkpoints(list.setOmitLarge(true).build()).getItemsList())
+        .extracting(Checkpoint::getOmittedBytes)
+        .containsExactly(1 << 20, 0, 80_000);
+    calls.write(job, "chat", request -> request.setRound(3).setFinished(true).setValue("done"));
+    assertThat(calls.enterRound(job, "chat", 4, "late").getFinished()).isTrue();
+    assertThat(calls.values(job)).containsExactly("done", "yes");
+  }
+
+  @Test
+  void aLeaseSaysWhetherItIsTheLastAttempt() {
+    ChainCalls chains = JobNodes.calls(JobNodes.Database.POSTGRES);
+    String queue = chains.queue(request -> request.setKeep("1h").setMaxAttempts(2));
+    chains.produce(queue, "job");
+
+    Leased first = chains.lease(queue);
+    chains.fail(first, "declined", false);
+
+    assertThat(first.item().getLastAttempt()).isFalse();
+    assertThat(chains.lease(queue).item().getLastAttempt()).isTrue();
   }
 
   @Test

@@ -323,7 +323,7 @@ final class ReleasedVersionIT {
       assertThat(node.awaitEnd()).isNotZero();
       assertThat(node.output())
           .contains(
-              "schema querator has version 5, which needs at least version 4 of this program; it has 3");
+              "schema querator has version 6, which needs at least version 4 of this program; it has 3");
     }
   }
 
@@ -370,6 +370,37 @@ final class ReleasedVersionIT {
       JobQueues jobs = new JobQueues(api);
       jobs.checkStatuses();
       jobs.finish();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aLoopInAJobOfVersion040LocksThatVersionOut() throws IOException, InterruptedException {
+    Path released = Release.V0_4_0.jar();
+    TestPostgres.Database database = TestPostgres.database();
+    String queue;
+    try (NodeProcess node = alone(released, database).awaitReady();
+        QueratorClient client = QueratorClient.to(node.uri())) {
+      queue = new ChainCalls(client).keeping();
+      var calls = new CheckpointCalls(new ChainCalls(client), queue);
+      calls.produce();
+      ChainCalls.Leased job = calls.lease();
+      calls.step(job, "charge", "17");
+      calls.waitFor(job, "1ms");
+    }
+
+    try (TestServer server = TestServer.on(database)) {
+      var calls = new CheckpointCalls(new ChainCalls(server.client()), queue);
+      ChainCalls.Leased job = calls.lease();
+      calls.enterRound(job, "poll", 1, "first");
+      calls.stepOfRound(job, "poll", 1, "fetch", "nothing");
+      calls.enterRound(job, "poll", 2, "second");
+      assertThat(calls.values(job)).containsExactly("17", "second");
+    }
+
+    try (NodeProcess node = alone(released, database)) {
+      assertThat(node.awaitEnd()).isNotZero();
+      assertThat(node.output()).contains("needs at least version 6 of this program; it has 5");
     }
   }
 

@@ -347,11 +347,11 @@ final class MongoLogIT {
 
   @Test
   void doesNotOpenWhatANewerVersionWrote() {
-    raw.update(Filters.eq("owner", claim(1).owner()), Updates.set("format", 5));
+    raw.update(Filters.eq("owner", claim(1).owner()), Updates.set("format", 6));
 
     assertThatThrownBy(this::takeOver)
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("has format 5, this version knows up to 4");
+        .hasMessageContaining("has format 6, this version knows up to 5");
   }
 
   @Test

@@ -28,6 +28,7 @@ import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.JobFormatMark;
+import io.querator.storage.state.LoopFormatMark;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -327,6 +328,9 @@ abstract class MysqlSetupSuite {
       store.commit(List.of(batch(withState).state(puts(new JobFormatMark().encode())).build()));
       assertThat(execute(oldest)).isEqualTo("4");
       assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("3");
+      store.commit(List.of(batch(withState).state(puts(new LoopFormatMark().encode())).build()));
+      assertThat(execute(oldest)).isEqualTo("5");
+      assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("4");
       store.drop(withState.key());
       assertThat(execute("SELECT COUNT(*) FROM state")).isEqualTo("0");
     }
