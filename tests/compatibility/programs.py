@@ -68,14 +68,17 @@ def typescript_tests(release: Release) -> str:
         file, _, title = name.partition("::")
         # Node.js 20 has no option to leave out a test, so the call that registers it is disabled.
         _exclude(package / file, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
+    # released-workers.js runs workers of the released SDK and of today's SDK on one queue.
+    run(TSC, "--noCheck", "--declaration", "false", "--outDir", "released-build", cwd=package)
     with _node() as env:
         run(
             *("node", "--test", "--test-reporter=spec", "--test-reporter-destination=stdout"),
             *("--test-reporter=junit", f"--test-reporter-destination={report}"),
             *package.glob("test/*.test.js"),
             "test/commonjs-example.js",
+            ROOT / "sdk/typescript/test/released-workers.js",
             cwd=package,
-            env=env,
+            env=env | {"QUERATOR_RELEASED_SDK": str(package / "released-build")},
         )
     return _summary(report)
 

@@ -1,9 +1,15 @@
+import { noteUseOfResults, runAsCurrent, type CurrentJob } from "./current-job.js";
+import { keepsNothing } from "./errors.js";
 import type { Router } from "./handlers.js";
 import { readItem, type JobItem } from "./items.js";
 import { limited } from "./limits.js";
 import type { QueueLeaseItem, QueuePartsResponse } from "./messages.js";
-import { StepRunner, type StepLinks } from "./steps.js";
-import { verdictOf, type Verdict } from "./verdicts.js";
+import { Done, writeValue } from "./outputs.js";
+import type { Branches } from "./steps/branches.js";
+import { StepContext, type StepLinks } from "./steps/context.js";
+import { StepRunner } from "./steps/runner.js";
+import { describe, verdictOf, type Verdict } from "./verdicts.js";
+import { warnOnce } from "./warnings.js";
 
 interface Delivered {
   queue: string;
@@ -11,42 +17,89 @@ interface Delivered {
   item: QueueLeaseItem;
 }
 
-interface Links extends StepLinks {
+interface Links extends Pick<StepLinks, "call" | "now"> {
+  /** Default: a process warning. */
+  warn?: StepLinks["warn"];
   cancel: Pick<AbortController, "signal">;
   progress: (text: string) => void;
-  warn?: (message: string, values: Record<string, unknown>) => void;
 }
 
 /** One run of a handler. Workers and the test helpers share it, so that they behave alike. */
-export class Attempt {
+export class Attempt implements CurrentJob {
   readonly item: JobItem;
   readonly #steps: StepRunner;
+  readonly #warn: StepLinks["warn"];
+  /** Whether a node has said that the queue has `keep`. */
+  readonly #keeps: boolean;
+  #awaitedResult = false;
 
   constructor(
     private readonly router: Router,
     { queue, partition, item: leased }: Delivered,
-    links: Links,
+    private readonly links: Links,
   ) {
     const parts = async (pivot: number) => {
       const fields = { queue_name: queue, id: this.item.origin, pivot };
       return (await links.call<QueuePartsResponse>("queue.parts", fields)).items ?? [];
     };
     const item = readItem(queue, partition, leased, links.cancel, { parts, progress: links.progress });
-    this.#steps = new StepRunner(item, leased, links);
+    this.#warn = links.warn ?? warnOnce;
+    this.#keeps = leased.has_checkpoints !== undefined;
+    this.#steps = new StepRunner(
+      (abandon) => new StepContext(item, leased, { ...links, warn: this.#warn, route: router.find(item) }, abandon),
+    );
     this.item = Object.assign(item, this.#steps.methods(), { alias: leased.alias ?? "", cancelMessage: undefined });
   }
 
+  get branches(): Branches {
+    return this.#steps.workflow.context.branches;
+  }
+
   /** Resolves to what the handler has returned, or to the `Split` with which the job waits. */
-  run(): Promise<unknown> {
+  async run(): Promise<unknown> {
+    if (this.#keeps) noteUseOfResults();
     // Middleware sees a wait as a normal return, and so does not roll back what the stored steps have done.
-    return this.#steps.run(() => this.router.dispatch(this.item, (handler) => this.#steps.supervise(handler)));
+    const dispatch = () => this.router.dispatch(this.item, (handler) => this.#steps.supervise(handler));
+    const returned = await this.#steps.run(() => runAsCurrent(this, dispatch));
+    const isReadable = this.#keeps || this.item.part !== undefined;
+    return returned instanceof Done && !isReadable ? this.#withoutUnstorableResult(returned) : returned;
+  }
+
+  /** Finished work must not fail because of a result that nobody can read. */
+  async #withoutUnstorableResult(done: Done): Promise<Done> {
+    try {
+      writeValue("result", done.result);
+      return done;
+    } catch (error) {
+      // Nodes of version 0.3.0 keep results without saying so in a lease.
+      const asking = this.links.call("queue.checkpoints", { queue_name: this.item.queue, id: this.item.id });
+      if (!(await asking.then(() => false, keepsNothing))) return done;
+      this.#warn("the result cannot be stored, and is dropped because the queue keeps no results", {
+        error: describe(error),
+      });
+      return new Done(undefined, { then: done.followUps });
+    }
+  }
+
+  awaitsResult(): AbortSignal | undefined {
+    if (this.#steps.ended) return undefined;
+    if (!this.#awaitedResult) {
+      this.#awaitedResult = true;
+      this.#warn(
+        "a handler waits for the result of another job, which occupies its slot and can deadlock the worker; use item.gather",
+        {},
+      );
+    }
+    return this.item.signal;
   }
 
   /** Applies the task's own rules for retries. */
   verdictOf(thrown: unknown): Verdict {
     const verdict = verdictOf(thrown);
     const route = this.router.find(this.item);
-    if ("cause" in verdict && route?.retries?.(thrown) === false) return { ...verdict, action: "reject" };
+    // A failed write, or an error of a step with attempts of its own, is always retried.
+    if ("cause" in verdict && !this.#steps.hasHaltedWith(thrown) && route?.retries?.(thrown) === false)
+      return { ...verdict, action: "reject" };
     return limited(verdict, this.item.attempts, route?.limits);
   }
 }

@@ -1,8 +1,10 @@
-// The public types of checkpoints, and their wire format. `steps.ts` has the logic.
+// The public types of checkpoints, and their wire format. The folder `steps` has the logic.
 import type { MakeCall } from "./declaring.js";
 import type * as messages from "./messages.js";
 import type { NextItem } from "./outputs.js";
 import { readValue } from "./parts.js";
+import type { Job } from "./tasks/job.js";
+import type { StandardSchema } from "./tasks/schemas.js";
 import { Reject } from "./verdicts.js";
 
 /** The type of a value after it was stored as JSON. A `Date` becomes a string, and `undefined` becomes null. */
@@ -23,6 +25,25 @@ declare const RESULT: unique symbol;
 /** A follow-up or a part whose handler returns an `R`. `Task.item` makes one. */
 export type TypedItem<R> = NextItem & { readonly [RESULT]?: R };
 
+/** How `once` treats the errors of its work. */
+export interface StepOptions {
+  /**
+   * After so many errors, or after an error in the job's last attempt, the step throws a `Reject`, which you can catch to
+   * compensate. Each earlier error ends the job's attempt, whatever the handler catches.
+   */
+  attempts?: number;
+}
+
+/** How `waitFor` waits for a signal. */
+export interface WaitOptions<V = unknown> {
+  /** Default: no limit. */
+  timeoutMs?: number;
+  /** The value after `timeoutMs`. With `strict` tasks, a boolean default admits only signals that are booleans. */
+  default?: V;
+  /** Checks the signal, which can be any JSON. A signal that does not fit throws a `Reject`. */
+  schema?: StandardSchema<unknown, V>;
+}
+
 /** How `gather` waits for its parts. */
 export interface GatherOptions {
   /** Default: the queue's `expireTimeoutMs`. */
@@ -33,26 +54,47 @@ export interface GatherOptions {
 
 /**
  * The checkpoints of a job. They need a queue with `keepMs`. After a failure or a wait, the handler starts again from its
- * first line, and finished steps return their stored values. A name can be used once in each attempt, except with `save`
- * and `saved`. A value is up to 64 KiB of JSON.
+ * first line, and finished steps return their stored values. A name that is used twice rejects the job, except with
+ * `save` and `saved`, in different rounds of a `loop`, or after its step has thrown. A value is up to 1 MiB of JSON.
  */
 export interface Steps {
+  /** A step that enqueues jobs returns their handles, also in later attempts. */
+  once<J extends Job | readonly Job[]>(
+    this: void,
+    name: string,
+    work: () => Promise<J>,
+    options?: StepOptions,
+  ): Promise<J>;
   /**
    * Runs `work` unless its outcome is already stored. A `Reject` is stored too, and is thrown again in later attempts.
-   * Other errors store nothing. A value that cannot be stored rejects the job.
+   * Another error is stored only if the handler catches it and continues. A value that cannot be stored rejects the job.
    */
-  once<V>(this: void, name: string, work: () => V): Promise<Stored<Awaited<V>>>;
+  once<V>(this: void, name: string, work: () => V, options?: StepOptions): Promise<Stored<Awaited<V>>>;
+  /** An idempotency key for a step: `ORIGIN/name`, or `ORIGIN/LOOP/ROUND/name` inside a loop. */
+  stepKey(this: void, name: string): string;
+  /**
+   * Calls `round` until it returns something other than an `Again`, and resolves to that value. Each round has its own
+   * step names, and finished rounds take no storage and are not replayed. Loops cannot be nested or concurrent.
+   */
+  loop<S, R>(
+    this: void,
+    name: string,
+    round: (state: Stored<S>) => R,
+    initial: S,
+  ): Promise<Stored<Exclude<Awaited<R>, Again<S | Stored<S>>>>>;
   /** Stores a value, such as a cursor, and overwrites the previous one. */
   save(this: void, name: string, value: unknown): Promise<void>;
   /** The value that `save` stored last, or `fallback`. */
   saved<V>(this: void, name: string, fallback: V): Promise<V | Stored<V>>;
+  /** Resolves to true if the signal has arrived, which ends the pause early. You can still receive it with `waitFor`. */
+  pause(this: void, name: string, until: number | Date, options: { signal: string }): Promise<boolean>;
   /** Waits for so many milliseconds, or until a time, without occupying a worker. */
   pause(this: void, name: string, until: number | Date): Promise<void>;
   /**
    * Waits for a signal without occupying a worker, and resolves to its value. After `timeoutMs`, it resolves to
    * `default`, or throws `TimedOut` if there is no default.
    */
-  waitFor<V = unknown>(this: void, name: string, options?: { timeoutMs?: number; default?: V }): Promise<V>;
+  waitFor<V = unknown>(this: void, name: string, options?: WaitOptions<V>): Promise<V>;
   /** Waits for the first of up to 32 signals. Throws `TimedOut` after `timeoutMs`. */
   waitForAny<N extends string>(
     this: void,
@@ -61,7 +103,7 @@ export interface Steps {
   ): Promise<{ name: N; value: unknown }>;
   /**
    * Adds up to 10,000 parts, waits for them, and stores what `combine` makes of their results. Throws a `Reject` if a
-   * part fails or the time is over. A job can run one `gather` at a time.
+   * part fails or the time is over. Concurrent gathers run one after another.
    */
   gather<R, V>(
     this: void,
@@ -71,6 +113,16 @@ export interface Steps {
   ): Promise<Stored<Awaited<V>>>;
   /** Without `combine`, it stores the results in the order of the parts. */
   gather<R>(this: void, name: string, parts: Iterable<TypedItem<R>>, options?: GatherOptions): Promise<R[]>;
+}
+
+/** Return it from a round of `item.loop` to start the next round with this state. */
+export class Again<S = unknown> {
+  constructor(readonly state: S) {}
+
+  /** Throws, so that a step or handler that returns an `Again` by mistake rejects its job. */
+  toJSON(): never {
+    throw new TypeError("only a round of item.loop can return Again");
+  }
 }
 
 /** Unwinds a handler whose job has to wait. If the handler catches it, no further step runs, and the job still waits. */

@@ -6,7 +6,7 @@ import { readFlow, type Flow } from "./flow.js";
 import { ITEMS_MAX } from "./gathering.js";
 import { checkItem, ITEM_OPTIONS, writeItem, writeNewItem, writeTime } from "./items.js";
 import type { ItemOptions, NewItem, Produced } from "./items.js";
-import { cancelJobs, listOpenParts, statusOf, writeRef } from "./jobs.js";
+import { awaitedSignals, cancelJobs, listOpenParts, statusOf, writeRef } from "./jobs.js";
 import type {
   CancelOptions,
   CancelResult,
@@ -241,7 +241,7 @@ export class Client {
   /**
    * Waits until an item has ended, and resolves to its result. The queue needs `keepMs`. Rejects with `Dead` or `Gone` if
    * there is no result, and with a `TimeoutError` after `timeoutMs`. For an unknown alias, it waits for the job to
-   * arrive, and rejects with `Gone` after `timeoutMs`.
+   * arrive, and rejects with `Gone` after `timeoutMs`. In a handler, use `item.gather` instead.
    */
   async result<R = unknown>(queue: string, id: JobRef, options: ResultOptions = {}): Promise<R> {
     const job = { queue_name: queue, ...writeRef(id) };
@@ -287,6 +287,11 @@ export class Client {
     const answer = await this.call<messages.Checkpoint>("queue.signal", fields);
     const stored = readCheckpoint(answer);
     return { value: stored.value, created: answer.created ?? false, timedOut: stored.timedOut };
+  }
+
+  /** The names of the signals for which a job is waiting now. */
+  async awaitedSignals(queue: string, job: JobRef): Promise<string[]> {
+    return awaitedSignals(this.#call, queue, job);
   }
 
   /** The steps and signals of a job, oldest first. */

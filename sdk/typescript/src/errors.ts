@@ -43,3 +43,8 @@ export function endsWorker(error: unknown): boolean {
   if (!(error instanceof QueratorError) || error.reason === FOREIGN_ANSWER) return false;
   return error.code === 401 || error.code === 403 || error.reason === "too-old";
 }
+
+/** Whether a node has refused a call because the queue has no `keep`. */
+export function keepsNothing(error: unknown): boolean {
+  return error instanceof QueratorError && error.message.startsWith("queue keeps nothing");
+}

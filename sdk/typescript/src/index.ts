@@ -23,10 +23,13 @@ export {
 } from "./items.js";
 export {
   type Steps,
+  type StepOptions,
+  type WaitOptions,
   type GatherOptions,
   type Stored,
   type TypedItem,
   type Checkpoint,
+  Again,
   TimedOut,
   Waiting,
 } from "./checkpoints.js";

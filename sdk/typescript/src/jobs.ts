@@ -1,7 +1,7 @@
 // The calls that name a job by its id or alias.
 import { randomUUID } from "node:crypto";
 import type { MakeCall } from "./declaring.js";
-import { QueratorError } from "./errors.js";
+import { keepsNothing, QueratorError } from "./errors.js";
 import type * as messages from "./messages.js";
 import { checkOptions } from "./options.js";
 
@@ -114,12 +114,16 @@ export async function statusOf(call: MakeCall, queue: string, job: JobRef): Prom
   return { id, state: current as JobStatus["state"], attempts, progress, error };
 }
 
+export async function awaitedSignals(call: MakeCall, queue: string, job: JobRef): Promise<string[]> {
+  return (await find(call, { queue_name: queue, ...writeRef(job) })).item?.until ?? [];
+}
+
 /** `queue.wait` needs `keep`. The other call works in every queue. */
 async function find(call: MakeCall, fields: Record<string, unknown>): Promise<messages.QueueItem> {
   try {
     return await call("queue.wait", fields);
   } catch (error) {
-    if (!(error instanceof QueratorError && error.message.startsWith("queue keeps nothing"))) throw error;
+    if (!keepsNothing(error)) throw error;
   }
   try {
     return await call("storage/items.find", fields);

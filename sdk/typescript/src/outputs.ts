@@ -7,9 +7,9 @@ import { checkOptions } from "./options.js";
 import { traced } from "./producing.js";
 import { optionalDuration, YEAR_MS } from "./time.js";
 import type { Carrier } from "./trace-context.js";
-import type { Verdict } from "./verdicts.js";
+import { describe, Reject, type Verdict } from "./verdicts.js";
 
-const KIB_MAX = { result: 64, memo: 4, checkpoint: 64, signal: 64 };
+const KIB_MAX = { result: 64, memo: 4, signal: 64 };
 const ITEMS_MAX = 10_000;
 
 /** A follow-up or a part. */
@@ -90,7 +90,7 @@ export function verdictOfReturn(returned: unknown): Verdict {
 /** Throws for what cannot be sent, so that it fails only the attempt of its own item. */
 export function writeOutput(output: Done | Split, trace: Carrier): Output {
   if (output instanceof Done) {
-    const result = writeValue("result", output.result);
+    const result = orReject("the result", () => writeValue("result", output.result));
     return output.followUps.length > 0 ? { result, then: writeItems(output.followUps, trace) } : { result };
   }
   const timeout = optionalDuration("timeoutMs", output.timeoutMs);
@@ -98,20 +98,32 @@ export function writeOutput(output: Done | Split, trace: Carrier): Output {
     return output.until.length > 0 ? { until: output.until, timeout } : { sleep: true, timeout };
   return {
     parts: writeItems(output.parts, trace),
-    memo: writeValue("memo", output.memo),
+    memo: orReject("the memo", () => writeValue("memo", output.memo)),
     timeout,
     require_success: output.requireSuccess,
     gather: output instanceof Gather ? output.name : undefined,
   };
 }
 
+/** A retry would repeat the finished work, and fail in the same way. */
+function orReject<T>(what: string, write: () => T): T {
+  try {
+    return write();
+  } catch (cause) {
+    throw new Reject(`${what} cannot be stored: ${describe(cause)}`, { cause });
+  }
+}
+
 export function writeValue(name: keyof typeof KIB_MAX, value: unknown): string | undefined {
   if (value === undefined) return undefined;
-  const text = writeJson(value, `a ${name} is JSON`);
-  const [bytes, bytesMax] = [Buffer.byteLength(text), KIB_MAX[name] * 1024];
+  return checkedSize(name, writeJson(value, `a ${name} is JSON`), KIB_MAX[name]);
+}
+
+export function checkedSize(name: string, text: string, kibMax: number): string {
+  const [bytes, bytesMax] = [Buffer.byteLength(text), kibMax * 1024];
   if (bytes <= bytesMax) return text;
   throw new RangeError(
-    `${name} is invalid; cannot be greater than '${bytesMax}' bytes: a ${name} is up to ${KIB_MAX[name]} KiB of JSON, ` +
+    `${name} is invalid; cannot be greater than '${bytesMax}' bytes: a ${name} is up to ${kibMax} KiB of JSON, ` +
       `but this one has ${bytes} bytes; store large data elsewhere, and return its address`,
   );
 }
@@ -122,7 +134,7 @@ function writeItems(items: readonly NextItem[], trace: Carrier): QueueProduceIte
   }
   const written = items.map(({ queue, ...item }) => {
     checkItem("an item", item, NEW_ITEM, checkOptions);
-    const fields = writeItem(item.payload, item);
+    const fields = orReject("a follow-up or part", () => writeItem(item.payload, item));
     fields.queue_name = queue;
     return trace.traceparent ? traced(fields, trace) : fields;
   });

@@ -1,6 +1,9 @@
+import { setMaxListeners } from "node:events";
+import { currentJob, noteUseOfResults } from "./current-job.js";
 import type { QueueItem } from "./messages.js";
 import { checkOptions } from "./options.js";
 import { readValue } from "./parts.js";
+import { mayStayUnhandled } from "./steps/unhandled.js";
 import { checkedMs, durationText } from "./time.js";
 
 const WAIT_MS_MIN = 50;
@@ -51,13 +54,16 @@ export async function waitForResult(
   checkOptions("the options of result", options, { timeoutMs: true, onProgress: true });
   const { timeoutMs, onProgress } = options;
   const deadline = timeoutMs === undefined ? Infinity : performance.now() + checkedMs("timeoutMs", timeoutMs);
+  noteUseOfResults();
+  const signal = currentJob()?.awaitsResult();
   let seen: string | undefined;
   let progress = "";
   for (;;) {
     const waitMs = Math.min(deadline - performance.now(), WAIT_MS_MAX);
     // The first call for progress returns at once, with the token for the next.
     const waits = waitMs > WAIT_MS_MIN && (seen !== undefined || !onProgress);
-    const answer = await wait({ request_timeout: waits ? durationText("timeoutMs", waitMs) : undefined, seen });
+    const fields = { request_timeout: waits ? durationText("timeoutMs", waitMs) : undefined, seen };
+    const answer = await (signal ? unlessAborted(signal, () => wait(fields)) : wait(fields));
     const { state, item = {} } = answer;
     if (state === "completed") return readValue(item.result);
     if (state === "dead" && item.dead_reason === "cancelled") throw new JobCancelled(item.error ?? "");
@@ -69,4 +75,17 @@ export async function waitForResult(
     if (item.progress && item.progress !== progress) onProgress?.((progress = item.progress));
     if (waitMs <= WAIT_MS_MIN) throw new DOMException(`the item is still ${state}`, "TimeoutError");
   }
+}
+
+async function unlessAborted<A>(signal: AbortSignal, call: () => Promise<A>): Promise<A> {
+  signal.throwIfAborted();
+  // A handler may wait for many jobs at once.
+  setMaxListeners(Infinity, signal);
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(mayStayUnhandled(signal.reason as Error));
+    signal.addEventListener("abort", abort);
+    call()
+      .finally(() => signal.removeEventListener("abort", abort))
+      .then(resolve, reject);
+  });
 }

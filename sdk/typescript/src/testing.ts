@@ -69,11 +69,12 @@ async function run<T>(handler: JobHandlers<T>, queue: string, item: QueueProduce
   job.join = { total: reports.length, reports, parts: new Set(), memo: jsonOf(options.memo) };
   const router = new Router(handler, middleware);
   router.checkNotEmpty();
-  const call = <A>(name: string, fields: Readonly<Record<string, unknown>>) =>
-    Promise.resolve(
-      (name === "queue.parts" ? { items: reports.slice(Number(fields.pivot)) } : job.write(fields, Date.now())) as A,
-    );
-  const delivered = { queue, partition: 0, item: { ...leased(job), has_checkpoints: false } };
+  const call = <A>(name: string, fields: Readonly<Record<string, unknown>>) => {
+    if (name === "queue.checkpoint") return Promise.resolve(job.write(fields, Date.now()) as A);
+    const items = name === "queue.parts" ? reports.slice(Number(fields.pivot)) : job.checkpoints.list();
+    return Promise.resolve({ items } as A);
+  };
+  const delivered = { queue, partition: 0, item: { ...leased(job), has_checkpoints: false, can_loop: true } };
   const [verdict] = await judge(
     new Attempt(router, delivered, { call, cancel: { signal }, now: Date.now, progress: String }),
   );

@@ -95,14 +95,19 @@ export function describe(thrown: unknown): string {
  * nearest to each `throw` are kept. Never throws.
  */
 export function withStackTrace(description: string, thrown: unknown): string {
-  const errors = new Set([thrown]);
-  for (const error of errors) {
-    for (const inner of attempt(() => nestedIn(error)) ?? []) if (inner && errors.size < TRACES_MAX) errors.add(inner);
-  }
-  return [...errors].reduce<string>((text, error, index) => {
-    const room = (ERROR_BYTES_MAX - Buffer.byteLength(text)) / (errors.size - index);
+  return withCauses(thrown, TRACES_MAX).reduce<string>((text, error, index, errors) => {
+    const room = (ERROR_BYTES_MAX - Buffer.byteLength(text)) / (errors.length - index);
     return text + (attempt(() => frames(error, index > 0, room)) ?? "");
   }, description);
+}
+
+/** An error, followed by its causes and the members of an `AggregateError`. Never throws. */
+export function withCauses(thrown: unknown, max = NESTED_MAX): unknown[] {
+  const errors = new Set([thrown]);
+  for (const error of errors) {
+    for (const inner of attempt(() => nestedIn(error)) ?? []) if (inner && errors.size < max) errors.add(inner);
+  }
+  return [...errors];
 }
 
 function frames(error: unknown, isCause: boolean, bytesMax: number): string {
@@ -152,12 +157,12 @@ function ownText(thrown: unknown): string {
 }
 
 /** Also true of the errors of another realm, such as those that Node throws inside Jest's sandbox. */
-function isError(value: unknown): value is Error {
+export function isError(value: unknown): value is Error {
   return value instanceof Error || types.isNativeError(value);
 }
 
 /** Any access to a thrown value can throw again, through a getter, a proxy or `toString`. */
-function attempt<R>(read: () => R): R | undefined {
+export function attempt<R>(read: () => R): R | undefined {
   try {
     return read();
   } catch {

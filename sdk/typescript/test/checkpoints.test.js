@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Done, Reject, TimedOut, Worker } from "querator";
+import { Done, Reject, TimedOut } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { nodeTest, tapped, until } from "./support.js";
-import { bothTest, redrive } from "./worlds.js";
+import { bothTest, redrive, simulate } from "./worlds.js";
 
 const DAY_MS = 86_400_000;
 
@@ -20,13 +20,6 @@ async function order(item, effects, timeoutMs = 3 * DAY_MS, pauseMs = 14 * DAY_M
   }
   await item.pause("cooling-off", pauseMs);
   await step("survey");
-}
-
-/** Runs one job in a fake, and resolves to its state. */
-async function simulate(handler, options, fake = new FakeQueue()) {
-  const { id } = await fake.client.produce("q", null);
-  await fake.run(new Worker("q", handler), options);
-  return fake.client.status("q", id);
 }
 
 bothTest("a saga waits for its approval", async ({ client, tasks, serve, reaches, result }) => {
@@ -185,7 +178,7 @@ test("a step beside a wait is stored or retried before the job waits", async () 
 });
 
 test("a value that cannot be stored rejects the job without compensation", async () => {
-  for (const value of [new Map(), "x".repeat(70_000)]) {
+  for (const value of [new Map(), "x".repeat(1_100_000)]) {
     let released = false;
     const verdict = await runItem(
       ({ once }) => once("charge", () => value).catch(() => once("release", () => (released = true))),
@@ -202,12 +195,9 @@ test("a cancelled job runs no further step", async () => {
   assert.deepEqual([(await simulate(handler, {}, fake)).state, ran], ["cancelled", false]);
 });
 
-test("a repeated name and a second open gather fail the attempt", async () => {
-  assert.match((await runItem(({ once }) => once("a", Date).then(() => once("a", Date)), 1)).error, /used twice/);
-  assert.match(
-    (await runItem(({ gather }) => Promise.all([gather("a", []), gather("b", [])]), 1)).error,
-    /'b' cannot start/,
-  );
+test("a repeated name rejects the job, whatever the handler catches", async () => {
+  const { action, error } = await runItem(({ once }) => once("a", Date).then(() => once("a", Date).catch(String)), 1);
+  assert.deepEqual([action, /used twice/.test(error)], ["reject", true]);
 });
 
 test("middleware sees a wait as a normal return, and cannot replace it", async () => {

@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeSync } from "nod
 import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, Done, GiveBack, JobCancelled, Reject, RetryLater, Tasks, TaskWorker, Worker } from "querator";
+import { Again, Client, Done, GiveBack, JobCancelled, Reject, RetryLater, Tasks, TaskWorker, Worker } from "querator";
 
 const [mode, urls, queue, concurrency, graceMs] = process.argv.slice(2);
 const client = new Client(urls);
@@ -18,6 +18,11 @@ const seen = processes ? countsInFiles() : new Map();
 const say = (line) => writeSync(1, `${line}\n`);
 
 const FOREVER_MS = 2 ** 31 - 1;
+const HOUR_MS = 3_600_000;
+
+class Declined extends Error {
+  code = 402;
+}
 
 async function sleepUnlessCancelled(item, ms) {
   try {
@@ -29,16 +34,42 @@ async function sleepUnlessCancelled(item, ms) {
   }
 }
 
-async function perform(item, operation, step, argument) {
+/** Runs the operations that contain others, and passes the rest to `perform`. */
+async function interpret(item, text) {
+  const { name } = item.payload;
+  const [operation, ...fields] = text.split(":");
+  const rest = fields.join(":");
+  switch (operation) {
+    case "try":
+      return interpret(item, rest).catch(() => {});
+    case "first":
+      return seen.get(name) === 1 && interpret(item, rest);
+    case "all":
+      return Promise.all(rest.split(",").map((each) => interpret(item, each)));
+    case "loop": {
+      const [step, rounds, ...body] = fields;
+      const round = async (n) => {
+        say(`round ${name} ${n} ${item.stepKey("x")}`);
+        for (const each of body.join(":").split(",")) await interpret(item, each.replaceAll("#", n));
+        return n + 1 < Number(rounds) ? new Again(n + 1) : n + 1;
+      };
+      return say(`got ${name} ${step} ${await item.loop(step, round, 0)}`);
+    }
+    default:
+      return perform(item, operation, ...fields);
+  }
+}
+
+async function perform(item, operation, step, argument, signal) {
   const { name } = item.payload;
   const got = (value, of = step) => say(`got ${name} ${of} ${JSON.stringify(value)}`);
-  const once = async (of, error) => {
-    const work = () => {
-      say(`ran ${name} ${of}`);
-      if (error) throw error;
-      return { step: of };
-    };
-    got(await item.once(of, work), of);
+  const run = (of, work, options) => item.once(of, () => say(`ran ${name} ${of}`) && work(), options);
+  const once = async (of, error, options) => {
+    got(await run(of, () => (error ? Promise.reject(error) : { step: of }), options), of);
+  };
+  const catchReject = (error) => {
+    if (!(error instanceof Reject)) throw error;
+    say(`caught ${name} ${step} ${error.message}`);
   };
   switch (operation) {
     case "once":
@@ -46,10 +77,33 @@ async function perform(item, operation, step, argument) {
     case "both":
       return Promise.all([once(step), once(argument)]);
     case "reject":
-      return once(step, new Reject(`rejected ${step}`)).catch((error) => {
-        if (!(error instanceof Reject)) throw error;
-        say(`caught ${name} ${step} ${error.message}`);
+      return once(step, new Reject(`rejected ${step}`)).catch(catchReject);
+    case "attempts":
+      return once(step, new Error(`failed ${step}`), { attempts: Number(argument) }).catch(catchReject);
+    case "fallback":
+      return once(step, new Declined(`declined ${step}`)).catch((error) => {
+        if (!(error instanceof Declined)) throw error;
+        say(`caught ${name} ${step} ${error.message} ${error.code}`);
+        return once(argument);
       });
+    case "alert":
+      return perform(item, "flaky", step).catch((error) => once(argument).then(() => Promise.reject(error)));
+    case "cleanup":
+      return perform(item, "hang").catch(() => once(step));
+    case "nap":
+      return got(await item.pause(step, Number(argument), { signal }));
+    case "flag":
+      return got(await item.waitFor(step, { schema: (await import("valibot")).boolean() }));
+    case "large":
+      return got((await run(step, () => "x".repeat(Number(argument)))).length);
+    case "save":
+      return item.save(step, "x".repeat(Number(argument)));
+    case "child":
+    case "result": {
+      const child = await run(step, () => addTask().enqueue({ a: 1, b: 2 }, { delayMs: HOUR_MS }));
+      got(child.id);
+      return operation === "result" && child.result({ timeoutMs: HOUR_MS });
+    }
     case "flaky":
       return once(step, item.attempts === 1 && new Error(`failed ${name}`));
     case "count": {
@@ -94,7 +148,7 @@ async function handle(item) {
       await sleepUnlessCancelled(item, FOREVER_MS).catch(() => sleep(job.ms));
       return say(`lingered ${job.name}`);
     case "script":
-      for (const operation of job.script) await perform(item, ...operation.split(":"));
+      for (const operation of job.script) await interpret(item, operation);
       break;
     case "result":
       say(`done ${job.name}`);
@@ -166,7 +220,7 @@ async function enqueue() {
   const add = addTask();
   for await (const line of createInterface({ input: process.stdin })) {
     const [verb, a, b] = line.split(" ");
-    const job = await add.enqueue({ a: Number(a), b: Number(b) }, verb === "cancel" ? { delayMs: 3_600_000 } : {});
+    const job = await add.enqueue({ a: Number(a), b: Number(b) }, verb === "cancel" ? { delayMs: HOUR_MS } : {});
     if (verb === "cancel") await job.cancel({ reason: "not needed" });
     try {
       say(`sum ${a} ${b} ${(await job.result({ timeoutMs: 60_000 })).sum}`);

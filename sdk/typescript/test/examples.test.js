@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { test } from "node:test";
 import { nodeTest, root, runNode } from "./support.js";
 
 nodeTest("README", async ({ queue, t }) => {
@@ -17,6 +18,12 @@ nodeTest("guide", async ({ t }) => {
   const program = runNode(t, root, "--input-type=module", "--eval", text);
   for (const line of output.split("\n")) await program.prints(new RegExp(line));
   await program.stops();
+});
+
+test("the guide's workflow", async (t) => {
+  const guide = readFileSync(`${root}../../docs/guides/typescript.md`, "utf8");
+  const [, text, output] = /## Checkpoints.*?```js\n(.*?)```\s*```text\n(.*?)```/s.exec(guide);
+  await runNode(t, root, "--input-type=module", "--eval", text).prints(new RegExp(`^${output}$`));
 });
 
 for (const [file, printed] of [

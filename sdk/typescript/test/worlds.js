@@ -1,7 +1,7 @@
 // Runs a test with a real node and with FakeQueue, which shows that the two behave alike.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Tasks, TaskWorker } from "querator";
+import { Tasks, TaskWorker, Worker } from "querator";
 import { FakeQueue } from "querator/testing";
 import { nodeTest, until } from "./support.js";
 
@@ -53,4 +53,11 @@ export function bothTest(name, body) {
 export async function redrive(client, deadQueue, options) {
   await client.redrive(deadQueue, options);
   await until(async () => (await client.getRedrive(deadQueue)).done);
+}
+
+/** Runs one job in a fake, and resolves to its state. */
+export async function simulate(handler, options, fake = new FakeQueue()) {
+  const { id } = await fake.client.produce("q", null);
+  await fake.run(new Worker("q", handler), options);
+  return fake.client.status("q", id);
 }

@@ -20,7 +20,7 @@ export class JobCalls {
     ["queue.cancel", (fields) => this.#cancel(fields)],
     ["queue.signal", (fields) => this.#signal(fields)],
     ["queue.checkpoint", (fields) => this.#job(fields).write(fields, this.store.now)],
-    ["queue.checkpoints", (fields) => ({ items: [...this.#job(fields).checkpoints.values()] })],
+    ["queue.checkpoints", (fields) => ({ items: this.#job(fields).checkpoints.list() })],
     ["queue.parts", (fields) => this.#parts(fields)],
     ["queue.redrive", (fields) => this.#redrive(fields)],
     ["redrives.list", () => ({ items: [...this.#redrives.values()] })],
@@ -50,7 +50,8 @@ export class JobCalls {
     if (!job) return { state: "gone", item: {} };
     const { id: origin, attempts, progress, error, ending } = job;
     const status = job.status(this.store.now);
-    const item = { origin, attempts, progress, error, result: ending?.result, dead_reason: ending?.reason };
+    const until = status === "waiting_for_signal" ? (job.waitsFor as string[]) : undefined;
+    const item = { origin, attempts, progress, error, until, result: ending?.result, dead_reason: ending?.reason };
     return { state: ending?.reason ? "dead" : status, status, item };
   }
 

@@ -1,17 +1,15 @@
-import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
-import { checkName, demand } from "../checks.js";
+import { demand } from "../checks.js";
 import type * as messages from "../messages.js";
 import type { Checkpoint, QueueProduceItem } from "../messages.js";
 import { parseDuration } from "../time.js";
-
-const CHECKPOINTS_MAX = 10_000;
-const CHECKPOINT_BYTES_MAX = 16 * 1024 * 1024;
+import { FakeCheckpoints, type CheckpointWrite } from "./checkpoints.js";
+import type { Recording } from "./recording.js";
 
 /** A job of a `FakeQueue`. Its id never changes. */
 export class FakeJob {
   readonly id: string = randomUUID();
-  readonly checkpoints = new Map<string, Checkpoint>();
+  checkpoints = new FakeCheckpoints();
   /** The parts of all its splits. */
   readonly children: FakeJob[] = [];
   failures: messages.QueueAttempt[] = [];
@@ -28,7 +26,7 @@ export class FakeJob {
   interrupt?: (message: string) => void;
   cancelled = false;
   ending?: { result?: string; reason?: string; deadQueue?: string };
-  #bytes = 0;
+  recording?: Recording;
 
   constructor(
     readonly queue: string,
@@ -53,22 +51,13 @@ export class FakeJob {
   }
 
   hasSignal(name: string): boolean {
-    return this.checkpoints.has(`true ${name}`);
+    return this.checkpoints.get(name, true) !== undefined;
   }
 
-  write(fields: messages.QueueCheckpointRequest & { signal?: boolean }, now: number): Checkpoint {
-    const { name = "", value = "", rejected, timed_out, signal = Boolean(timed_out) } = fields;
-    checkName(name);
-    const before = this.checkpoints.get(`${signal} ${name}`);
-    if (before && !fields.replace) return before;
-    const bytes = this.#bytes + Buffer.byteLength(value) - Buffer.byteLength(before?.value ?? "");
-    const fits = bytes <= CHECKPOINT_BYTES_MAX && (before ?? this.checkpoints.size < CHECKPOINTS_MAX);
-    demand(fits, "value is invalid; an item can have up to 10000 checkpoints and signals, and 16 MiB");
-    const stored = { name, value, rejected, timed_out, signal, at: new Date(now).toISOString() };
-    this.#bytes = bytes;
-    this.checkpoints.set(`${signal} ${name}`, stored);
+  write(fields: CheckpointWrite, now: number): Checkpoint {
+    const stored = this.checkpoints.write(fields, now);
     this.wakeIfReady();
-    return { ...stored, created: true };
+    return stored;
   }
 
   wakeIfReady(): void {
@@ -104,12 +93,11 @@ export class FakeJob {
     for (const child of this.children) child.cancel(reason);
   }
 
-  redrive(resume = this.checkpoints.size > 0): void {
-    Object.assign(this, { ending: undefined, attempts: 0, dueAt: 0 });
+  redrive(resume = this.checkpoints.list().length > 0): void {
+    Object.assign(this, { ending: undefined, recording: undefined, attempts: 0, dueAt: 0 });
     if (resume) return;
     Object.assign(this, { step: 0, join: undefined });
-    this.checkpoints.clear();
-    this.#bytes = 0;
+    this.checkpoints = new FakeCheckpoints();
   }
 }
 

@@ -76,7 +76,7 @@ export class FakeQueue {
    * middleware, and makes the declarations of a `TaskWorker`. Waiting takes no real time.
    */
   async run<T>(worker: Worker<T>, options: FakeRunOptions = {}): Promise<void> {
-    checkOptions("the options of run", options, { forMs: true, crashAfterSteps: true });
+    checkOptions("the options of run", options, { forMs: true, crashAfterSteps: true, compareReplays: true });
     checkedMs("forMs", options.forMs ?? 0, 0, Number.MAX_SAFE_INTEGER);
     const internals = worker?.[INTERNALS];
     if (!internals) throw new TypeError("run needs a Worker or a TaskWorker");

@@ -3,12 +3,15 @@ import { Attempt } from "../attempt.js";
 import { checkOutput } from "../checks.js";
 import type { MakeCall } from "../declaring.js";
 import { Cancelled } from "../items.js";
-import type { QueueLeaseItem, QueueProduceItem } from "../messages.js";
-import { verdictOfReturn, Wait, writeOutput, type Output } from "../outputs.js";
+import type { QueueCheckpointRequest, QueueLeaseItem, QueueProduceItem } from "../messages.js";
+import { Gather, verdictOfReturn, Wait, writeOutput, type Output } from "../outputs.js";
+import { PREFIX } from "../steps/scope.js";
 import { parseDuration } from "../time.js";
 import type { Verdict } from "../verdicts.js";
 import type { Internals } from "../worker.js";
+import { compare } from "./comparison.js";
 import type { FakeJob, FakeStore } from "./jobs.js";
+import { Recording } from "./recording.js";
 
 const ROUNDS_MAX = 20_000;
 /** A handler that saves a new value in every attempt, such as the time, must still reach its end. */
@@ -23,12 +26,19 @@ export interface FakeRunOptions {
   forMs?: number;
   /** Starts the handler again after each stored step, as if its worker had crashed. That uses no attempt. */
   crashAfterSteps?: boolean;
+  /**
+   * Like `crashAfterSteps`, but it also runs each handler straight through with the recorded outcomes, and rejects if the
+   * handler then calls other steps or waits. That finds races and misplaced cursors. It repeats no step's work.
+   */
+  compareReplays?: boolean;
 }
 
 /** Delivers the jobs of a `FakeQueue` to a worker's handlers, one at a time, and applies the verdicts as a node does. */
 export class FakeRunner {
   /** The values after which a job has crashed, by job and step. */
   readonly #crashes = new Map<string, Set<unknown>>();
+  /** The comparisons of waiting jobs, which are made once, when the run ends. */
+  readonly #comparisons = new Map<FakeJob, () => Promise<void>>();
 
   constructor(
     private readonly store: FakeStore,
@@ -45,6 +55,7 @@ export class FakeRunner {
       const next = jobs.reduce((earliest, job) => Math.min(earliest, job.dueAt), Infinity);
       if (next === Infinity || next > end) {
         if (end < Infinity) store.now = end;
+        for (const comparison of this.#comparisons.values()) await comparison();
         return;
       }
       store.now = Math.max(store.now, next);
@@ -78,7 +89,11 @@ export class FakeRunner {
     Object.assign(job, { started: true, waitsFor: undefined, attempts: job.attempts + 1 });
     const cancel = new AbortController();
     const links = { call, cancel, now: () => this.store.now, progress: (text: string) => (job.progress = text) };
-    const attempt = new Attempt(this.worker.router, { queue: job.queue, partition: 0, item: leased(job) }, links);
+    const attempt = new Attempt(this.worker.router, { queue: job.queue, partition: 0, item: this.#lease(job) }, links);
+    if (this.options.compareReplays)
+      job.recording ??= new Recording(job.checkpoints.list().filter((each) => !each.signal));
+    job.recording?.observe(attempt);
+    this.#comparisons.delete(job);
     job.interrupt = (cancelMessage) => {
       Object.assign(attempt.item, { cancelMessage });
       cancel.abort(new Cancelled("lease-lost"));
@@ -90,12 +105,35 @@ export class FakeRunner {
     if (job.cancelled) job.end({ reason: "cancelled" });
     else if (crashed) job.attempts--;
     else this.#apply(job, verdict, output);
+    if (job.recording && !job.cancelled && !crashed) await this.#review(job, job.recording, attempt, verdict);
   }
 
-  #crashesAfter(job: FakeJob, { name, value }: Readonly<Record<string, unknown>>): boolean {
-    const key = `${job.id} ${String(name)}`;
+  #lease(job: FakeJob): QueueLeaseItem {
+    if (!this.store.keeps(job.queue)) return leased(job);
+    const last_attempt = job.attempts >= (this.store.settings(job.queue).max_attempts || Infinity);
+    return { ...leased(job), has_checkpoints: true, can_loop: true, last_attempt };
+  }
+
+  async #review(job: FakeJob, recording: Recording, { item, branches }: Attempt, verdict: Verdict): Promise<void> {
+    if (["retry", "release"].includes(verdict.action) || "cause" in verdict || branches.failure) {
+      return recording.noteFailedAttempt();
+    }
+    const waits = verdict.output instanceof Wait || verdict.output instanceof Gather;
+    if (!waits) job.recording = undefined;
+    // A handler without checkpoints is never replayed, and its effects are not in steps.
+    if (!this.options.compareReplays || job.checkpoints.list().length === 0) return;
+    const comparison = () => compare(recording, this.worker.router, item, this.call);
+    if (waits) this.#comparisons.set(job, comparison);
+    else await comparison();
+  }
+
+  #crashesAfter(job: FakeJob, { name = "", value, round }: QueueCheckpointRequest): boolean {
+    // The attempt fails after these writes anyway, and a crash would hide its error.
+    const endsAttempt = name.includes(PREFIX.attempts) || (name.includes(PREFIX.failed) && value === "null");
+    if (endsAttempt || !(this.options.crashAfterSteps || this.options.compareReplays)) return false;
+    const key = `${job.id} ${round} ${name}`;
     const values = this.#crashes.get(key) ?? new Set();
-    if (!this.options.crashAfterSteps || values.has(value) || values.size >= CRASHES_PER_NAME_MAX) return false;
+    if (values.has(value) || values.size >= CRASHES_PER_NAME_MAX) return false;
     this.#crashes.set(key, values.add(value));
     return true;
   }

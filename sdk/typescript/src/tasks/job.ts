@@ -1,10 +1,33 @@
-import type { Client } from "../client.js";
+import { Client } from "../client.js";
+import type { MakeCall } from "../declaring.js";
 import { writeRef } from "../jobs.js";
 import type { CancelOptions, CancelResult, JobRef, JobStatus, SignalResult } from "../jobs.js";
 import type { ResultOptions } from "../results.js";
 import { validate, type StandardSchema } from "./schemas.js";
 
-/** The handle of a job. `Task.enqueue` and `Task.job` make one. */
+/** A handle in the value of a step. */
+export interface StoredJob {
+  queue: string;
+  kind?: string;
+  id: string;
+  alias?: string;
+  duplicate: boolean;
+}
+
+/** What a restored handle takes from its task. */
+interface Source {
+  tasks: { client: Client };
+  schema?: StandardSchema;
+}
+
+/** The tasks of this program, by queue and kind. */
+const sources = new Map<string, Source>();
+
+export function registerTask(queue: string, kind: string, source: Source): void {
+  sources.set(`${queue} ${kind}`, source);
+}
+
+/** The handle of a job. `Task.enqueue` and `Task.job` make one, and a step can return one. */
 export class Job<R = unknown> {
   readonly queue: string;
   /** Store it to get the handle again with `Task.job`. Empty for a handle that was made from an alias. */
@@ -12,21 +35,35 @@ export class Job<R = unknown> {
   /** Nothing was added because of `unique`, and this is the handle of the existing job. */
   readonly duplicate: boolean;
   readonly #client: Client;
+  readonly #kind: string | undefined;
   readonly #ref: JobRef;
   readonly #schema: StandardSchema<unknown, R> | undefined;
 
   /** @internal */
   constructor(
     client: Client,
-    job: { queue: string; ref: JobRef; duplicate?: boolean },
+    job: { queue: string; kind?: string; ref: JobRef; duplicate?: boolean },
     schema?: StandardSchema<unknown, R>,
   ) {
     this.queue = job.queue;
     this.id = writeRef(job.ref).id ?? "";
     this.duplicate = job.duplicate ?? false;
     this.#client = client;
+    this.#kind = job.kind;
     this.#ref = job.ref;
     this.#schema = schema;
+  }
+
+  /** @internal If this program has not defined the job's task, the handle makes its calls with the worker's `call`. */
+  static restore({ queue, kind, id, alias, duplicate }: StoredJob, call: MakeCall): Job {
+    const source = sources.get(`${queue} ${kind}`);
+    const client = source?.tasks.client ?? Object.assign(new Client(), { call });
+    return new Job(client, { queue, kind, ref: alias ? { alias } : id, duplicate }, source?.schema);
+  }
+
+  /** @internal */
+  stored(): StoredJob {
+    return { queue: this.queue, kind: this.#kind, id: this.id, ...writeRef(this.#ref), duplicate: this.duplicate };
   }
 
   /** Waits for the result, as `Client.result` does, and checks it with the task's schema. */
@@ -48,6 +85,11 @@ export class Job<R = unknown> {
   /** Sends a value that the handler receives with `waitFor`. */
   signal(name: string, value?: unknown): Promise<SignalResult> {
     return this.#client.signal(this.queue, this.#ref, name, value);
+  }
+
+  /** The names of the signals for which the job is waiting now. */
+  awaitedSignals(): Promise<string[]> {
+    return this.#client.awaitedSignals(this.queue, this.#ref);
   }
 
   /** Moves a waiting or delayed job to another time, by default to now. Resolves to false if it moved nothing. */

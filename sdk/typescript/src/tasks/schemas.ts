@@ -19,16 +19,17 @@ interface Issue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** Returns the validator's output, or throws a `TypeError`. It is asynchronous only if the validator is. */
+/** Returns the validator's output, or throws the refusal. It is asynchronous only if the validator is. */
 export function validate<T>(
   schema: StandardSchema<unknown, T> | undefined,
   value: unknown,
   what: string,
+  refusal = (message: string): Error => new TypeError(message),
 ): T | Promise<T> {
   if (!schema) return value as T;
   const read = (outcome: Validated<T>): T => {
     if (!outcome.issues) return outcome.value;
-    throw new TypeError(`${what} is invalid; ${Array.from(outcome.issues, issueText).slice(0, ISSUES_MAX).join("; ")}`);
+    throw refusal(`${what} is invalid; ${Array.from(outcome.issues, issueText).slice(0, ISSUES_MAX).join("; ")}`);
   };
   const outcome = schema["~standard"].validate(value);
   return "then" in outcome ? outcome.then(read) : read(outcome);

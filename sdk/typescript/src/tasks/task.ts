@@ -1,6 +1,7 @@
 import type { Stored, TypedItem } from "../checkpoints.js";
 import { checkProduce } from "../checks.js";
 import type { ProduceOptions } from "../client.js";
+import { noteUseOfResults } from "../current-job.js";
 import { checkHandler, Route } from "../handlers.js";
 import { ITEM_OPTIONS, writeItem } from "../items.js";
 import type { Item, ItemOptions, JobItem, NewItem } from "../items.js";
@@ -12,11 +13,11 @@ import { Done, Split, writeValue, type NextItem } from "../outputs.js";
 import { readValue } from "../parts.js";
 import { decode } from "../payloads.js";
 import type { Schedule } from "../schedules.js";
-import { Reject } from "../verdicts.js";
-import { Job } from "./job.js";
 import { PayloadCheck } from "./payload-check.js";
 import { validate } from "./schemas.js";
 import { checkDefinition, isPeriodic, isRetried, taskLimits, type TaskOptions } from "./task-options.js";
+import { attempt, Reject } from "../verdicts.js";
+import { Job, registerTask } from "./job.js";
 import type { Tasks } from "./tasks.js";
 
 /** The options of one job. `unique` and `replace` consider only jobs of the same task. */
@@ -54,6 +55,8 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     this.#tasks = tasks;
     this.#options = options;
     this.#check = new PayloadCheck(kind, options.payload, tasks.strict);
+    registerTask(this.queue, kind, { tasks, schema: options.result });
+    if (tasks.settings.keepMs) noteUseOfResults();
   }
 
   /** Adds a job, and resolves when it is stored. It creates the queue if that is missing. */
@@ -76,7 +79,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
 
   /** The handle of a job that was added earlier, or that is still in the outbox. */
   job(ref: JobRef): Job<RO> {
-    return new Job(this.#tasks.client, { queue: this.queue, ref }, this.#options.result);
+    return new Job(this.#tasks.client, { queue: this.queue, kind: this.kind, ref }, this.#options.result);
   }
 
   /** Returns a follow-up or a part. If the schema is asynchronous, only the worker checks the payload. */
@@ -131,7 +134,9 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     if (returned instanceof Split) return returned;
     const done = returned instanceof Done ? returned : new Done(returned);
     const { result: schema } = this.#options;
-    if (schema) await validate(schema, readValue(writeValue("result", done.result)), `the result of '${this.kind}'`);
+    // A result that cannot be stored is dropped or rejected later.
+    const written = schema && attempt(() => ({ text: writeValue("result", done.result) }));
+    if (written) await validate(schema, readValue(written.text), `the result of '${this.kind}'`);
     return returned === undefined ? undefined : done;
   }
 
@@ -166,6 +171,6 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     const { client, queue } = this.#tasks;
     // The job is stored, so a lookup that fails must not fail the enqueue.
     const status = await client.status(queue, id).catch(() => undefined);
-    return new Job(client, { queue, ref: status?.id || id, duplicate: true }, this.#options.result);
+    return new Job(client, { queue, kind: this.kind, ref: status?.id || id, duplicate: true }, this.#options.result);
   }
 }

@@ -1,5 +1,5 @@
 // Right programs compile. A line after `@ts-expect-error` is a wrong program, and tsc fails if it accepts that line.
-import { Done, Reject, Tasks, TaskWorker, withSchema, Worker } from "querator";
+import { Again, Done, Reject, Tasks, TaskWorker, withSchema, Worker } from "querator";
 import type { Handler, Item, Job, JobItem } from "querator";
 import { FakeQueue } from "querator/testing";
 import * as v from "valibot";
@@ -74,6 +74,15 @@ async function steps(item: JobItem<{ order: number }>) {
   has<string[]>()(await item.gather("all", [invoice.item({ order: 1 })]));
   has<number>()(await item.gather("length", [invoice.item({ order: 1 })], { combine: (all) => all[0].length }));
   has<string>()(await item.gather("plain", [{ payload: 1 }], { combine: (all: string[]) => all.join() }));
+  has<Job<number>>()(await item.once("child", () => invoice.enqueue({ order: 1 }), { attempts: 3 }));
+  const remind = async (sent: number) => {
+    if (await item.pause("a-day", 1, { signal: "yes" })) return item.waitFor("yes", { schema: z.boolean() });
+    return new Again(sent + 1);
+  };
+  has<boolean>()(await item.loop("reminders", remind, 0));
+  has<string>()(await item.loop("count", (n) => (n < 3 ? new Again(n + 1) : n.toFixed()), 0));
+  // @ts-expect-error -- a state of the wrong type
+  await item.loop("reminders", remind, "0");
   // @ts-expect-error -- these parts do not return numbers
   await item.gather("sum", [invoice.item({ order: 1 })], { combine: (all: number[]) => all[0] });
   // @ts-expect-error -- the work has already started

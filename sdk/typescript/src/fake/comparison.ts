@@ -1,0 +1,142 @@
+// Compares what a job did with replays to what its handler does when it runs straight through.
+import { AsyncLocalStorage } from "node:async_hooks";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { Again, Waiting } from "../checkpoints.js";
+import type { MakeCall } from "../declaring.js";
+import type { Router } from "../handlers.js";
+import type { Item } from "../items.js";
+import type { Checkpoint } from "../messages.js";
+import { PREFIX, Scope } from "../steps/scope.js";
+import { mayStayUnhandled } from "../steps/unhandled.js";
+import { readStepValue, writeStepValue } from "../steps/values.js";
+import { deferred } from "../time.js";
+import { CallNames, copyOf, RECORDED, type RecordedCall, type Recording } from "./recording.js";
+
+const ADVICE =
+  "Use item.loop instead of a saved cursor, and put a race, or anything else that can differ between runs, inside one step.";
+
+const currentRound = new AsyncLocalStorage<Scope>();
+
+/** Throws if the handler makes other calls without replays. No step runs again, because all outcomes are recorded. */
+export async function compare(recording: Recording, router: Router, item: Item, call: MakeCall): Promise<void> {
+  // A race is a mistake even if the same step happened to win it in every attempt.
+  for (const reversed of [false, true]) {
+    const run = new StraightRun(recording, call, reversed);
+    const difference = await run.difference(router.dispatch({ ...item, ...run.methods(item.origin) }));
+    if (!difference) continue;
+    const order = reversed ? " and its concurrent steps finish in another order" : "";
+    throw new Error(
+      `a replay differs in the job ${item.origin} of '${item.queue}': ` +
+        `if the handler runs straight through${order}, it ${difference}. ${ADVICE}`,
+    );
+  }
+}
+
+interface Pending {
+  name: string;
+  recorded?: RecordedCall;
+  resume: () => void;
+}
+
+/** One run of a handler in which steps and waits return their recorded outcomes, one at a time. */
+class StraightRun {
+  readonly #names = new CallNames();
+  readonly #called = new Set<string>();
+  readonly #pending: Pending[] = [];
+  readonly #saved: Map<string, Checkpoint>;
+  #changed = deferred();
+  #stopped = false;
+
+  constructor(
+    private readonly recording: Recording,
+    private readonly call: MakeCall,
+    private readonly reversed: boolean,
+  ) {
+    this.#saved = new Map(recording.initial.map((stored) => [stored.name, stored]));
+  }
+
+  methods(origin: string): object {
+    return {
+      ...Object.fromEntries(RECORDED.map((method) => [method, (name: unknown) => quiet(this.#outcome(method, name))])),
+      loop: (name: string, body: (state: unknown) => unknown, state: unknown) => quiet(this.#loop(name, body, state)),
+      save: (name: string, value: unknown) => Promise.resolve(this.#save(name, value)),
+      saved: (name: string, fallback: unknown) => {
+        const stored = this.#saved.get(scope().storedName(name)) ?? this.#saved.get(name);
+        return Promise.resolve(stored ? readStepValue(stored, this.call) : fallback);
+      },
+      stepKey: (name: string) => scope().stepKey(origin, name),
+      progress: () => {},
+    };
+  }
+
+  /** Drives the handler to its end, or to where the job waits. Resolves to the first difference. */
+  async difference(handler: Promise<unknown>): Promise<string | undefined> {
+    let ended = false;
+    const ending = Promise.allSettled([handler]).then(() => (ended = true));
+    try {
+      while (!ended || this.#pending.length > 0) {
+        if (this.#pending.length === 0) await Promise.race([ending, (this.#changed = deferred()).promise]);
+        await nextTurn();
+        const unknown = this.#pending.find(({ recorded }) => !recorded);
+        if (unknown && !ended) return `calls ${unknown.name}, which the replays skipped`;
+        if (this.#pending.length > 0 && !this.#resumeNext()) return undefined;
+        if (ended) await nextTurn();
+      }
+      const [extra] = [...this.recording.calls].find(([name, each]) => each.required && !this.#called.has(name)) ?? [];
+      return extra && `does not call ${extra}, which ran in a replay`;
+    } finally {
+      this.#stopped = true;
+      for (const { resume } of this.#pending) resume();
+    }
+  }
+
+  /** Returns false if no pending call has an outcome yet. */
+  #resumeNext(): boolean {
+    const ready = this.#pending.filter(({ recorded }) => recorded?.outcome);
+    const next = ready.sort((one, other) => one.recorded!.order! - other.recorded!.order!).at(this.reversed ? -1 : 0);
+    if (!next) return false;
+    this.#pending.splice(this.#pending.indexOf(next), 1);
+    next.resume();
+    return true;
+  }
+
+  async #outcome(method: string, step: unknown): Promise<unknown> {
+    const name = this.#names.next(scope(), method, step);
+    const recorded = this.recording.calls.get(name);
+    this.#called.add(name);
+    this.#changed.resolve();
+    await new Promise<void>((resume) => this.#pending.push({ name, recorded, resume }));
+    if (this.#stopped || !recorded?.outcome) throw mayStayUnhandled(new Waiting("the comparison has ended"));
+    for (const [saved, value] of recorded.saves) this.#save(saved, value);
+    if ("error" in recorded.outcome) throw mayStayUnhandled(recorded.outcome.error);
+    return copyOf(recorded.outcome.value);
+  }
+
+  async #loop(loop: string, body: (state: unknown) => unknown, initial: unknown): Promise<unknown> {
+    const begun = this.#saved.get(PREFIX.loop + loop);
+    let stored: Checkpoint = begun ?? { name: loop, value: writeStepValue(initial, true) };
+    for (let number = begun?.round ?? 1; !stored.finished; number++) {
+      const returned = await currentRound.run(new Scope({ loop, number }), async () => {
+        await this.#outcome("loop", loop);
+        return body(readStepValue(stored, this.call));
+      });
+      const finished = !(returned instanceof Again);
+      stored = { name: loop, finished, value: writeStepValue(finished ? returned : returned.state, true) };
+    }
+    return readStepValue(stored, this.call);
+  }
+
+  #save(name: string, value: unknown): void {
+    this.#saved.set(scope().storedName(name), { name, value: writeStepValue(value, true) });
+  }
+}
+
+function scope(): Scope {
+  return currentRound.getStore() ?? new Scope();
+}
+
+/** As in a worker, a call that the handler awaits only later is not an unhandled rejection. */
+function quiet(outcome: Promise<unknown>): Promise<unknown> {
+  outcome.catch(() => {});
+  return outcome;
+}

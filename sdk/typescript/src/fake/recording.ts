@@ -1,0 +1,118 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Attempt } from "../attempt.js";
+import type { Checkpoint } from "../messages.js";
+import type { Scope } from "../steps/scope.js";
+import { attempt } from "../verdicts.js";
+
+/** The methods whose outcomes come from outside the handler. */
+export const RECORDED = ["once", "gather", "pause", "waitFor", "waitForAny"] as const;
+
+/** One call of a step or a wait, over all attempts. */
+export interface RecordedCall {
+  /** Its place among the calls, in the order in which they finished. */
+  order?: number;
+  outcome?: { value: unknown } | { error: unknown };
+  /** What the step's work has passed to `save`. */
+  saves: Map<string, unknown>;
+  /** It has had an effect, so a run without replays must make this call too. */
+  required?: boolean;
+}
+
+/** Describes the calls of one run of a handler, so that the same call has the same description in every run. */
+export class CallNames {
+  readonly #counts = new Map<string, number>();
+
+  next({ round }: Scope, method: string, name: unknown): string {
+    const call = `${method}(${JSON.stringify(name)})${round ? ` in round ${round.number} of '${round.loop}'` : ""}`;
+    const count = (this.#counts.get(call) ?? 0) + 1;
+    this.#counts.set(call, count);
+    return count > 1 ? `${call} (use ${count} of that name)` : call;
+  }
+}
+
+const enclosingCall = new AsyncLocalStorage<RecordedCall>();
+
+type Method = (...values: unknown[]) => Promise<unknown>;
+
+/** What the steps and waits of one job have returned to its handler. `compareReplays` needs it. */
+export class Recording {
+  readonly calls = new Map<string, RecordedCall>();
+  #ofAttempt: RecordedCall[] = [];
+  #finished = 0;
+
+  /** `initial` has the job's steps from before the recording began. */
+  constructor(readonly initial: Checkpoint[]) {}
+
+  /** Replaces the item's methods with ones that record. Calls inside a step count as a part of that step. */
+  observe({ item, branches }: Attempt): void {
+    const names = new CallNames();
+    this.#ofAttempt = [];
+    for (const method of RECORDED) {
+      const original = item[method] as Method;
+      const recording: Method = (name, ...values) => {
+        if (branches.insideStep) return original(name, ...values);
+        const call = this.#call(names.next(branches.scope, method, name));
+        const outcome = original(name, ...values.map((value) => this.#watched(call, value)));
+        outcome.then(
+          (value) => {
+            if (method === "gather") call.required ??= true;
+            this.#finish(call, { value: copyOf(value) });
+          },
+          (error: unknown) => branches.isHalt(error) || this.#finish(call, { error }),
+        );
+        return outcome;
+      };
+      Object.assign(item, { [method]: recording });
+    }
+    const { save, loop } = item;
+    item.save = (name, value) => {
+      attempt(() => enclosingCall.getStore()?.saves.set(name, copyOf(value)));
+      return save(name, value);
+    };
+    item.loop = (name, round, initial) => {
+      const recording: typeof round = (state) => {
+        this.#finish(this.#call(names.next(branches.scope, "loop", name)), { value: null });
+        return round(state);
+      };
+      return loop(name, recording, initial);
+    };
+  }
+
+  /** A failed attempt may have taken a path of its own, such as an alert, and its failed steps run again. */
+  noteFailedAttempt(): void {
+    for (const call of this.#ofAttempt) {
+      call.required = false;
+      if (call.outcome && "error" in call.outcome) call.outcome = undefined;
+    }
+  }
+
+  #call(name: string): RecordedCall {
+    const call = this.calls.get(name) ?? { saves: new Map() };
+    this.calls.set(name, call);
+    this.#ofAttempt.push(call);
+    return call;
+  }
+
+  #watched(call: RecordedCall, work: unknown): unknown {
+    if (typeof work !== "function") return work;
+    return async () => {
+      try {
+        return await enclosingCall.run(call, work as Method);
+      } finally {
+        Object.assign(call, { order: this.#finished++, required: true, outcome: undefined });
+      }
+    };
+  }
+
+  #finish(call: RecordedCall, outcome: RecordedCall["outcome"]): void {
+    call.order ??= this.#finished++;
+    call.outcome ??= outcome;
+  }
+}
+
+/** Copies arrays and plain objects, because a handler may change them. Other objects, such as a `Job`, are shared. */
+export function copyOf(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (!value || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, copyOf(each)]));
+}

@@ -1,0 +1,113 @@
+import { Buffer } from "node:buffer";
+import { listCheckpoints } from "../checkpoints.js";
+import { CHECKPOINT_BYTES_MAX, CHECKPOINTS_MAX } from "../checks.js";
+import type { MakeCall } from "../declaring.js";
+import { QueratorError } from "../errors.js";
+import type { Item } from "../items.js";
+import type { Checkpoint, QueueCheckpointRequest, QueueLeaseItem } from "../messages.js";
+import { describe } from "../verdicts.js";
+import type { Branches } from "./branches.js";
+import { readStepValue, writeStepValue } from "./values.js";
+
+/** The checkpoints of a job, as one attempt knows them. A read or write that fails halts the attempt. */
+export class Records {
+  readonly steps = new Map<string, Checkpoint>();
+  /** In the order in which they arrived. */
+  readonly signals = new Map<string, Checkpoint>();
+  readonly #usage = { count: 0, bytes: 0 };
+  #loaded?: Promise<void>;
+
+  constructor(
+    private readonly item: Item,
+    private readonly leased: QueueLeaseItem,
+    private readonly call: MakeCall,
+    private readonly branches: Branches,
+  ) {}
+
+  /** In a queue that cannot store checkpoints, this fails before the first step has had any effect. */
+  async load(): Promise<void> {
+    if (this.leased.has_checkpoints !== false) await (this.#loaded ??= this.#list(() => true));
+  }
+
+  reloadSignals(): Promise<void> {
+    return this.#list((stored) => Boolean(stored.signal));
+  }
+
+  /** Whether a node would refuse the next record, after those of the steps that are running. */
+  isFull(running: number): boolean {
+    return this.#usage.count + running >= CHECKPOINTS_MAX || this.#usage.bytes >= CHECKPOINT_BYTES_MAX;
+  }
+
+  /** The value of a step's record, if there is one. */
+  value<V>(name: string): V | undefined {
+    const stored = this.steps.get(name);
+    return stored && (this.decode(stored) as V);
+  }
+
+  decode(stored: Checkpoint): unknown {
+    return readStepValue(stored, this.call);
+  }
+
+  encode(name: string, value: unknown): string {
+    try {
+      return writeStepValue(value, Boolean(this.leased.can_loop));
+    } catch (cause) {
+      throw this.#unstorable(name, cause);
+    }
+  }
+
+  async write(fields: QueueCheckpointRequest): Promise<Checkpoint> {
+    const { queue: queue_name, id, releases } = this.item;
+    try {
+      const stored = await this.call<Checkpoint>("queue.checkpoint", { queue_name, id, releases, ...fields });
+      if (fields.round && stored.round !== fields.round) {
+        throw new Error(`expected round ${fields.round} for '${fields.name}', but the node has ${stored.round}`);
+      }
+      this.#put({ ...stored, signal: fields.timed_out });
+      return stored;
+    } catch (error) {
+      throw exceedsLimit(error) ? this.#unstorable(fields.name!, error) : this.branches.fail(error);
+    }
+  }
+
+  /** Forgets the records that a node has discarded when the loop advanced. */
+  forgetRound(loop: string): void {
+    for (const stored of this.steps.values()) {
+      if (stored.loop !== loop) continue;
+      this.#count(stored, -1);
+      this.steps.delete(stored.name);
+    }
+  }
+
+  async #list(wanted: (stored: Checkpoint) => boolean): Promise<void> {
+    try {
+      const all = await listCheckpoints(this.call, this.item.queue, this.item.id);
+      for (const stored of all.filter(wanted)) this.#put(stored);
+    } catch (error) {
+      throw this.branches.fail(error);
+    }
+  }
+
+  #put(stored: Checkpoint): void {
+    const space = stored.signal ? this.signals : this.steps;
+    this.#count(space.get(stored.name), -1);
+    this.#count(stored, 1);
+    space.set(stored.name, stored);
+  }
+
+  #count(stored: Checkpoint | undefined, sign: 1 | -1): void {
+    // From version 0.5.0, the signals that are sent have an allowance of their own.
+    if (!stored || (this.leased.can_loop && stored.signal && !stored.timed_out)) return;
+    this.#usage.count += sign;
+    this.#usage.bytes += sign * Buffer.byteLength(stored.value ?? "");
+  }
+
+  /** A retry would run the step again, and fail in the same way. */
+  #unstorable(name: string, cause: unknown): Error {
+    return this.branches.reject(`the value of '${name}' cannot be stored: ${describe(cause)}`);
+  }
+}
+
+function exceedsLimit(error: unknown): boolean {
+  return error instanceof QueratorError && /^(name|value) is invalid;/.test(error.message);
+}

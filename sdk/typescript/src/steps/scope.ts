@@ -1,0 +1,55 @@
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { CHECKPOINT_NAME_BYTES_MAX } from "../checks.js";
+
+/** The prefixes of the records that all SDKs store beside a handler's own steps. */
+export const PREFIX = {
+  deadline: "deadline:",
+  first: "first:",
+  failed: "querator:failed:",
+  attempts: "querator:attempts:",
+  woken: "querator:woken:",
+  parts: "querator:parts:",
+  taken: "querator:taken:",
+  loop: "querator:loop:",
+  round: "querator:round:",
+};
+
+/** A name that would be too long is hashed. */
+export function prefixed(prefix: string, name: string): string {
+  const whole = prefix + name;
+  if (Buffer.byteLength(whole) <= CHECKPOINT_NAME_BYTES_MAX) return whole;
+  return prefix + createHash("sha256").update(whole).digest("hex");
+}
+
+/** Where the names of steps are unique: one round of a loop, or the handler outside its loops. */
+export class Scope {
+  readonly used = new Set<string>();
+  /** How often each step was called. A step can be called again after it has thrown. */
+  readonly calls = new Map<string, number>();
+  /** The latest write of each name that `save` has used. Writes of one name are sent in order. */
+  readonly saves = new Map<string, Promise<unknown>>();
+  readonly running = new Set<Promise<unknown>>();
+  ended = false;
+
+  constructor(readonly round?: { loop: string; number: number }) {}
+
+  /** `LOOP/ROUND`, or nothing outside a loop. */
+  get label(): string | undefined {
+    return this.round && `${this.round.loop}/${this.round.number}`;
+  }
+
+  storedName(name: string): string {
+    return this.round ? prefixed(`${PREFIX.round}${this.label}/`, name) : name;
+  }
+
+  /** The fields of a write that belongs to this scope. */
+  address(name: string): { name: string; loop?: string; round?: number } {
+    if (!this.round) return { name };
+    return { name: this.storedName(name), loop: PREFIX.loop + this.round.loop, round: this.round.number };
+  }
+
+  stepKey(origin: string, name: string): string {
+    return this.round ? `${origin}/${this.label}/${name}` : `${origin}/${name}`;
+  }
+}

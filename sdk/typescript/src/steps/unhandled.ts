@@ -1,0 +1,34 @@
+// Keeps the errors with which the SDK unwinds a handler from ending the process.
+//
+// A handler may build a promise from its waits, as in `const both = Promise.all([…])`, and await it much later. The SDK
+// cannot reach that promise, so Node reports its rejection as unhandled. A listener for that event would not be enough,
+// because many programs have their own listener that exits. The event is therefore filtered in `process.emit`.
+
+type Emit = (this: unknown, event: string, ...values: object[]) => boolean;
+
+const expected = new WeakSet<object>();
+const hiddenPromises = new WeakSet<object>();
+let installed: Emit | undefined;
+
+/** Hides the unhandled rejections that have this error as their reason. All others are reported as usual. */
+export function mayStayUnhandled<E>(error: E): E {
+  if (typeof error !== "object" || error === null) return error;
+  expected.add(error);
+  const target = process as unknown as { emit: Emit };
+  const { emit } = target;
+  // Libraries such as signal-exit replace the method too, and may have removed the filter.
+  if (emit !== installed) {
+    target.emit = installed = function (event, ...values) {
+      return hides(event, values) || emit.call(this, event, ...values);
+    };
+  }
+  return error;
+}
+
+function hides(event: string, [first, second]: unknown[]): boolean {
+  if (event === "rejectionHandled") return hiddenPromises.has(first as object);
+  if (!expected.has(first as object)) return false;
+  if (event === "unhandledRejection" && second) hiddenPromises.add(second);
+  // With `--unhandled-rejections=strict`, Node first reports an uncaught exception that has this origin.
+  return event === "unhandledRejection" || second === "unhandledRejection";
+}

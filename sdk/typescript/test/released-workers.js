@@ -1,0 +1,95 @@
+// Tests with the SDK of version 0.4.0. bin/check-compatibility builds it, and sets QUERATOR_RELEASED_SDK to its folder.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import * as current from "querator";
+import { BASIC, generate, violation } from "./programs.js";
+import { nodeTest, until } from "./support.js";
+
+const folder = process.env.QUERATOR_RELEASED_SDK;
+const released = { ...(await import(`${folder}/index.js`)), ...(await import(`${folder}/testing.js`)) };
+const SETTINGS = { keepMs: 600_000, retryDelayMs: 1 };
+
+function serve(t, sdk, queue, handlers) {
+  const client = new sdk.Client(process.env.QUERATOR_TEST_URL);
+  const worker = new sdk.Worker(queue, handlers, { client, concurrency: 2, signals: false, logger: { warn() {} } });
+  worker.run();
+  t.after(() => worker.stop(0));
+  return worker;
+}
+
+/** A workflow with each kind of record, and a wait for the signal `go` in the middle. */
+function saga(sdk, effects, versions = new Set()) {
+  const order = async (item) => {
+    versions.add(sdk);
+    const step = (name, work) => item.once(name, () => effects.push(`${item.payload} ${name}`) && work());
+    const refuse = () => Promise.reject(new sdk.Reject("no"));
+    const seen = [await step("hold", () => 7), await step("refuse", refuse).catch((error) => error.message)];
+    await item.save("phase", await item.saved("phase", "held"));
+    seen.push(await item.waitFor("never", { timeoutMs: 0, default: "late" }));
+    seen.push(await item.gather("first", [{ kind: "part", payload: `${item.payload} first` }], { combine: () => 1 }));
+    seen.push((await item.waitForAny(["go", "stop"], { timeoutMs: 600_000 })).name);
+    await item.pause("rest", 50);
+    await item.gather("second", [{ kind: "part", payload: `${item.payload} second` }]);
+    return new sdk.Done([...seen, await step("ship", () => item.saved("phase", "lost"))]);
+  };
+  return { "*": order, part: (item) => effects.push(item.payload) };
+}
+
+async function finish(client, queue, jobs, effects) {
+  for (const { id } of jobs) await client.signal(queue, id, "go");
+  for (const { id } of jobs) assert.deepEqual(await client.result(queue, id), [7, "no", "late", 1, "go", "held"]);
+  const expected = jobs.flatMap((_, n) => ["hold", "refuse", "first", "second", "ship"].map((name) => `${n} ${name}`));
+  assert.deepEqual(effects.sort(), expected.sort());
+}
+
+for (const [name, first, second] of [
+  ["a new worker finishes what a released worker began", released, current],
+  ["a released worker finishes what a new worker began", current, released],
+]) {
+  nodeTest(name, async ({ client, newQueue, t }) => {
+    const [queue, effects] = [await newQueue(SETTINGS), []];
+    const job = await client.produce(queue, 0);
+    const worker = serve(t, first, queue, saga(first, effects));
+    await until(async () => (await client.awaitedSignals(queue, job.id)).includes("go"));
+    await worker.stop();
+    serve(t, second, queue, saga(second, effects));
+    await finish(client, queue, [job], effects);
+  });
+}
+
+nodeTest("both kinds of worker share a queue", async ({ client, newQueue, t }) => {
+  const [queue, effects, versions, jobs] = [await newQueue(SETTINGS), [], new Set(), []];
+  for (const sdk of [released, current]) serve(t, sdk, queue, saga(sdk, effects, versions));
+  await until(async () => jobs.push(await client.produce(queue, jobs.length)) >= 10 && versions.size === 2);
+  await finish(client, queue, jobs, effects);
+});
+
+nodeTest("a released worker takes no new record for a step", async ({ client, newQueue, t }) => {
+  const queue = await newQueue(SETTINGS);
+  const { id } = await client.produce(queue, 0);
+  const child = new current.Tasks(queue, { client }).task("child").job("its-id");
+  const worker = serve(t, current, queue, async (item) => {
+    await item.once("child", () => child);
+    await item.once("card", assert.fail).catch(String);
+    await item.loop("poll", () => item.once("ask", () => "new").then(() => item.waitFor("go")), 0);
+  });
+  await until(async () => (await client.awaitedSignals(queue, id)).includes("go"));
+  await worker.stop();
+  serve(t, released, queue, async ({ once }) => {
+    const [handle, ...values] = await Promise.all(
+      ["child", "card", "poll", "ask"].map((name) => once(name, () => "old")),
+    );
+    return new released.Done([handle.id, ...values]);
+  });
+  await client.signal(queue, id, "go");
+  assert.deepEqual(await client.result(queue, id), ["its-id", "old", "old", "old"]);
+});
+
+test("the property test finds the repeated payment and the skipped charges of version 0.4.0", async () => {
+  const found = [];
+  for (let seed = 1; seed <= 30; seed++)
+    found.push(await violation(generate(seed, [...BASIC, "cursor"]), released, {}));
+  const silent = found.filter((each) => each?.state === "completed");
+  assert.ok(silent.some(({ extra }) => extra.some((effect) => effect.startsWith("/fallback"))));
+  assert.ok(silent.some(({ missing }) => missing.some((effect) => effect.startsWith("/cursor"))));
+});
