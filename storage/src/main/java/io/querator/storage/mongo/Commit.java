@@ -116,6 +116,12 @@ final class Commit {
   }
 
   private CommitResult failed(OpenEpoch holding, TurnDocuments turn, MongoException e) {
+    if (MongoErrors.isCollectionGone(e)) {
+      // The log record was not inserted. The owner's next opening reports what has happened.
+      holding.breakOff();
+      holding.cleanUp().close();
+      return new Unavailable(false);
+    }
     Reason reason = MongoErrors.refusal(e);
     if (reason != null) {
       return refused(holding, turn, reason, e);

@@ -13,8 +13,8 @@ import com.mongodb.client.model.IndexModel;
 import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.InsertManyOptions;
 import com.mongodb.client.model.ReplaceOptions;
-import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
+import com.mongodb.client.model.WriteModel;
 import io.querator.storage.mongo.connection.CausalClock;
 import io.querator.storage.mongo.connection.MongoErrors;
 import java.time.Duration;
@@ -22,10 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
@@ -37,25 +37,25 @@ public final class Documents {
   private static final UpdateOptions UPSERT = new UpdateOptions().upsert(true);
   private static final ReplaceOptions NO_UPSERT = new ReplaceOptions().upsert(false);
 
+  /// Returns the collection as a client sees it.
+  @FunctionalInterface
+  public interface Source {
+    /// @param uuid the UUID that the collection must have for an insert, or null for any
+    MongoCollection<BsonDocument> get(MongoClient client, @Nullable BsonValue uuid);
+  }
+
   private final Supplier<MongoClient> clients;
-  private final Function<MongoClient, MongoCollection<BsonDocument>> collections;
+  private final Source collections;
   private final CausalClock clock;
   private final Runnable guard;
 
   /// @param clients is asked for each operation, because a new password needs a new client
-  /// @param collections returns the collection as a client sees it
-  public Documents(
-      Supplier<MongoClient> clients,
-      Function<MongoClient, MongoCollection<BsonDocument>> collections,
-      CausalClock clock) {
+  public Documents(Supplier<MongoClient> clients, Source collections, CausalClock clock) {
     this(clients, collections, clock, () -> {});
   }
 
   private Documents(
-      Supplier<MongoClient> clients,
-      Function<MongoClient, MongoCollection<BsonDocument>> collections,
-      CausalClock clock,
-      Runnable guard) {
+      Supplier<MongoClient> clients, Source collections, CausalClock clock, Runnable guard) {
     this.guard = guard;
     this.clients = clients;
     this.collections = collections;
@@ -67,13 +67,19 @@ public final class Documents {
     return new Documents(clients, collections, clock, check);
   }
 
+  /// The same collection, whose inserts fail once it no longer has this UUID, if the server can
+  /// check that.
+  Documents pinnedTo(@Nullable BsonValue uuid) {
+    return new Documents(clients, (client, _) -> collections.get(client, uuid), clock, guard);
+  }
+
   private <T> T run(
       BiFunction<MongoCollection<BsonDocument>, @Nullable ClientSession, T> operation) {
     // The client is chosen first, so that the guard also covers a client that was replaced
     // meanwhile.
     MongoClient client = clients.get();
     guard.run();
-    return clock.run(client, session -> operation.apply(collections.apply(client), session));
+    return clock.run(client, session -> operation.apply(collections.get(client, null), session));
   }
 
   /// Inserts in the given order, and stops at the first that fails.
@@ -118,7 +124,7 @@ public final class Documents {
   /// Applies the updates in one request, in any order.
   ///
   /// @return the number of modified documents
-  int updateEach(List<UpdateOneModel<BsonDocument>> updates) {
+  int updateEach(List<? extends WriteModel<BsonDocument>> updates) {
     return run((collection, session) ->
             session == null
                 ? collection.bulkWrite(updates, UNORDERED)

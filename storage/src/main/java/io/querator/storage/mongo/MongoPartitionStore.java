@@ -108,7 +108,7 @@ public final class MongoPartitionStore implements PartitionStore {
     this.history = new History(settings.name(), connections);
     this.restores = new RestoreWatch(settings.name(), connections, unguarded, history, holdings);
     this.collections = unguarded.guardedBy(history);
-    this.takeOver = new TakeOver(collections, surroundings, holdings);
+    this.takeOver = new TakeOver(collections, surroundings, holdings, restores);
     this.partitions = new Partitions(collections, takeOver);
   }
 

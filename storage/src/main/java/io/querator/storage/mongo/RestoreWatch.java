@@ -101,6 +101,14 @@ final class RestoreWatch {
     history.requireComplete();
   }
 
+  /// Returns the UUID that [#require] has found for a partition's collection, or null if it has
+  /// none.
+  @Nullable BsonValue uuid(PartitionKey key) {
+    String name = Ids.collection(key);
+    BsonValue known = known(Set.of(name)).get(name);
+    return known != null ? known : connections.uuids(Set.of(name)).get(name);
+  }
+
   boolean isMissing(PartitionKey key) {
     return missing.contains(key);
   }
@@ -182,8 +190,8 @@ final class RestoreWatch {
         .collect(Collectors.toSet());
   }
 
-  /// A further turn would create the collection again, without the earlier items. A pending
-  /// deletion would remove documents that a restore brings back.
+  /// Before MongoDB 7.0, a further turn would create the collection again, without the earlier
+  /// items. A pending deletion would remove documents that a restore brings back.
   private void stopWriting(PartitionKey key) {
     missing.add(key);
     OpenEpoch holding = holdings.get(key);

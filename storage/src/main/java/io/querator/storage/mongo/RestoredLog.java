@@ -7,11 +7,11 @@ import java.util.TreeMap;
 
 /// Reads a log that was restored from a backup while its owner was running. For one thread.
 ///
-/// The owner notices the restore only after a moment, and may have written turns into the new
-/// collection by then. For example, the backup ends with record 40, and the owner has added 90 and
-/// 91. Record 91 alone would hide the restored items: it may belong to an opening that the backup
-/// lacks, and its low-water mark is too high. So the next opening combines all records. Both the
-/// backup's items and those of the late turns are delivered.
+/// The owner notices the restore only after a moment. Before MongoDB 7.0, it may have written turns
+/// into the new collection by then. For example, the backup ends with record 40, and the owner has
+/// added 90 and 91. Record 91 alone would hide the restored items: it may belong to an opening that
+/// the backup lacks, and its low-water mark is too high. So the next opening combines all records.
+/// Both the backup's items and those of the late turns are delivered.
 final class RestoredLog {
   private final NavigableMap<Long, End> ends = new TreeMap<>();
   private long epoch;

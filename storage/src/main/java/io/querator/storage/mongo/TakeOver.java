@@ -53,11 +53,17 @@ final class TakeOver {
   private final Collections collections;
   private final Surroundings surroundings;
   private final OpenEpochs holdings;
+  private final RestoreWatch restores;
 
-  TakeOver(Collections collections, Surroundings surroundings, OpenEpochs holdings) {
+  TakeOver(
+      Collections collections,
+      Surroundings surroundings,
+      OpenEpochs holdings,
+      RestoreWatch restores) {
     this.collections = collections;
     this.surroundings = surroundings;
     this.holdings = holdings;
+    this.restores = restores;
   }
 
   /// @param seen the highest known epoch, which the new epoch will exceed
@@ -65,7 +71,7 @@ final class TakeOver {
   /// @param now the database time, stored for diagnostics only
   /// @throws StorageException.Corrupt if the partition was written by a newer version
   Result open(PartitionKey key, Epoch seen, Claim claim, boolean again, long now) {
-    Documents documents = collections.items(key);
+    Documents documents = collections.items(key).pinnedTo(restores.uuid(key));
     PartitionLog records = new PartitionLog(documents);
     OpenEpoch previous = holdings.get(key);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

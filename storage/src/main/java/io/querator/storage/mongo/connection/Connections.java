@@ -320,17 +320,21 @@ public final class Connections implements AutoCloseable {
     CausalClock clock = new CausalClock(server.hasSessions());
     BiFunction<Supplier<MongoClient>, String, Documents> documents =
         (client, name) ->
-            new Documents(client, by -> link.apply(collection(by, name, server)), clock);
+            new Documents(
+                client, (by, uuid) -> link.apply(collection(by, name, uuid, server)), clock);
     return new Collections(
         name -> documents.apply(() -> clients.quick(), name),
         name -> documents.apply(() -> clients.counting(), name),
         () -> database(clients.quick()).listCollectionNames().into(new ArrayList<>()));
   }
 
-  private MongoCollection<BsonDocument> collection(MongoClient by, String name, Server server) {
-    return database(by)
-        .getCollection(name, BsonDocument.class)
-        .withReadConcern(server.readConcern());
+  private MongoCollection<BsonDocument> collection(
+      MongoClient by, String name, @Nullable BsonValue uuid, Server server) {
+    MongoCollection<BsonDocument> collection =
+        database(by).getCollection(name, BsonDocument.class).withReadConcern(server.readConcern());
+    return uuid == null || server.versionNumber() < PinnedCollection.VERSION_MIN
+        ? collection
+        : new PinnedCollection(database(by), collection, uuid).proxy();
   }
 
   /// Returns this database's entries in `config.collections`, which describe its sharding.

@@ -31,6 +31,7 @@ public final class MongoErrors {
   private static final int NAMESPACE_NOT_FOUND = 26;
   private static final int COMMAND_NOT_FOUND = 59;
   private static final int WRITE_CONCERN_TIMEOUT = 64;
+  private static final int COLLECTION_UUID_MISMATCH = 361;
 
   /// Unauthorized, AuthenticationFailed, and the code that Atlas uses for both.
   private static final Set<Integer> NO_RIGHT = Set.of(13, 18, 8_000);
@@ -95,6 +96,12 @@ public final class MongoErrors {
         && firstError(error)
             .map(first -> first.getCode() == DUPLICATE_KEY)
             .orElse(error.getCode() == DUPLICATE_KEY);
+  }
+
+  /// Whether an insert was refused because its collection has been dropped, renamed or replaced.
+  public static boolean isCollectionGone(MongoException error) {
+    return firstError(error).map(BulkWriteError::getCode).orElse(error.getCode())
+        == COLLECTION_UUID_MISMATCH;
   }
 
   /// Whether nothing but the last of `count` documents was refused, because its `_id` is taken.

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.mongodb.ConnectionString;
+import com.mongodb.MongoNamespace;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import io.querator.cli.Tools;
 import io.querator.cli.shell.Json;
 import io.querator.cli.shell.Shell;
@@ -14,6 +18,7 @@ import io.querator.node.NodeProcess;
 import io.querator.storage.TestMysql;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.TestPostgresServer;
+import io.querator.storage.mongo.TestMongo;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// What operators and workers are told while calls to a partition fail, and after the repair.
 final class DoctorIT {
@@ -135,10 +142,11 @@ final class DoctorIT {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"MYSQL", "MARIADB"})
   @Tag("long")
-  void namesALockedTableOnMysql() throws Exception {
-    TestMysql.Database database = TestMysql.database(TestMysql.Kind.MYSQL);
+  void namesALockedAndAMissingTableOn(TestMysql.Kind kind) throws Exception {
+    TestMysql.Database database = TestMysql.database(kind);
     try (TestServer server =
             TestServer.onStorages(
                 TestServer.storage(0, database.url(), database.user(), database.password()));
@@ -147,11 +155,48 @@ final class DoctorIT {
       TestQueue queue = server.queue();
       queue.produce("kept");
 
+      TestQueue missing = server.queue();
+      missing.produce("kept");
+      sql.execute("RENAME TABLE " + table(server.api(), missing) + " TO aside");
+      produceInVain(server.api(), missing);
       sql.execute("LOCK TABLES " + table(server.api(), queue) + " WRITE");
       awaitDiagnosis(server.api(), server.uri(), queue, "is locked by");
+      awaitDiagnosis(server.api(), server.uri(), missing, "does not exist");
 
       sql.execute("UNLOCK TABLES");
+      sql.execute("RENAME TABLE aside TO " + table(server.api(), missing));
       awaitQuiet(server.api(), server.uri());
+      assertThat(TestQueue.payloads(missing.lease(1))).containsExactly("kept");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void namesAMissingCollectionOnMongodb() throws Exception {
+    String url = TestMongo.databaseUrl();
+    String database = requireNonNull(new ConnectionString(url).getDatabase());
+    try (TestServer server = TestServer.onStorages(TestServer.storage(0, url, "", ""));
+        MongoClient client = MongoClients.create(url)) {
+      TestQueue missing = server.queue();
+      TestQueue healthy = server.queue();
+      missing.produce("kept");
+      String name = table(server.api(), missing);
+
+      client
+          .getDatabase(database)
+          .getCollection(name)
+          .renameCollection(new MongoNamespace(database, "aside"));
+
+      produceInVain(server.api(), missing);
+      awaitDiagnosis(server.api(), server.uri(), missing, name + " does not exist");
+      healthy.produce("served");
+
+      client
+          .getDatabase(database)
+          .getCollection("aside")
+          .renameCollection(new MongoNamespace(database, name));
+      awaitQuiet(server.api(), server.uri());
+      assertThat(TestQueue.payloads(missing.lease(2))).containsExactly("kept");
     }
   }
 

@@ -30,6 +30,7 @@ import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.mongo.connection.Connections;
 import io.querator.storage.mongo.connection.MongoErrors;
+import io.querator.storage.mongo.connection.Server;
 import io.querator.storage.state.LowWater;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.UnaryOperator;
 import org.awaitility.core.ConditionFactory;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +61,17 @@ final class MongoHistoryIT {
   private final Queue<Runnable> background = new ConcurrentLinkedQueue<>();
 
   private static MongoPartitionStore store(MongoSettings settings, Executor background) {
+    return store(settings, background, server -> server);
+  }
+
+  /// Makes a store treat the server as a version that cannot refuse inserts into a dropped
+  /// collection.
+  private static Server asVersion6(Server real) {
+    return new Server(real.kind(), "6.0", 600, true, 0, real.hasSessions());
+  }
+
+  private static MongoPartitionStore store(
+      MongoSettings settings, Executor background, UnaryOperator<Server> seenAs) {
     Surroundings real = Surroundings.real();
     Connections connections = new Connections(settings, null);
     return new MongoPartitionStore(
@@ -72,7 +85,7 @@ final class MongoHistoryIT {
             real.trimEvery(),
             real.partBytes()),
         connections,
-        connections.server());
+        seenAs.apply(connections.server()));
   }
 
   private void runBackground() {
@@ -212,7 +225,7 @@ final class MongoHistoryIT {
   @Test
   void waitsForARestoreAndKeepsBothTheBackupAndTheTurnsThatRanIntoIt() {
     MongoSettings settings = TestMongo.settings();
-    try (MongoPartitionStore store = store(settings, background::add);
+    try (MongoPartitionStore store = store(settings, background::add, MongoHistoryIT::asVersion6);
         Connections other = new Connections(settings, null)) {
       Collections raw = other.collections(other.server(), collection -> collection);
       Opened first = withOneItem(store, KEY);
@@ -273,7 +286,8 @@ final class MongoHistoryIT {
   @Test
   void servesOtherPartitionsWhileACollectionIsDropped() {
     MongoSettings settings = TestMongo.settings();
-    try (MongoPartitionStore store = MongoPartitionStore.open(settings, null);
+    try (MongoPartitionStore store =
+            store(settings, Surroundings.real().background(), MongoHistoryIT::asVersion6);
         MongoPartitionStore next = MongoPartitionStore.open(settings, null)) {
       Opened dropped = withOneItem(store, KEY);
       Opened other = withOneItem(store, IDLE);
@@ -298,6 +312,43 @@ final class MongoHistoryIT {
                       .contains("does not exist"));
       next.drop(KEY);
       assertThat(store.reopen(dropped)).isEqualTo(new OpenResult.Missing(KEY));
+    }
+  }
+
+  @Test
+  void acknowledgesNothingAfterADropAndDoesNotCreateTheCollectionAgain() {
+    MongoSettings settings = TestMongo.settings();
+    try (MongoPartitionStore store = MongoPartitionStore.open(settings, null);
+        Connections other = new Connections(settings, null)) {
+      Opened dropped = withOneItem(store, KEY);
+      Opened healthy = withOneItem(store, IDLE);
+
+      TestMongo.raw(settings, KEY).drop();
+
+      assertThat(commit(store, batch(dropped).items(item(dropped, 2))))
+          .isEqualTo(new Unavailable(false));
+      assertThatThrownBy(() -> store.reopen(dropped)).hasMessageContaining("does not exist");
+      assertThat(other.uuids(null)).doesNotContainKey(Ids.collection(KEY));
+      committed(store, batch(healthy).items(item(healthy, 2)));
+    }
+  }
+
+  @Test
+  void commitsAndFencesATurnThatNeedsSeveralCommands() {
+    MongoSettings settings = TestMongo.settings();
+    try (MongoPartitionStore store = MongoPartitionStore.open(settings, null);
+        MongoPartitionStore next = MongoPartitionStore.open(settings, null)) {
+      Opened opened = withOneItem(store, KEY);
+      byte[] payload = new byte[17 << 20];
+
+      committed(store, batch(opened).items(item(opened, 2, payload)));
+      Opened taken = (Opened) next.open(Map.of(KEY, Epoch.NONE), claim(2)).getFirst();
+
+      assertThat(commit(store, batch(opened).items(item(opened, 3, payload))))
+          .isEqualTo(new CommitResult.Fenced(false));
+      assertThat(next.items(taken, positions(opened, 2, 3)))
+          .map(row -> row.content().payload().length)
+          .containsExactly(payload.length);
     }
   }
 
