@@ -27,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -216,8 +217,27 @@ public final class AccessData implements AutoCloseable {
     if (!written.changes().isEmpty()) {
       changed();
       tellOthers(written.changes());
+      eraseDeleted(written.changes());
     }
     return written.answer();
+  }
+
+  /// See [AccessLog#erase]. The deletions are already stored, so a failure does not fail the call.
+  private void eraseDeleted(List<AccessChange> changes) {
+    try {
+      for (AccessKind kind : AccessKind.values()) {
+        changes.stream()
+            .filter(change -> change.record() == null && change.kind().equals(kind.text()))
+            .map(AccessChange::id)
+            .gather(Gatherers.windowFixed(AccessLog.ERASED_MAX))
+            .forEach(ids -> storage.erase(kind.text(), ids, changes.getFirst().revision()));
+      }
+    } catch (StorageException e) {
+      log.atWarn()
+          .setCause(e)
+          .log(
+              "cannot erase the old versions of deleted access records; they are removed after a day");
+    }
   }
 
   /// Evaluates a read-only call.

@@ -70,6 +70,11 @@ class AccessDataTest {
     }
 
     @Override
+    public void erase(String kind, List<String> ids, long before) {
+      log().erase(kind, ids, before);
+    }
+
+    @Override
     public void tidy(Instant before) {
       log().tidy(before);
     }

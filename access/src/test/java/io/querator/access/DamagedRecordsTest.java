@@ -8,6 +8,7 @@ import io.querator.client.message.NamespacesDeleteRequest;
 import io.querator.storage.AccessChange;
 import io.querator.storage.memory.MemoryAccessLog;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,25 @@ final class DamagedRecordsTest {
 
     assertThat(history.damaged()).isEmpty();
     assertThat(history.book().roles()).isEmpty();
+  }
+
+  @Test
+  void doesNotReviveARecordWhoseDeletionHasADamagedId() {
+    MemoryAccessLog log = new MemoryAccessLog();
+    try (TestAccess node = new TestAccess(log, List::of)) {
+      node.namespace("shop");
+      node.namespace("other");
+      node.call(
+          Call.NAMESPACES_DELETE, NamespacesDeleteRequest.newBuilder().setName("shop").build());
+    }
+    List<AccessChange> rows = new ArrayList<>(log.after(0, 100));
+    AccessChange deletion = rows.removeLast();
+    rows.add(new AccessChange(deletion.revision(), deletion.kind(), "shoq", null, Instant.EPOCH));
+
+    history.restart(rows);
+
+    assertThat(history.book().hasNamespace("shop")).isFalse();
+    assertThat(history.book().hasNamespace("other")).isTrue();
   }
 
   @Test

@@ -9,6 +9,8 @@ import java.util.Map;
 /// Implementations are thread-safe and blocking. They throw [StorageException.Unavailable] when the
 /// database is unavailable.
 public interface AccessLog {
+  int ERASED_MAX = 1_000;
+
   /// Returns up to `max` changes after `revision`, in order.
   ///
   /// The newest change is never removed. If it is older than a revision seen earlier, the database
@@ -28,6 +30,13 @@ public interface AccessLog {
   /// @return false, without writing, if the first revision does not directly follow the newest
   /// @throws IllegalArgumentException if `changes` is empty or its revisions are not consecutive
   boolean add(List<AccessChange> changes);
+
+  /// Turns the changes of deleted records into deletions too, so that no record applies again if
+  /// its deletion is later damaged or lost.
+  ///
+  /// @param ids the ids of records of this kind, from 1 to [#ERASED_MAX]
+  /// @param before only changes with lower revisions are erased
+  void erase(String kind, List<String> ids, long before);
 
   /// Removes superseded changes and tombstones older than `before`, but never the newest change. A
   /// tombstone is removed one call later than the record it deleted, so that a reader who is paging

@@ -31,6 +31,16 @@ public final class MemoryAccessLog implements AccessLog {
   }
 
   @Override
+  public synchronized void erase(String kind, List<String> ids, long before) {
+    changes
+        .headMap(before)
+        .replaceAll((revision, change) ->
+            change.kind().equals(kind) && ids.contains(change.id())
+                ? new AccessChange(revision, kind, change.id(), null, change.changedAt())
+                : change);
+  }
+
+  @Override
   public synchronized void tidy(Instant before) {
     OldChanges old = OldChanges.of(List.copyOf(changes.values()), before);
     old.revisions().forEach(changes::remove);

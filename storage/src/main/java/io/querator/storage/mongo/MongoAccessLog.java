@@ -5,6 +5,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
+import com.mongodb.client.model.UpdateManyModel;
 import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
@@ -25,6 +26,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonMaximumSizeExceededException;
 import org.bson.BsonString;
+import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the access data in two collections. Thread-safe.
@@ -116,6 +118,22 @@ final class MongoAccessLog implements AccessLog {
   }
 
   @Override
+  public void erase(String kind, List<String> ids, long before) {
+    Bson erased =
+        Filters.and(
+            Filters.eq("old.kind", kind),
+            Filters.in("old.id", ids),
+            Filters.lt("old.revision", before));
+    var update =
+        new UpdateManyModel<BsonDocument>(
+            Filters.in("changes.id", ids),
+            Updates.unset("changes.$[old].record"),
+            new UpdateOptions().arrayFilters(List.of(erased)));
+    MongoErrors.translated(
+        "erase deleted access data", () -> collections.access().updateEach(List.of(update)));
+  }
+
+  @Override
   public void tidy(Instant before) {
     MongoErrors.translated(
         "tidy access data",
@@ -184,7 +202,7 @@ final class MongoAccessLog implements AccessLog {
     return new AccessChange(
         document.getInt64("revision").getValue(),
         document.getString("kind").getValue(),
-        document.getString("id").getValue(),
+        document.get("id") instanceof BsonString id ? id.getValue() : "",
         record(document),
         time(document, "changed_at"));
   }

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Stores the access data in a table, one row per change. Thread-safe.
 public abstract class SqlAccessLog implements AccessLog {
@@ -93,6 +94,15 @@ public abstract class SqlAccessLog implements AccessLog {
   private long newest(Connection connection) throws SQLException {
     String sql = "SELECT MAX(revision) FROM %s".formatted(names.access());
     return Query.of(sql).single(connection, row -> row.getLong(1));
+  }
+
+  @Override
+  public final void erase(String kind, List<String> ids, long before) {
+    String sql =
+        "UPDATE %s SET record = NULL WHERE revision < ? AND kind = ? AND id IN (?%s)"
+            .formatted(names.access(), ", ?".repeat(ids.size() - 1));
+    Object[] parameters = Stream.concat(Stream.<Object>of(before, kind), ids.stream()).toArray();
+    var _ = pool.repeatable("erase deleted access data", Query.of(sql, parameters)::update);
   }
 
   @Override

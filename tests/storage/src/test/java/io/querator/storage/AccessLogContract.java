@@ -152,6 +152,24 @@ public abstract class AccessLogContract {
   }
 
   @Test
+  void erasesOnlyTheEarlierVersionsOfDeletedRecords() {
+    String id = "erased " + HARD;
+    log()
+        .add(
+            List.of(
+                change(1, id, "old"),
+                change(2, "Erased " + HARD, "other id"),
+                new AccessChange(last + 3, "role", id, "other kind", TIME)));
+    log().add(List.of(change(4, id, "newer"), change(5, id, null), change(6, id, "again")));
+
+    log().erase("user", List.of(id, "unknown"), last + 5);
+
+    assertThat(added())
+        .map(AccessChange::record)
+        .containsExactly(null, "other id", "other kind", null, null, "again");
+  }
+
+  @Test
   void knowsWhenKeysWereLastUsed() {
     log().add(List.of(change(1, "one " + last, "1"), change(2, HARD + last, "1")));
     Map<String, Instant> uses = Map.of("one " + last, TIME, HARD + last, TIME.plusSeconds(1));
