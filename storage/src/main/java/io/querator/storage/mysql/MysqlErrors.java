@@ -22,6 +22,8 @@ final class MysqlErrors implements SqlErrors {
   /// `ER_DUP_ENTRY`.
   static final int DUPLICATE = 1062;
 
+  static final int QUERY_TIMEOUT = 3024;
+
   private static final int LOCK_WAIT_TIMEOUT = 1205;
   private static final int LOCK_NOWAIT = 3572;
   private static final int DEADLOCK = 1213;
@@ -30,7 +32,8 @@ final class MysqlErrors implements SqlErrors {
   private static final int ROLLED_BACK_BY_GROUP = 3101;
 
   /// No memory, no disk, a table that is full, a read that took too long.
-  private static final Set<Integer> NO_RESOURCES = Set.of(1021, 1037, 1038, 1041, 1114, 1135, 3024);
+  private static final Set<Integer> NO_RESOURCES =
+      Set.of(1021, 1037, 1038, 1041, 1114, 1135, QUERY_TIMEOUT);
 
   private static final Set<Integer> NOT_EXECUTED =
       Set.of(LOCK_WAIT_TIMEOUT, LOCK_NOWAIT, DEADLOCK, ROLLED_BACK_BY_GROUP);

@@ -16,12 +16,44 @@ import java.util.stream.Collectors;
 record MysqlLocks(Tables tables) implements LockQueries {
   private static final Pattern ITEM_TABLE = Pattern.compile("q_[a-p][a-z2-7]{12}");
 
-  /// A table is also in use during an ordinary statement, so it must be in use this many times in a
-  /// row.
+  /// A table is also in use during an ordinary statement, so it is checked only if it is in use
+  /// this many times in a row.
   private static final int SAMPLES = 4;
+
+  /// On MySQL, the check of each locked table takes 20 ms. Once this many are confirmed, the other
+  /// tables in use count as locked too, and the side lane checks them.
+  private static final int CONFIRMED_MAX = 50;
 
   @Override
   public Set<PartitionKey> lockedTables(Connection connection) throws SQLException {
+    Set<PartitionKey> locked = new HashSet<>();
+    for (PartitionKey key : tablesInUse(connection)) {
+      if (locked.size() >= CONFIRMED_MAX || blocksWrites(connection, key)) {
+        locked.add(key);
+      }
+    }
+    return locked;
+  }
+
+  /// Requests the metadata lock that a write needs, but no row locks. MySQL's `NOWAIT` applies only
+  /// to rows, and its shortest lock timeout is a second.
+  private boolean blocksWrites(Connection connection, PartitionKey key) throws SQLException {
+    String sql =
+        Session.isMariadb(connection)
+            ? "SELECT 1 FROM %s WHERE FALSE FOR UPDATE NOWAIT"
+            : "SELECT /*+ MAX_EXECUTION_TIME(20) */ 1 FROM %s WHERE FALSE FOR UPDATE";
+    try {
+      Query.of(sql.formatted(tables.items(key))).execute(connection);
+      return false;
+    } catch (SQLException e) {
+      if (e.getErrorCode() == MysqlErrors.QUERY_TIMEOUT || new MysqlErrors().isLockTimeout(e)) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
+  private Set<PartitionKey> tablesInUse(Connection connection) throws SQLException {
     Query inUse = Query.of("SHOW OPEN TABLES FROM `" + tables.database() + "` WHERE In_use > 0");
     Set<String> names = new HashSet<>(inUse.list(connection, row -> row.getString(2)));
     for (int sample = 1; sample < SAMPLES && !names.isEmpty(); sample++) {

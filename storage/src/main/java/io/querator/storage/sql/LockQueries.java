@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Asks a database about the locks of other clients. None of these queries waits for a lock.
+/// Asks a database about the locks of other clients. None of these queries waits long for a lock.
 public interface LockQueries {
   /// The maximum number of sessions that a message names.
   int HOLDERS_MAX = 2;
