@@ -18,6 +18,7 @@ import io.querator.queue.time.NodeClock;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.catalog.CatalogueFollower;
 import io.querator.service.catalog.DefinitionResult;
+import io.querator.service.catalog.MissingDefinitions;
 import io.querator.service.catalog.MissingPartitions;
 import io.querator.service.catalog.OrphanCleaner;
 import io.querator.service.catalog.PartitionDrains;
@@ -111,6 +112,7 @@ public final class NodeService implements AutoCloseable {
   private final ItemReader items;
   private final JobLocator jobs;
   private final OrphanCleaner orphanCleaner;
+  private final MissingDefinitions missingDefinitions;
   private final WarmUp warmUp;
   private final DroppedItems droppedItems;
   private final PartitionMoves moves;
@@ -184,7 +186,11 @@ public final class NodeService implements AutoCloseable {
 
     droppedItems = new DroppedItems(queues, clock);
     BatchSupport batches = new BatchSupport(this::featureLevels, clock);
-    TransferDirectory directory = new TransferDirectory(queues, this::catchUp);
+    missingDefinitions = new MissingDefinitions(storages, queues, clock);
+    queues.beforeRemoval(missingDefinitions::removing);
+    findings.add(missingDefinitions::findings);
+    TransferDirectory directory =
+        new TransferDirectory(queues, this::catchUp, missingDefinitions::mayReturn);
     transfers =
         new TransferCalls(directory, admission, router, clock, droppedItems, batches::check);
     runs = new QueueRuns(queues, admission);
@@ -530,6 +536,10 @@ public final class NodeService implements AutoCloseable {
 
   public OrphanCleaner orphanCleaner() {
     return orphanCleaner;
+  }
+
+  public MissingDefinitions missingDefinitions() {
+    return missingDefinitions;
   }
 
   /// Returns the partitions that this node cannot find in its storages.

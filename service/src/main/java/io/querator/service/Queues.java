@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class Queues {
   private final AtomicLong removals = new AtomicLong();
   private final DamagedDefinitions damaged = new DamagedDefinitions();
   private volatile boolean loaded;
+  private volatile Consumer<ServedQueue> removalListener = _ -> {};
 
   public Queues() {}
 
@@ -92,6 +94,17 @@ public final class Queues {
     return removals.get();
   }
 
+  /// Raises [#removals] while a deleted queue's tables still exist, so that its watchers check
+  /// again. Any thread may call this.
+  public void removalContinues() {
+    removals.incrementAndGet();
+  }
+
+  /// Sets the listener that gets each queue just before it is removed.
+  void beforeRemoval(Consumer<ServedQueue> listener) {
+    removalListener = listener;
+  }
+
   public int size() {
     return byName.size();
   }
@@ -122,6 +135,7 @@ public final class Queues {
   }
 
   public void remove(ServedQueue queue) {
+    removalListener.accept(queue);
     byName.remove(queue.name(), queue);
     inOrder.computeIfPresent(
         queue.name(), (_, there) -> Objects.equals(there, queue) ? null : there);

@@ -54,7 +54,7 @@ public final class OpenPartition {
         new MemoryBudget(1 << 20),
         Runnable::run,
         new TransferCalls(
-            new TransferDirectory(none, _ -> true),
+            new TransferDirectory(none, _ -> true, (_, _) -> false),
             new AdmissionRules(_ -> null),
             new PartitionRouter(new NoPeers(), clock),
             clock,

@@ -163,9 +163,16 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
       List<Integer> all = IntStream.range(0, rows.size()).boxed().toList();
       return routed(queue, new TransferTargets.Route(anchor, all, null), rows, busy).toList();
     }
-    return availability == TransferTargets.Availability.OPEN
-        ? route(rows, busy)
-        : List.of(new TransferEvent.Unavailable(queue));
+    if (availability != TransferTargets.Availability.OPEN) {
+      return List.of(new TransferEvent.Unavailable(queue));
+    }
+    // If the queue has just disappeared, the next attempt finds out whether it can be restored.
+    return route(rows, busy).stream()
+        .map(event ->
+            event instanceof TransferEvent.NoSuchQueue
+                ? new TransferEvent.Unavailable(queue)
+                : event)
+        .toList();
   }
 
   private static Stream<TransferEvent> routed(

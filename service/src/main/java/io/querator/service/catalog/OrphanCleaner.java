@@ -164,7 +164,7 @@ public final class OrphanCleaner {
   }
 
   /// Reads without a takeover, which is possible because reads are not fenced.
-  private static boolean hasTable(Storage storage, PartitionKey key) {
+  static boolean hasTable(Storage storage, PartitionKey key) {
     Claim nobody = new Claim("cleanup", new UUID(0, 0), 0, 0);
     Opened reader = new Opened(key, nobody, Epoch.NONE, Instant.EPOCH, LowWater.NONE, false, false);
     try {

@@ -4,6 +4,7 @@ import io.querator.queue.DropReason;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.service.NodeService;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.state.PartReport;
@@ -86,11 +87,14 @@ final class DeletedQueues {
   }
 
   /// This node may not have heard of a new queue yet, so the catalogue must confirm the absence.
-  /// The anchor may also belong to any queue whose definition is damaged.
+  /// The anchor may also belong to any queue whose definition is damaged or lost.
   private boolean isDeleted(long anchor, OpenJoin join) {
     return !join.targets(service.queues()).containsKey(anchor)
         && service.catchUp(CATALOGUE_TIMEOUT)
         && service.queues().damaged().names().isEmpty()
-        && !join.targets(service.queues()).containsKey(anchor);
+        && !join.targets(service.queues()).containsKey(anchor)
+        && !service
+            .missingDefinitions()
+            .mayReturn(join.queueName(anchor, service.queues()), new PartitionKey(anchor));
   }
 }

@@ -5,6 +5,7 @@ import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.PartitionKey;
 import java.time.Duration;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// false "gone" would deliver items twice, so the `isGone` methods read the catalogue again first.
 ///
 /// @param catchUp see [io.querator.service.NodeService#catchUp(Duration)]
-public record TransferDirectory(Queues queues, Predicate<Duration> catchUp) {
+/// @param mayReturn see [io.querator.service.catalog.MissingDefinitions#mayReturn]
+public record TransferDirectory(
+    Queues queues, Predicate<Duration> catchUp, BiPredicate<String, PartitionKey> mayReturn) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Nullable ServedQueue find(String queue) {
@@ -34,11 +37,13 @@ public record TransferDirectory(Queues queues, Predicate<Duration> catchUp) {
         && isAbsent(queue, () -> find(queue) == null);
   }
 
-  /// Returns true only if the partition certainly does not exist. May block.
+  /// Returns true only if the partition certainly does not exist, and cannot be restored. May
+  /// block.
   boolean isGone(String queue, PartitionKey partition) {
     return find(queue, partition) == null
         && catchUp.test(TIMEOUT)
-        && isAbsent(queue, () -> find(queue, partition) == null);
+        && isAbsent(queue, () -> find(queue, partition) == null)
+        && !mayReturn.test(queue, partition);
   }
 
   /// A queue whose definition is damaged is not found, but still exists. That is checked on both

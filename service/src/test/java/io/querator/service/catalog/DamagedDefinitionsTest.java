@@ -2,16 +2,20 @@ package io.querator.service.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.querator.queue.transfer.TransferTargets.Availability;
 import io.querator.service.TestService;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
+import io.querator.storage.catalog.PartitionRecord;
+import io.querator.storage.catalog.QueueRecord;
 import io.querator.storage.memory.MemoryCatalogue;
 import io.querator.storage.state.TransferSender;
 import io.querator.storage.state.TransferSource;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +70,7 @@ class DamagedDefinitionsTest {
 
       assertThat(service.node.transfers().availability("q", anchor))
           .isEqualTo(Availability.UNKNOWN);
-      assertThat(service.node.transfers().availability("other", anchor))
+      assertThat(service.node.transfers().availability("other", new PartitionKey(1)))
           .isEqualTo(Availability.GONE);
       assertThat(service.node.queues().damaged().findings())
           .singleElement()
@@ -99,6 +103,32 @@ class DamagedDefinitionsTest {
       var _ = service.started();
 
       assertThat(exists.join()).isTrue();
+    }
+  }
+
+  @Test
+  void letsTransfersWaitForALostDefinitionUntilItsTableIsDropped() {
+    var storages = List.of(TestService.memory("first", 1), TestService.memory("second", 1));
+    try (TestService service = new TestService(storages, stored).started()) {
+      service.create("q", TestService.partitions(2));
+      var _ = service.node.moves().drain("second");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() ->
+              service.find("q").record().partitions().stream()
+                  .allMatch(partition -> partition.location().storage().equals("first")));
+      QueueRecord lost = stored.queue("q").orElseThrow();
+
+      assertThat(stored.delete("q", lost.version())).isTrue();
+      service.node.hear("q").join();
+
+      for (PartitionRecord partition : lost.partitions()) {
+        assertThat(service.node.transfers().availability("q", partition.key()))
+            .isEqualTo(Availability.UNKNOWN);
+        storages.getFirst().store().drop(partition.location().key());
+        assertThat(service.node.transfers().availability("q", partition.key()))
+            .isEqualTo(Availability.GONE);
+      }
     }
   }
 }

@@ -7,8 +7,11 @@ import com.mongodb.ConnectionString;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.querator.client.Call;
+import io.querator.client.QueratorClient;
 import io.querator.client.message.QueuesDeleteRequest;
+import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.Reply;
+import io.querator.client.message.Subscription;
 import io.querator.storage.TestMysql;
 import io.querator.storage.TestPostgres;
 import io.querator.storage.mongo.TestMongo;
@@ -17,6 +20,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +84,49 @@ final class DamagedDefinitionIT {
       node.restart();
 
       soon().until(() -> !Query.of("SELECT FROM fence WHERE name = ?", name).exists(connection));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void keepsCopiesFollowUpsAndPartsUntilALostDefinitionIsRestored() throws SQLException {
+    try (TestServer node = TestServer.start();
+        QueratorClient client = node.client();
+        Connection connection = node.database().connect()) {
+      connection.setSchema("querator");
+      ChainCalls calls = new ChainCalls(client);
+      String source = calls.keeping();
+      String lost = calls.queue();
+      client.subscribe(Subscription.newBuilder().setQueueName(source).setTo(lost).build());
+      String parent = calls.produce(source, "parent");
+      calls.split(calls.lease(source), "1h", ChainCalls.to(lost, "part"));
+      soon().until(() -> calls.figures(lost).getWaiting() == 1);
+      Query.of("CREATE TEMPORARY TABLE backup AS SELECT * FROM queue WHERE name = ?", lost)
+          .execute(connection);
+      String table =
+          Query.of("SELECT 'q_' || partition_names[1] FROM backup")
+              .single(connection, row -> row.getString(1));
+      // The lock keeps the copy and the follow-up on their way.
+      try (Connection locker = node.database().connect()) {
+        locker.setAutoCommit(false);
+        Query.of("LOCK TABLE querator." + table).execute(locker);
+        calls.produce(source, "copy");
+        calls.complete(calls.lease(source), "", ChainCalls.to(lost, "follow-up"));
+        soon().until(() -> node.api().get("/cluster").text().contains("is locked by"));
+
+        Query.of("DELETE FROM queue WHERE name = ?", lost).execute(connection);
+        var info = QueuesInfoRequest.newBuilder().setQueueName(lost);
+        soon().until(() -> node.api().send(Call.QUEUES_INFO, info).status() == 400);
+      }
+
+      soon()
+          .untilAsserted(() ->
+              assertThat(node.api().get("/cluster").text()).contains("definition_missing", table));
+      assertThat(calls.parts(source, parent)).isEmpty();
+      Query.of("INSERT INTO queue SELECT * FROM backup").execute(connection);
+      assertThat(Stream.generate(() -> calls.lease(lost).payload()).limit(3))
+          .containsExactlyInAnyOrder("part", "copy", "follow-up");
+      soon().until(() -> !node.api().get("/cluster").text().contains("definition_missing"));
     }
   }
 
