@@ -15,7 +15,6 @@ import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
-import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.PartReport;
@@ -223,8 +222,8 @@ public final class ChainTurn {
     new ChainWriter(moves).removeKept(head);
     if (Attachments.mayExist(memory)) {
       deletedKept.add(head);
-    } else if (Position.epoch(head.position()).compareTo(memory.opened().epoch()) < 0) {
-      moves.discards(head); // An earlier owner may have reported the row as damaged.
+    } else {
+      moves.discards(head);
     }
   }
 
@@ -340,7 +339,7 @@ public final class ChainTurn {
             .toList());
     for (List<ItemHead> page :
         deletedKept.stream().gather(Gatherers.windowFixed(KEPT_EXTRAS_MAX)).toList()) {
-      Map<Long, ItemExtra> extras = extras(page.stream().map(ItemHead::position).toList());
+      Map<Long, ItemExtra> extras = checkedExtras(page);
       List<Attachments.LastRow> rows = new ArrayList<>();
       for (ItemHead head : page) {
         ItemExtra extra = requireNonNull(extras.get(head.position()));
@@ -374,11 +373,22 @@ public final class ChainTurn {
   /// Blocks.
   public void withExtras(List<ItemHead> page, BiConsumer<ItemHead, ItemExtra> action) {
     long reserved = reserveExtras(page.stream());
-    Map<Long, ItemExtra> extras = extras(page.stream().map(ItemHead::position).toList());
+    Map<Long, ItemExtra> extras = checkedExtras(page);
     page.forEach(head -> action.accept(head, requireNonNull(extras.get(head.position()))));
     if (reserved > 0) {
       moves.budget.release(reserved);
     }
+  }
+
+  /// Like [#extras]. A kept row without an ending is read whole, which reports it as damaged.
+  private Map<Long, ItemExtra> checkedExtras(List<ItemHead> rows) {
+    Map<Long, ItemExtra> extras = extras(rows.stream().map(ItemHead::position).toList());
+    for (ItemHead row : rows) {
+      if (row.isKept() && requireNonNull(extras.get(row.position())).chain().ending() == null) {
+        var _ = store.items(memory.opened(), new long[] {row.position()});
+      }
+    }
+    return extras;
   }
 
   /// Reserves the memory for reading the `extra` of `rows`, and returns its size. May block.

@@ -47,9 +47,29 @@ final class KeptPages {
 
   /// Returns the first rows after the position number `after`, up to and including `last`.
   List<StoredItem> between(long after, long last) {
-    PositionRange wanted =
+    return page(
         new PositionRange(
-            Position.notReady(Math.max(after + 1, chains.keptFrom)), Position.notReady(last));
+            Position.notReady(Math.max(after + 1, chains.keptFrom)), Position.notReady(last)));
+  }
+
+  /// Returns the positions of the damaged kept rows that [#between] leaves out.
+  List<Long> damagedBetween(long after, long last) {
+    return moves
+        .memory
+        .damage
+        .heads()
+        .filter(ItemHead::isKept)
+        .map(ItemHead::position)
+        .filter(at -> after < Position.number(at) && Position.number(at) <= last)
+        .toList();
+  }
+
+  /// Returns the row at `position`, if it exists.
+  List<StoredItem> at(long position) {
+    return page(new PositionRange(position, position));
+  }
+
+  private List<StoredItem> page(PositionRange wanted) {
     if (!wanted.equals(range)) {
       range = wanted;
       rows = List.of();

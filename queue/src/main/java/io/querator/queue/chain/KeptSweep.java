@@ -49,7 +49,8 @@ final class KeptSweep {
   void step(ItemMoves moves, ChainReader reader) {
     PartitionMemory memory = moves.memory;
     ChainMemory chains = memory.chains;
-    if (moves.now < nextStep(memory, moves.settings)) {
+    if (moves.now < nextStep(memory, moves.settings)
+        || chains.subscriptions.hasRepairedRows(memory.damage)) {
       return;
     }
     long expiredBy = memory.clock.hold().expiredBy(moves.now);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.PendingWork;
 import io.querator.queue.ProgressTimer;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.damage.Damage;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.queue.turn.ItemMoves;
@@ -14,6 +15,7 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.catalog.Subscription;
+import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
@@ -30,7 +32,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +52,7 @@ final class Subscriptions {
   /// Once a turn has copied this much, the other subscriptions wait for the next turn.
   private static final long TURN_BYTES = 4 << 20;
 
+  private static final long CHECK_BYTES = 1 << 20;
   private static final long RETRY_MICROS = 1_000_000;
   private static final long WARNING_MICROS = 60_000_000;
   private static final Logger log = LoggerFactory.getLogger(Subscriptions.class);
@@ -61,6 +66,7 @@ final class Subscriptions {
   private static final class Cursor {
     private final long id;
     private final ProgressTimer timer = new ProgressTimer(PendingWork.Kind.SUBSCRIPTION);
+    private final Set<Long> skipped;
     private long after;
     private long pending;
     private long copied;
@@ -84,14 +90,23 @@ final class Subscriptions {
       behindSince = stored.behindSince();
       ended = stored.ended();
       until = stored.until();
+      skipped = new TreeSet<>(stored.skipped());
     }
 
     private boolean isAwake(long now) {
       return !ended && retryAt <= now;
     }
 
+    /// Returns the first skipped row that has been repaired or deleted.
+    private Optional<Long> repaired(Damage damage) {
+      return skipped.isEmpty()
+          ? Optional.empty()
+          : skipped.stream().filter(at -> !damage.has(at)).findFirst();
+    }
+
     private SubscriptionCursor record() {
-      return new SubscriptionCursor(id, after, pending, copied, missed, behindSince, ended, until);
+      return new SubscriptionCursor(
+          id, after, pending, copied, missed, behindSince, ended, until, List.copyOf(skipped));
     }
   }
 
@@ -110,6 +125,23 @@ final class Subscriptions {
       List<Long> waiting = store.heads(opened, pending).stream().map(ItemHead::position).toList();
       Arrays.stream(pending).filter(at -> !waiting.contains(at)).forEach(this::delivered);
     }
+    long[] skipped =
+        cursors.values().stream()
+            .flatMap(cursor -> cursor.skipped.stream())
+            .mapToLong(Long::longValue)
+            .sorted()
+            .distinct()
+            .toArray();
+    if (skipped.length > 0) {
+      // Reading the rows shows a new owner which of them are still damaged.
+      Heads.pages(store.heads(opened, skipped), CHECK_BYTES)
+          .forEach(page -> store.items(opened, Heads.positions(page)));
+    }
+  }
+
+  /// Whether a repaired row has yet to be copied, and must therefore not be deleted.
+  boolean hasRepairedRows(Damage damage) {
+    return cursors.values().stream().anyMatch(cursor -> cursor.repaired(damage).isPresent());
   }
 
   List<SubscriptionCursor> cursors() {
@@ -162,8 +194,10 @@ final class Subscriptions {
         continue;
       }
       Cursor cursor = cursors.get(subscription.id());
-      next =
-          Math.min(next, cursor == null ? Long.MIN_VALUE : nextStep(subscription, cursor, memory));
+      if (cursor == null || cursor.repaired(memory.damage).isPresent()) {
+        return Long.MIN_VALUE;
+      }
+      next = Math.min(next, nextStep(subscription, cursor, memory));
     }
     return next;
   }
@@ -203,6 +237,7 @@ final class Subscriptions {
       SubscriptionCursor before = known == null ? null : known.record();
       Cursor cursor = known == null ? start(subscription, moves) : known;
       applyEnd(subscription, cursor, moves);
+      copyRepaired(subscription, cursor, pages, moves, targets);
       if (cursor.after < moves.memory.chains.lastKept && cursor.behindSince == 0 && !cursor.ended) {
         cursor.behindSince = moves.now + moves.memory.clockOffset;
       }
@@ -260,7 +295,7 @@ final class Subscriptions {
     Cursor cursor =
         new Cursor(
             new SubscriptionCursor(
-                subscription.id(), after, 0, 0, 0, 0, false, subscription.until()));
+                subscription.id(), after, 0, 0, 0, 0, false, subscription.until(), List.of()));
     cursors.put(cursor.id, cursor);
     return cursor;
   }
@@ -299,22 +334,51 @@ final class Subscriptions {
         return;
       }
       cursor.timer.progressed();
-      ItemChain.Send send =
-          new ItemChain.Send(subscription.to(), subscription.anchor(), partition, 0, null, true);
       cursor.earlierPending = cursor.pending;
       for (StoredItem row : advance(subscription, cursor, pages, lastKept)) {
-        ItemContent copy = copyOf(row, pages.extra(row), moves.settings.queue(), send);
-        cursor.pending =
-            new ChainWriter(moves).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
-        cursor.copied++;
-        moves.totals.copied++;
-        pages.copiedBytes += copy.sizeBytes();
-        // The copy outlives its page, and the commit encodes it once more.
-        moves.budget.reserve(2 * copy.sizeBytes());
+        writeCopy(row, sendOf(subscription, partition), cursor, pages, moves);
       }
     }
     cursor.ended |=
         cursor.after >= lastKept && moves.now + moves.memory.clockOffset >= until(subscription);
+  }
+
+  /// Copies one row that was damaged when the cursor passed it. The copy is written even if the
+  /// target is unavailable, because no kept item is deleted until then.
+  private static void copyRepaired(
+      Subscription subscription,
+      Cursor cursor,
+      KeptPages pages,
+      ItemMoves moves,
+      TransferTargets targets) {
+    Optional<Long> repaired = cursor.repaired(moves.memory.damage);
+    if (repaired.isEmpty() || pages.copiedBytes >= TURN_BYTES) {
+      return;
+    }
+    cursor.skipped.remove(repaired.get());
+    for (StoredItem row : pages.at(repaired.get())) {
+      if (row.head().placedAt() < until(subscription) && selects(subscription, row, pages)) {
+        int partition =
+            targets.partitionForCopies(subscription.to(), new PartitionKey(subscription.anchor()));
+        writeCopy(row, sendOf(subscription, Math.max(0, partition)), cursor, pages, moves);
+      }
+    }
+  }
+
+  private static ItemChain.Send sendOf(Subscription subscription, int partition) {
+    return new ItemChain.Send(subscription.to(), subscription.anchor(), partition, 0, null, true);
+  }
+
+  private static void writeCopy(
+      StoredItem row, ItemChain.Send send, Cursor cursor, KeptPages pages, ItemMoves moves) {
+    ItemContent copy = copyOf(row, pages.extra(row), moves.settings.queue(), send);
+    cursor.pending =
+        new ChainWriter(moves).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
+    cursor.copied++;
+    moves.totals.copied++;
+    pages.copiedBytes += copy.sizeBytes();
+    // The copy outlives its page, and the commit encodes it once more.
+    moves.budget.reserve(2 * copy.sizeBytes());
   }
 
   private static ItemContent copyOf(
@@ -333,7 +397,8 @@ final class Subscriptions {
   /// @return the items that the cursor has passed and that the subscription selects
   private static List<StoredItem> advance(
       Subscription subscription, Cursor cursor, KeptPages pages, long last) {
-    List<StoredItem> page = pages.between(cursor.after, last);
+    long from = cursor.after;
+    List<StoredItem> page = pages.between(from, last);
     List<StoredItem> passed =
         page.stream()
             .takeWhile(row -> !row.head().isKept() || row.head().placedAt() < until(subscription))
@@ -344,6 +409,7 @@ final class Subscriptions {
     } else {
       cursor.after = page.isEmpty() ? last : Position.number(page.getLast().position());
     }
+    cursor.skipped.addAll(pages.damagedBetween(from, cursor.after));
     if (cursor.ended || cursor.after >= pages.chains.lastKept) {
       cursor.behindSince = 0;
     } else if (!page.isEmpty()) {

@@ -58,7 +58,7 @@ public final class Damage {
             .collect(Collectors.toSet());
     kinds = records.keySet().stream().map(StateKey::kind).collect(Collectors.toSet());
     deliveriesFrom =
-        kinds.contains(StateKind.TOMBSTONE)
+        kinds.contains(StateKind.TOMBSTONE) || kinds.contains(StateKind.CANCEL_MARK)
             ? Long.MAX_VALUE
             : leases.values().stream().mapToLong(Lease::deadline).max().orElse(Long.MIN_VALUE);
   }
@@ -144,7 +144,14 @@ public final class Damage {
 
   /// Whether the partition must send no rows, because they may have been sent or cancelled.
   public boolean holdsTransfers() {
-    return kinds.contains(StateKind.TRANSFER_BATCH) || kinds.contains(StateKind.TOMBSTONE);
+    return kinds.contains(StateKind.TRANSFER_BATCH)
+        || kinds.contains(StateKind.TRANSFER_START)
+        || kinds.contains(StateKind.TOMBSTONE);
+  }
+
+  /// Whether no lease may end, because its job may have been cancelled.
+  public boolean holdsLeases() {
+    return kinds.contains(StateKind.CANCEL_MARK);
   }
 
   /// Whether all kept items must stay, because a subscription may not have copied them.
@@ -159,6 +166,9 @@ public final class Damage {
 
   /// Whether the result of `command` depends on a damaged record.
   public boolean holds(Command<?> command) {
+    if (holdsLeases() && !ignoresLeases(command)) {
+      return true;
+    }
     return switch (command) {
       case Command.Accept accept -> has(accept.sender().receiptKey());
       case Command.AcceptOutbox accept ->
@@ -166,6 +176,28 @@ public final class Damage {
       case Command.IsSettled _ -> holdsTransfers();
       case Command.Checkpoints<?>(CheckpointRequest.Signal signal) -> holdsJob(signal.origin());
       case Command.Checkpoints<?>(CheckpointRequest.IndexOf job) -> holdsJob(job.origin());
+      default -> false;
+    };
+  }
+
+  /// Whether `command` neither ends a lease, nor needs to know if a leased job is cancelled. A
+  /// unique item needs to know, because it is not a duplicate of a cancelled job.
+  private static boolean ignoresLeases(Command<?> command) {
+    return switch (command) {
+      case Command.Produce produce ->
+          produce.newItems().stream().allMatch(item -> item.unique() == null);
+      case Command.AcceptOutbox accept -> ignoresLeases(accept.produce());
+      case Command.AtAffinityKey<?> routed -> ignoresLeases(routed.brought());
+      case Command.FindKey _,
+          Command.FindAffinityKeys _,
+          Command.Configure _,
+          Command.ChangePart _,
+          Command.Reload _,
+          Command.WakeDead _,
+          Command.IsSettled _,
+          Command.Cursors _,
+          Command.Holders _ ->
+          true;
       default -> false;
     };
   }

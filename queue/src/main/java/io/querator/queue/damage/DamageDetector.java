@@ -36,10 +36,6 @@ final class DamageDetector {
   static final long PAGE_BYTES = 1 << 20;
   private static final int POSITIONS_MAX = 10_000;
 
-  /// The records on which any turn may depend.
-  private static final Set<StateKind> ESSENTIAL =
-      Set.of(StateKind.CHAIN_SUMMARY, StateKind.TRANSFER_START, StateKind.CANCEL_MARK);
-
   private static final Logger log = LoggerFactory.getLogger(DamageDetector.class);
 
   private final PartitionStore store;
@@ -77,7 +73,8 @@ final class DamageDetector {
       return !damage.has(entry.key());
     }
     DamageReport report = DamageReport.ofRecord(opened.key(), entry.key());
-    if (ESSENTIAL.contains(entry.key().kind())) {
+    // Any turn may change the summary's counters, which cannot be computed from the rows.
+    if (entry.key().kind() == StateKind.CHAIN_SUMMARY) {
       throw report.exception();
     }
     update(known -> known.withRecords(plus(known.records, entry.key(), report, report)));

@@ -26,8 +26,7 @@ public record DamageReport(String cause, String remedy) {
           case DELAYED -> "The delayed item is not delivered.";
           case REDRIVEN, DEAD, OUTGOING -> "It is not sent to its target queue.";
           case PART_RESULT -> "Its job cannot read the results of its parts.";
-          case KEPT ->
-              "The kept item is not shown, and subscriptions skip it, so replay it after a repair.";
+          case KEPT -> "The kept item is not shown, and subscriptions copy it only after a repair.";
           case CRON_SCHEDULE -> "The schedule does not run.";
         };
     return new DamageReport(
@@ -42,14 +41,15 @@ public record DamageReport(String cause, String remedy) {
           case CHECKPOINT, LARGE_CHECKPOINT, CHECKPOINT_IDS, CHECKPOINT_INDEX ->
               "Its job is not delivered.";
           case TRANSFER_RECEIPT, OUTBOX_RECEIPT -> "The items of that sender wait.";
-          case TRANSFER_BATCH -> "The partition sends nothing to other partitions.";
+          case TRANSFER_BATCH, TRANSFER_START -> "The partition sends nothing to other partitions.";
           case TOMBSTONE ->
               "The partition delivers and sends nothing, because any part may be cancelled.";
           case SUBSCRIPTION_CURSOR -> "Its subscription waits, and kept items are not deleted.";
           case OUTGOING_CANCELLATION -> "The parts of a cancelled job are not cancelled.";
           case REFUSED_RESUMES -> "Redrives do not count the jobs that they cannot resume.";
-          case CHAIN_SUMMARY, TRANSFER_START, CANCEL_MARK, JOB_FORMAT ->
-              "The partition cannot be served without it.";
+          case CANCEL_MARK ->
+              "The partition only accepts new items, because any leased job may be cancelled.";
+          case CHAIN_SUMMARY, JOB_FORMAT -> "The partition cannot be served without it.";
         };
     return new DamageReport(
         "The row with partition %d, %s in table state (MongoDB: q_%s) has a damaged value. %s"

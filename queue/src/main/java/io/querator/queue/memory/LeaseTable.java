@@ -2,6 +2,7 @@ package io.querator.queue.memory;
 
 import io.querator.queue.ItemId;
 import io.querator.queue.waiting.Consumers;
+import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.state.SqsNames;
@@ -30,6 +31,7 @@ public final class LeaseTable {
       new TreeSet<>(Comparator.comparingLong(Lease::expiresAt).thenComparingLong(l -> l.id));
   private long deadlineSumMillis;
   private long createdSumMillis;
+  private boolean frozen;
 
   /// @param consumers the queue's consumers, to which the clients of the leases are added
   /// @param baseMillis the time that the sums are relative to, in milliseconds since 1970
@@ -37,6 +39,11 @@ public final class LeaseTable {
     this.budget = budget;
     this.consumers = consumers;
     this.baseMillis = baseMillis;
+  }
+
+  /// Keeps all leases from ending, see [io.querator.queue.damage.Damage#holdsLeases].
+  void freeze() {
+    frozen = true;
   }
 
   public LeaseBudget budget() {
@@ -107,6 +114,10 @@ public final class LeaseTable {
   ///
   /// @return the lease if this was its last item, otherwise null
   public @Nullable Lease release(long position) {
+    if (frozen) {
+      throw new StorageException.Unavailable(
+          "no lease can end while a CANCEL_MARK is damaged", null);
+    }
     Lease lease = byPosition.remove(position);
     if (lease == null) {
       throw notLeased(position);
@@ -156,12 +167,12 @@ public final class LeaseTable {
 
   /// Returns when the next lease expires, or [Long#MAX_VALUE].
   public long firstExpiry() {
-    return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().expiresAt();
+    return frozen || byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().expiresAt();
   }
 
   /// Returns when the loop must wake up to expire leases, or [Long#MAX_VALUE].
   public long nextStep() {
-    return byDeadline.isEmpty() || byDeadline.first().exact
+    return frozen || byDeadline.isEmpty() || byDeadline.first().exact
         ? firstExpiry()
         : firstExpiry() + TIMER_DELAY_MICROS;
   }

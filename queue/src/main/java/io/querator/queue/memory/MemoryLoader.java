@@ -150,6 +150,9 @@ public final class MemoryLoader {
               held));
     }
     memory.findOutdatedLeases();
+    if (memory.damage.holdsLeases()) {
+      memory.leases.freeze();
+    }
     if (memory.damage.holdsJobs()) {
       findHeldJobs();
     }

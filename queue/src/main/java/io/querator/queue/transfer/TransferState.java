@@ -45,7 +45,9 @@ public final class TransferState {
   public void load(
       PartitionStore store, PartitionMemory memory, @Nullable TransferStart storedStart) {
     Opened opened = memory.opened();
-    start = storedStart;
+    // A damaged start must not be written again. Its value does not matter, because nothing is
+    // sent.
+    start = memory.damage.has(TransferStart.KEY) ? new TransferStart(Long.MIN_VALUE) : storedStart;
     if (start != null || memory.chains.isInUse()) {
       for (StateEntry entry : readAll(store, opened, StateKind.TRANSFER_BATCH)) {
         loadBatch(TransferBatch.decode(entry), store, memory);

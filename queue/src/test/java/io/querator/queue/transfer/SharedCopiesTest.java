@@ -222,7 +222,8 @@ final class SharedCopiesTest {
           cursor.missed(),
           cursor.behindSince(),
           cursor.ended(),
-          null);
+          null,
+          List.of());
     }
 
     void endAt(@Nullable Instant until) {

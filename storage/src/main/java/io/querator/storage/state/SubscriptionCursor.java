@@ -3,6 +3,7 @@ package io.querator.storage.state;
 import io.querator.storage.encoding.StoredJson;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// How far a subscription has copied the kept items of one partition.
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ended whether the cursor has reached the subscription's `until`
 /// @param until the subscription's `until` when the cursor was written. Versions before 0.5.0 did
 ///   not store it
+/// @param skipped the positions of the damaged rows up to `after`, which are copied after their
+///   repair
 public record SubscriptionCursor(
     long id,
     long after,
@@ -24,7 +27,12 @@ public record SubscriptionCursor(
     long missed,
     long behindSince,
     boolean ended,
-    @Nullable Instant until) {
+    @Nullable Instant until,
+    List<Long> skipped) {
+  public SubscriptionCursor {
+    skipped = List.copyOf(skipped);
+  }
+
   public StateKey key() {
     return key(id);
   }

@@ -232,6 +232,84 @@ abstract class DamagedRowsContract {
     patiently().until(() -> calls.figures(queue).getKept() == 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{", "{}"})
+  void doesNotExpireADamagedKeptItemThatNobodyHasRead(String text) {
+    String queue = calls.keeping();
+    String bad = calls.produce(queue, bad());
+    calls.produce(queue, item("good"));
+    process(queue, BAD, "good");
+    database.write(extra(bad), text.getBytes(UTF_8));
+
+    client.putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setKeep("1s").build());
+
+    awaitFinding(queue, "The kept item");
+    patiently().until(() -> calls.figures(queue).getKept() == 1);
+    assertThat(database.read(extra(bad))).containsExactly(text.getBytes(UTF_8));
+  }
+
+  @Test
+  void copiesAKeptItemOnceAfterItsRepairAlthoughItsRetentionIsOver() {
+    String queue = calls.keeping();
+    String target = calls.queue();
+    client.subscribe(Subscription.newBuilder().setQueueName(queue).setTo(target).build());
+    client.pause(QueuePauseRequest.newBuilder().setQueueName(target).setProduce(true).build());
+    String bad = calls.produce(queue, bad());
+    calls.produce(queue, item("good"));
+    process(queue, BAD, "good");
+    byte[] original = damage(extra(bad));
+    client.resume(QueueResumeRequest.newBuilder().setQueueName(target).build());
+    process(target, "good");
+    client.putQueue(QueuesPutRequest.newBuilder().setQueueName(queue).setKeep("1s").build());
+    patiently().until(() -> calls.figures(queue).getKept() == 1);
+
+    repair(queue, "The kept item", extra(bad), original);
+
+    process(target, BAD);
+    patiently().until(() -> calls.figures(queue).getKept() == 0);
+    assertNothingToLease(target);
+  }
+
+  @Test
+  void holdsOnlyTheDeadLettersWhileTheStartOfTransfersIsDamaged() {
+    String dead = calls.queue(request -> request.setDeadQueue(""));
+    String queue = calls.queue(request -> request.setDeadQueue(dead));
+    Cell start = state(calls.produce(queue, "first"), StateKind.TRANSFER_START);
+    calls.fail(calls.lease(queue), "fatal", true);
+    process(dead, "first");
+    byte[] original = damage(start);
+    reload(queue);
+
+    calls.produce(queue, "second");
+    calls.fail(calls.lease(queue), "fatal", true);
+
+    assertNothingToLease(dead);
+    repair(queue, "TRANSFER_START", start, original);
+    process(dead, "second");
+  }
+
+  @Test
+  void acceptsItemsButEndsNoLeaseWhileACancellationIsDamaged() {
+    String queue = calls.keeping();
+    String id = calls.produce(queue, "cancelled");
+    Leased job = calls.lease(queue);
+    CancelCalls cancels = new CancelCalls(calls);
+    cancels.cancel(queue, id);
+    byte[] original = damage(state(id, StateKind.CANCEL_MARK));
+    reload(queue);
+
+    calls.produce(queue, "later");
+
+    String complete =
+        "{'queue_name': '%s', 'ids': ['%s'], 'request_timeout': '300ms'}".formatted(queue, id);
+    assertThat(server.api().json(Call.QUEUE_COMPLETE.path(), complete).status()).isEqualTo(454);
+    assertNothingToLease(queue);
+    repair(queue, "CANCEL_MARK", state(id, StateKind.CANCEL_MARK), original);
+    cancels.release(job);
+    cancels.awaitCancelled(queue, id);
+    process(queue, "later");
+  }
+
   @Test
   void runsTheOtherSchedules() {
     String queue = calls.queue();
