@@ -20,6 +20,7 @@ import io.querator.client.message.StorageItemsFindRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.client.work.Codec;
+import io.querator.client.work.JobHandle;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Results;
 import java.time.Duration;
@@ -29,16 +30,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A handle for one job, which stays valid through retries, splits and redrives. Thread-safe. Each
 /// method blocks, and throws [QueratorException] if its call fails.
 ///
 /// @param <R> the type of the job's result
-public final class Job<R> {
+public final class Job<R> implements JobHandle {
   private final QueratorClient client;
   private final String queue;
   private final Name name;
-  private final Class<R> type;
+
+  /// Null if a step has stored the handle, and the class could not be restored.
+  private final @Nullable Class<R> type;
 
   /// Exactly one of the two is empty.
   private record Name(String id, String alias) {
@@ -58,11 +62,16 @@ public final class Job<R> {
     }
   }
 
-  private Job(QueratorClient client, String queue, Name name, Class<R> type) {
+  private Job(QueratorClient client, String queue, Name name, @Nullable Class<R> type) {
     this.client = client;
     this.queue = queue;
     this.name = name;
     this.type = type;
+  }
+
+  /// Restores a handle that a step has stored. See [JobHandle].
+  Job(QueratorClient client, Address address, @Nullable Class<R> type) {
+    this(client, address.queue(), new Name(address.id(), address.alias()), type);
   }
 
   /// Returns a handle for any item, by the id that its produce has returned.
@@ -74,6 +83,11 @@ public final class Job<R> {
   public static <R> Job<R> withAlias(
       QueratorClient client, String queue, String alias, Class<R> result) {
     return new Job<>(client, queue, new Name("", alias), result);
+  }
+
+  @Override
+  public Address address() {
+    return new Address(queue, name.id(), name.alias(), type == null ? "" : type.getName());
   }
 
   public String queue() {
@@ -105,6 +119,12 @@ public final class Job<R> {
 
   /// Like [#result(Duration)], and passes each new progress of the job to `onProgress`.
   public R result(Duration timeout, Consumer<String> onProgress) throws TimeoutException {
+    if (type == null) {
+      throw new IllegalStateException(
+          "the result type of "
+              + this
+              + " is unknown, because a step has declared it as Job.class; use tasks.job(TASK, job.id())");
+    }
     Results results = new Results(client, queue);
     return decode(
         (name.alias().isEmpty() ? results : results.byAlias())
@@ -127,6 +147,11 @@ public final class Job<R> {
     return new Status(
         JobState.of(found.getStatus().isEmpty() ? found.getState() : found.getStatus()),
         found.getItem());
+  }
+
+  /// Returns the names of the signals for which the job is waiting right now.
+  public List<String> awaitedSignals() {
+    return List.copyOf(lookUp().getItem().getUntilList());
   }
 
   private QueueItem lookUp() {

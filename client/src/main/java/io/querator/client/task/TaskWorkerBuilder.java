@@ -68,7 +68,7 @@ public final class TaskWorkerBuilder {
     Handler<P> limited =
         task.maxAttempts == 0 ? handler : Handler.withMaxAttempts(task.maxAttempts, handler);
     return configure(
-        worker -> worker.handleQueue(task.queue(), task.kind(), task.signature.payload(), limited));
+        worker -> worker.handleTask(task.queue(), task.kind(), task.signature.payload(), limited));
   }
 
   /// Changes the worker's settings, as in `configure(worker -> worker.concurrency(50))`.

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.client.QueratorClient;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Producer;
+import io.querator.client.work.Worker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,14 +15,30 @@ import java.util.concurrent.CompletableFuture;
 /// that their jobs are batched. Close it before its client, which it leaves open.
 public final class Tasks implements AutoCloseable {
   private final QueratorClient client;
+  private final boolean strict;
+  private final ArgumentChecks checks;
 
   /// Guarded by this object's lock, as is `closed`.
   private final Map<String, Producer> producers = new HashMap<>();
 
   private boolean closed;
 
+  /// Creates tasks that only log a warning for what [#strict] refuses.
   public Tasks(QueratorClient client) {
+    this(client, false);
+  }
+
+  private Tasks(QueratorClient client, boolean strict) {
     this.client = requireNonNull(client, "client");
+    this.strict = strict;
+    this.checks = new ArgumentChecks(strict);
+  }
+
+  /// Creates tasks that refuse what could silently change a value. Their workers are
+  /// [strict][Worker.Builder#strict], and an argument that is declared as `Object` or with a raw
+  /// type may contain only strings, numbers, booleans, lists, and maps with string keys.
+  public static Tasks strict(QueratorClient client) {
+    return new Tasks(client, true);
   }
 
   /// Blocks until the job is stored durably. A missing queue is created, but an existing queue is
@@ -33,6 +50,7 @@ public final class Tasks implements AutoCloseable {
   /// Enqueues up to 1,000 jobs in one request. See [Producer#produceAll].
   public <P extends Record, R> List<Job<R>> enqueueAll(Task<P, R> task, List<P> payloads) {
     List<NewItem> items = payloads.stream().map(task::itemWithoutQueue).toList();
+    payloads.forEach(checks::check);
     return producer(task).produceAll(items).stream()
         .map(produced -> job(task, produced.id()))
         .toList();
@@ -41,6 +59,7 @@ public final class Tasks implements AutoCloseable {
   /// Like [#enqueue], but does not wait for the response. See [Producer#produceAsync].
   public <P extends Record, R> CompletableFuture<Job<R>> enqueueAsync(Task<P, R> task, P payload) {
     NewItem item = task.itemWithoutQueue(payload);
+    checks.check(payload);
     return producer(task).produceAsync(item).thenApply(produced -> job(task, produced.id()));
   }
 
@@ -56,7 +75,8 @@ public final class Tasks implements AutoCloseable {
 
   /// Begins a worker for the queues of the tasks that you then give it.
   public TaskWorkerBuilder worker() {
-    return new TaskWorkerBuilder(client);
+    TaskWorkerBuilder builder = new TaskWorkerBuilder(client);
+    return strict ? builder.configure(Worker.Builder::strict) : builder;
   }
 
   private synchronized Producer producer(Task<?, ?> task) {

@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.Message;
 import io.querator.client.Call;
+import io.querator.client.ClientSettings;
 import io.querator.client.LocalCalls;
+import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.ReplyCode;
@@ -27,6 +29,7 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,6 +81,10 @@ final class FakeCalls implements LocalCalls {
         request -> job(request.getQueueName(), request.getId(), request.getAlias()).describe());
     on(Call.STORAGE_ITEMS_RUN, this::reschedule);
     on(Call.STORAGE_ITEMS_DELETE, this::delete);
+  }
+
+  QueratorClient newClient() {
+    return new QueratorClient(ClientSettings.of(URI.create("http://querator.invalid")), this);
   }
 
   private <Q extends Message, A extends Message> void on(Call<Q, A> call, Function<Q, A> handler) {

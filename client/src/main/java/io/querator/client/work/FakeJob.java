@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
@@ -10,20 +11,16 @@ import io.querator.client.message.StorageItem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One job of a fake, with its checkpoints and parts. Guarded by the lock of its [FakeJobs].
 final class FakeJob implements JobStore {
-  private static final int CHECKPOINTS_MAX = 10_000;
-  private static final int CHECKPOINT_BYTES_MAX = 16 << 20;
-
   enum State {
     WAITING,
     LEASED,
@@ -52,7 +49,14 @@ final class FakeJob implements JobStore {
 
   String deadReason = "";
   List<String> until = List.of();
-  @Nullable Item<?> running;
+  volatile @Nullable Item<?> running;
+
+  /// The run whose handler is blocked in the job's current wait.
+  volatile @Nullable StraightRun blocked;
+
+  /// The handlers that have given the job back because they do not know its arguments.
+  final Set<Handlers> declinedBy = new HashSet<>();
+
   @Nullable FakeJob parent;
 
   /// Whether the parent keeps waiting while this part is dead.
@@ -67,9 +71,8 @@ final class FakeJob implements JobStore {
   final TreeMap<Integer, QueuePart> endedParts = new TreeMap<>();
 
   private final FakeJobs jobs;
-  private final Map<Steps.Key, Checkpoint> checkpoints = new LinkedHashMap<>();
   private final Set<QueueCheckpointRequest> crashedAfter = new HashSet<>();
-  private int checkpointBytes;
+  private FakeCheckpoints checkpoints = new FakeCheckpoints(List.of());
 
   FakeJob(FakeJobs jobs, String queue, QueueLeaseItem item) {
     this.jobs = jobs;
@@ -88,7 +91,7 @@ final class FakeJob implements JobStore {
   }
 
   boolean hasSignal(String name) {
-    return checkpoints.containsKey(Steps.Key.ofSignal(name));
+    return checkpoints.has(Records.Key.ofSignal(name));
   }
 
   boolean hasCheckpoints() {
@@ -97,8 +100,7 @@ final class FakeJob implements JobStore {
 
   /// Discards all progress, as a redrive without `resume` does.
   void restart() {
-    checkpoints.clear();
-    checkpointBytes = 0;
+    checkpoints = new FakeCheckpoints(List.of());
     endedParts.clear();
     item = item.toBuilder().clearStep().clearMemo().clearParts().clearGather().build();
   }
@@ -114,23 +116,16 @@ final class FakeJob implements JobStore {
   public List<Checkpoint> checkpoints() {
     synchronized (jobs) {
       jobs.queue(queue).checkKeeps("checkpoints");
-      return List.copyOf(checkpoints.values());
+      return checkpoints.list();
     }
   }
 
   @Override
   public Checkpoint write(QueueCheckpointRequest request) {
     synchronized (jobs) {
-      Checkpoint.Builder checkpoint =
-          Checkpoint.newBuilder()
-              .setName(request.getName())
-              .setValue(request.getValue())
-              .setRejected(request.getRejected())
-              .setSignal(request.getTimedOut())
-              .setTimedOut(request.getTimedOut());
       Checkpoint stored;
       try {
-        stored = store(checkpoint, request.getReplace());
+        stored = checkpoints.write(request, jobs.now);
       } catch (QueratorException e) {
         throw new Reject(e.getMessage());
       }
@@ -141,22 +136,51 @@ final class FakeJob implements JobStore {
     }
   }
 
-  Checkpoint store(Checkpoint.Builder checkpoint, boolean replace) {
-    Steps.Key key = Steps.Key.of(checkpoint.build());
-    Checkpoint before = checkpoints.get(key);
-    if (before != null && !replace) {
-      return before;
+  Checkpoint signal(String name, String value) {
+    return checkpoints.signal(name, value, now());
+  }
+
+  /// Returns the item for the job's next attempt.
+  ///
+  /// @param seenAs the name of the queue that handlers see
+  Item<byte[]> leaseAs(String seenAs) {
+    synchronized (jobs) {
+      QueueLeaseItem.Builder leased = item.toBuilder();
+      if (jobs.queue(queue).keeps()) {
+        leased
+            .setHasCheckpoints(hasCheckpoints())
+            .setCanLoop(true)
+            .setLastAttempt(jobs.queue(queue).isLastAttempt(item.getAttempts()));
+      }
+      return Item.of(seenAs, 0, leased.build(), this);
     }
-    int bytes = checkpoint.getValueBytes().size();
-    int total = checkpointBytes + bytes - (before == null ? 0 : before.getValueBytes().size());
-    ProduceChecks.require(
-        bytes <= Steps.VALUE_BYTES_MAX, "value is invalid; it can have at most 64 KiB");
-    ProduceChecks.require(
-        total <= CHECKPOINT_BYTES_MAX && (before != null || checkpoints.size() < CHECKPOINTS_MAX),
-        "a job can have at most 10,000 checkpoints and 16 MiB");
-    checkpointBytes = total;
-    checkpoints.put(key, checkpoint.setAt(Timestamps.of(now())).build());
-    return checkpoint.setCreated(true).build();
+  }
+
+  Ending settle(Item<?> leased, Outputs outputs, Ending ending) {
+    return jobs.settle(this, leased, outputs, ending);
+  }
+
+  /// Returns a copy whose clock stands still, and whose writes do not affect this job.
+  FakeJob snapshot(List<Checkpoint> stored) {
+    synchronized (jobs) {
+      FakeJobs separate = new FakeJobs();
+      separate.now = jobs.now;
+      separate.client = jobs.client();
+      FakeJob copy = new FakeJob(separate, queue, item);
+      copy.checkpoints = new FakeCheckpoints(stored);
+      copy.endedParts.putAll(endedParts);
+      return copy;
+    }
+  }
+
+  void abandonRun() {
+    Optional.ofNullable(blocked).ifPresent(StraightRun::abandon);
+    blocked = null;
+  }
+
+  @Override
+  public QueratorClient client() {
+    return jobs.client();
   }
 
   @Override
@@ -181,6 +205,7 @@ final class FakeJob implements JobStore {
             .setKind(item.getKind())
             .setAlias(item.getAlias())
             .setDeadReason(deadReason)
+            .addAllUntil(state == State.WAITING_FOR_SIGNAL ? until : List.of())
             .setAttempts(item.getAttempts() - (state == State.WAITING || isSuspended() ? 1 : 0))
             .setProgress(running == null ? "" : running.outputs().progress());
     String coarse =

@@ -3,6 +3,7 @@ package io.querator.client.work;
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
 import io.querator.client.Nearest;
+import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueLeaseItem;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The life cycle of the jobs in fake queues that belong together. This object's lock guards all
 /// their state, and is not held while a handler runs.
@@ -30,6 +32,19 @@ final class FakeJobs {
 
   /// Whether an attempt ends after each checkpoint.
   boolean crashes;
+
+  /// Whether handlers run as a [StraightRun].
+  volatile boolean comparesReplays;
+
+  /// Null until a [FakeNode] sets it or a job handle needs it.
+  @Nullable QueratorClient client;
+
+  synchronized QueratorClient client() {
+    if (client == null) {
+      client = new FakeCalls(this).newClient();
+    }
+    return client;
+  }
 
   /// @throws QueratorException if the queue has to be declared first
   synchronized FakeQueueState queue(String name) {
@@ -60,18 +75,30 @@ final class FakeJobs {
   List<Ending> drain(String queue, String seenAs, Handlers handlers, Predicate<FakeJob> selected) {
     List<Ending> endings = new ArrayList<>();
     for (FakeJob job : waiting(queue)) {
-      lease(job, seenAs, selected)
-          .ifPresent(item -> endings.add(settle(job, item, attempt(handlers, item))));
+      lease(job, seenAs, selected).ifPresent(item -> endings.add(run(job, handlers, item)));
     }
     return endings;
   }
 
+  private Ending run(FakeJob job, Handlers handlers, Item<byte[]> item) {
+    Ending ending =
+        comparesReplays
+            ? StraightRun.attempt(handlers, job, item)
+            : settle(job, item, item.outputs(), attempt(handlers, item));
+    if (item.attempt().declined) {
+      synchronized (this) {
+        job.declinedBy.add(handlers);
+      }
+    }
+    return ending;
+  }
+
   static <T> Ending attempt(Handler<T> handler, Item<T> item) {
     try {
-      item.steps().supervise(() -> handler.handle(item));
+      item.attempt().supervise(() -> handler.handle(item));
       ProduceChecks.check(item.outputs());
       return Ending.COMPLETED;
-    } catch (Exception | Steps.Unwind e) {
+    } catch (Exception | Attempt.Unwind e) {
       return Ending.of(Throwables.normalize(e));
     }
   }
@@ -86,13 +113,13 @@ final class FakeJobs {
     if (!selected.test(job) || !queue(job.queue).open.lease(job.item)) {
       return Optional.empty();
     }
-    Item<byte[]> item = Item.of(seenAs, 0, job.item, job);
+    Item<byte[]> item = job.leaseAs(seenAs);
     job.state = State.LEASED;
     job.running = item;
     return Optional.of(item);
   }
 
-  private synchronized Ending settle(FakeJob job, Item<?> item, Ending ending) {
+  synchronized Ending settle(FakeJob job, Item<?> item, Outputs outputs, Ending ending) {
     job.running = null;
     if (job.hasEnded()) {
       return Ending.LOST;
@@ -102,7 +129,7 @@ final class FakeJobs {
       return Ending.RELEASED;
     }
     if (ending.kind() == Ending.Kind.COMPLETED) {
-      return complete(job, item);
+      return complete(job, item, outputs);
     }
     job.outcome = ending.error();
     if (ending.kind() == Ending.Kind.REJECTED) {
@@ -120,12 +147,12 @@ final class FakeJobs {
     return ending;
   }
 
-  private Ending complete(FakeJob job, Item<?> item) {
-    Outputs outputs = item.outputs();
+  private Ending complete(FakeJob job, Item<?> item, Outputs outputs) {
     try {
       outputs.added().forEach(added -> target(job, item, added).checkAlias(added));
     } catch (QueratorException e) {
-      return settle(job, item, Ending.retried(e.getLocalizedMessage()));
+      job.abandonRun();
+      return settle(job, item, outputs, Ending.retried(e.getLocalizedMessage()));
     }
     if (outputs.isSplit()) {
       split(job, item, outputs.splitRequest(item.id()).build());
@@ -210,6 +237,7 @@ final class FakeJobs {
   }
 
   private synchronized void end(FakeJob job, State state, String reason) {
+    job.abandonRun();
     job.state = state;
     job.deadReason = reason;
     if (state == State.CANCELLED && job.outcome.isEmpty()) {
@@ -261,13 +289,7 @@ final class FakeJobs {
             .find(request.getId(), request.getAlias())
             .filter(found -> !found.hasEnded() || found.hasSignal(request.getName()))
             .orElseThrow(() -> new QueratorException("the job has ended or is unknown", Map.of()));
-    Checkpoint stored =
-        job.store(
-            Checkpoint.newBuilder()
-                .setSignal(true)
-                .setName(request.getName())
-                .setValue(request.getValue()),
-            false);
+    Checkpoint stored = job.signal(request.getName(), request.getValue());
     wakeIfReady(job);
     return stored;
   }

@@ -2,10 +2,8 @@ package io.querator.client.work;
 
 import com.google.protobuf.Message;
 import io.querator.client.Call;
-import io.querator.client.ClientSettings;
 import io.querator.client.Limits;
 import io.querator.client.QueratorClient;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,16 +26,16 @@ import java.util.List;
 /// It only [records][#requests] schedules, subscriptions and push settings. It has no rate limits,
 /// back-off or expiry, and does not deliver dead letters. Use a [LocalNode] to test those.
 public final class FakeNode implements AutoCloseable {
-  /// Leaves room for a crash after each of the 10,000 checkpoints that a job may have.
-  private static final int ROUNDS_MAX = 50_000;
+  /// Leaves room for a loop of 100,000 rounds, each of which sleeps and wakes.
+  private static final int ROUNDS_MAX = 250_000;
 
   private final FakeJobs jobs = new FakeJobs();
   private final FakeCalls calls = new FakeCalls(jobs);
-  private final QueratorClient client =
-      new QueratorClient(ClientSettings.of(URI.create("http://querator.invalid")), calls);
+  private final QueratorClient client = calls.newClient();
 
   public FakeNode() {
     jobs.strict = true;
+    jobs.client = client;
   }
 
   /// Returns a client whose calls this fake executes.
@@ -67,6 +65,18 @@ public final class FakeNode implements AutoCloseable {
     synchronized (jobs) {
       jobs.crashes = true;
     }
+    return this;
+  }
+
+  /// Checks that a crash or a wait cannot change what a handler does. [#run] throws an
+  /// [AssertionError] if it can, for example because steps race or depend on a saved cursor.
+  ///
+  /// Each handler runs straight through on its own thread, and blocks while its job waits. For each
+  /// of its steps and waits, the fake starts the handler again with the checkpoints of that moment,
+  /// and compares what it would do next. These replays run no steps, but repeat the code around
+  /// them.
+  public FakeNode compareReplays() {
+    jobs.comparesReplays = true;
     return this;
   }
 
@@ -108,9 +118,11 @@ public final class FakeNode implements AutoCloseable {
             + endings.subList(Math.max(0, endings.size() - 1), endings.size()));
   }
 
-  /// A worker gives back a job of an unknown kind only once, or the run would never end.
+  /// A worker gives back a job with an unknown kind or argument only once, or the run would never
+  /// end.
   private boolean isDue(FakeJob job, Worker worker) {
     return !job.dueAt.isAfter(jobs.now)
+        && !job.declinedBy.contains(worker.handlers())
         && (job.item.getReleases() == 0
             || worker.handlers().find(job.queue, job.item.getKind()) != null);
   }
@@ -138,6 +150,9 @@ public final class FakeNode implements AutoCloseable {
 
   @Override
   public void close() {
+    synchronized (jobs) {
+      jobs.queues.values().forEach(queue -> queue.byId.values().forEach(FakeJob::abandonRun));
+    }
     client.close();
   }
 }

@@ -71,10 +71,10 @@ public final class FakeQueue implements Producer {
 
   /// Runs a handler once, and returns what a worker would do with the item.
   public static <T> Ending runItem(Handler<T> handler, T payload) {
-    return FakeJobs.attempt(
-        handler,
-        Item.of(NAME, 0, FakeQueueState.leased(QueueProduceItem.getDefaultInstance(), 1))
-            .with(payload));
+    FakeJob job =
+        new FakeJob(
+            new FakeJobs(), NAME, FakeQueueState.leased(QueueProduceItem.getDefaultInstance(), 1));
+    return FakeJobs.attempt(handler, job.leaseAs(NAME).with(payload));
   }
 
   /// Runs each waiting item through the middleware, decoding and handlers of a worker, which need

@@ -237,7 +237,7 @@ final class Hand {
         if (held.abandonFor != null) {
           Log.warn("handler goes on although it was cancelled", held.item);
           held.ending = after(held.abandonFor);
-          held.item.steps().close();
+          held.item.attempt().close();
         } else if (settings.patience().maxRuntime() == null) {
           Log.warn("handler has run for an hour", held.item);
         } else {
@@ -301,7 +301,7 @@ final class Hand {
       if (!held.isJobCancelled()) {
         Log.warn("lease lost; the item may be delivered again", held.item);
       }
-      held.item.steps().close();
+      held.item.attempt().close();
       cancel(held, Cancellation.LEASE_LOST);
       settle(held, Ending.LOST);
     }

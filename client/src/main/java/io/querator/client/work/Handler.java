@@ -32,10 +32,11 @@ public interface Handler<T> {
                 + " attempts are used up"
                 + (item.error().isEmpty() ? "" : ": " + item.error()));
       }
+      item.attempt().attemptsMax = attempts;
       try {
         handler.handle(item);
       } catch (Exception | Error e) {
-        if (item.attempts() < attempts || e instanceof Steps.Unwind) {
+        if (item.attempts() < attempts || e instanceof Attempt.Unwind) {
           throw e;
         }
         Throwable thrown = Throwables.normalize(e);
@@ -45,6 +46,8 @@ public interface Handler<T> {
         if (!(thrown instanceof Verdict) && item.cancellation().isEmpty()) {
           Log.handlerFailed(item, thrown);
         }
+        // Which steps a redrive repeats depends on the handler's error, and not on this rejection.
+        item.attempt().conclude(e);
         throw new Reject(Ending.of(thrown).error());
       }
     };

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 record Handlers(
     Map<Route, Handler<byte[]>> byRoute,
     List<Middleware> middleware,
-    @Nullable Duration unknownKindDelay)
+    @Nullable Duration unknownKindDelay,
+    boolean strict)
     implements Handler<byte[]> {
   Handlers {
     byRoute = Map.copyOf(byRoute);
@@ -63,10 +64,11 @@ record Handlers(
 
   @Override
   public void handle(Item<byte[]> item) throws Exception {
+    item.attempt().strict = strict;
     try {
-      item.steps().supervise(() -> proceed(0, item));
+      item.attempt().supervise(() -> proceed(0, item));
     } finally {
-      item.steps().close();
+      item.attempt().close();
     }
   }
 
@@ -86,7 +88,7 @@ record Handlers(
       throw new RetryLater("no handler for kind '" + item.kind() + "'");
     }
     // Middleware sees a wait as a normal return, and not as an error.
-    item.steps().supervise(() -> handler.handle(item));
+    item.attempt().supervise(() -> handler.handle(item));
   }
 
   @Nullable Handler<byte[]> find(String queue, String kind) {

@@ -17,35 +17,17 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A leased item, as its handler gets it. Thread-safe.
 public final class Item<T> {
-  private final Source source;
-  private final QueueLeaseItem leased;
+  private final Attempt attempt;
+  private final int partition;
   private final T payload;
 
-  /// What the raw item and the decoded item of one attempt share.
-  private static final class Source {
-    final String queue;
-    final int partition;
-    final JobStore store;
-    final Outputs outputs = new Outputs();
-    final CompletableFuture<Cancellation> cancelled = new CompletableFuture<>();
-    final Steps steps;
-    final Waits waits;
-    volatile @Nullable String cancelMessage;
-
-    Source(String queue, int partition, QueueLeaseItem leased, JobStore store) {
-      this.queue = queue;
-      this.partition = partition;
-      this.store = store;
-      steps = new Steps(store, leased, outputs, cancelled);
-      waits = new Waits(store, steps, leased);
-    }
-  }
+  /// Null unless this is the item that a round of a loop has received.
+  private final @Nullable Scope round;
 
   /// A step without a result.
   @FunctionalInterface
@@ -69,10 +51,11 @@ public final class Item<T> {
     }
   }
 
-  private Item(Source source, QueueLeaseItem leased, T payload) {
-    this.source = source;
-    this.leased = leased;
+  private Item(Attempt attempt, int partition, T payload, @Nullable Scope round) {
+    this.attempt = attempt;
+    this.partition = partition;
     this.payload = payload;
+    this.round = round;
   }
 
   /// Creates an item that belongs to no node, and keeps its checkpoints in memory.
@@ -83,11 +66,15 @@ public final class Item<T> {
   static Item<byte[]> of(String queue, int partition, QueueLeaseItem leased, JobStore store) {
     QueueLeaseItem fields = leased.toBuilder().clearBytes().build();
     return new Item<>(
-        new Source(queue, partition, fields, store), fields, leased.getBytes().toByteArray());
+        new Attempt(queue, fields, store), partition, leased.getBytes().toByteArray(), null);
   }
 
   <U> Item<U> with(U decoded) {
-    return new Item<>(source, leased, decoded);
+    return new Item<>(attempt, partition, decoded, round);
+  }
+
+  Item<T> in(Scope scope) {
+    return new Item<>(attempt, partition, payload, scope);
   }
 
   public T payload() {
@@ -95,120 +82,122 @@ public final class Item<T> {
   }
 
   public String queue() {
-    return source.queue;
+    return attempt.queue;
   }
 
   public int partition() {
-    return source.partition;
+    return partition;
   }
 
   /// Returns the item's current id, which changes when it is retried. See [#origin()].
   public String id() {
-    return leased.getId();
+    return attempt.leased.getId();
   }
 
   /// Returns the id that the item was produced with. Use it to recognize work that is already done.
   public String origin() {
-    return leased.getOrigin();
+    return attempt.leased.getOrigin();
   }
 
   /// Returns the alias that the producer set, or an empty string.
   public String alias() {
-    return leased.getAlias();
+    return attempt.leased.getAlias();
   }
 
   /// Returns the kind that the producer set, or an empty string.
   public String kind() {
-    return leased.getKind();
+    return attempt.leased.getKind();
   }
 
   /// Returns the reference that the producer set, or an empty string.
   public String reference() {
-    return leased.getReference();
+    return attempt.leased.getReference();
   }
 
   /// Returns the encoding that the producer set, or an empty string.
   public String encoding() {
-    return leased.getEncoding();
+    return attempt.leased.getEncoding();
   }
 
   public Map<String, String> headers() {
-    return leased.getHeadersMap();
+    return attempt.leased.getHeadersMap();
   }
 
   /// The typed values that its producer set (SQS: message attributes), by name.
   public Map<String, ItemAttribute> attributes() {
     Map<String, ItemAttribute> byName = new TreeMap<>();
-    leased.getAttributesList().forEach(one -> byName.put(one.getName(), one));
+    attempt.leased.getAttributesList().forEach(one -> byName.put(one.getName(), one));
     return Collections.unmodifiableMap(byName);
   }
 
   /// The `MessageId` in the SQS API. Empty unless the item has attributes or its queue has SQS
   /// settings.
   public String messageId() {
-    return leased.getMessageId();
+    return attempt.leased.getMessageId();
   }
 
   /// Returns the priority, from 1 (leased first) to 5.
   public int priority() {
-    return leased.hasPriority() ? leased.getPriority() : Limits.PRIORITY_DEFAULT;
+    return attempt.leased.hasPriority() ? attempt.leased.getPriority() : Limits.PRIORITY_DEFAULT;
   }
 
   /// Returns the tenant whose fair share and limits apply to the item, or an empty string.
   public String tenant() {
-    return leased.getTenant();
+    return attempt.leased.getTenant();
   }
 
   /// Returns the item's group, or an empty string. Items with the same tenant and group are
   /// processed one at a time.
   public String group() {
-    return leased.getGroup();
+    return attempt.leased.getGroup();
   }
 
   /// Returns the number of this attempt, starting at 1.
   public int attempts() {
-    return leased.getAttempts();
+    return attempt.leased.getAttempts();
   }
 
   /// Returns how often the item was released. Releases do not count as attempts.
   public int releases() {
-    return leased.getReleases();
+    return attempt.leased.getReleases();
   }
 
   /// Why the last attempt failed, or empty.
   public String error() {
-    return leased.getError();
+    return attempt.leased.getError();
   }
 
   /// Returns when the item was added to this queue, according to the node's clock.
   public Instant createdAt() {
-    return Timestamps.instant(leased.getCreatedAt());
+    return Timestamps.instant(attempt.leased.getCreatedAt());
   }
 
   /// For a follow-up, a part or a subscription's copy, the [#origin()] of the item that it came
   /// from. Otherwise empty.
   public String parent() {
-    return leased.getParent();
+    return attempt.leased.getParent();
   }
 
   /// The queue of the [#parent()], or empty.
   public String parentQueue() {
-    return leased.getParentQueue();
+    return attempt.leased.getParentQueue();
   }
 
   /// For a part, its index in the split.
   public OptionalInt part() {
-    return leased.hasPart() ? OptionalInt.of(leased.getPart()) : OptionalInt.empty();
+    return attempt.leased.hasPart()
+        ? OptionalInt.of(attempt.leased.getPart())
+        : OptionalInt.empty();
   }
 
   /// How often the item has [#split].
   public int step() {
-    return leased.getStep();
+    return attempt.leased.getStep();
   }
 
   /// The memo of the last split as it was sent, or empty.
   public String memoText() {
-    return leased.getMemo();
+    return attempt.leased.getMemo();
   }
 
   /// Reads the memo of the last split as JSON.
@@ -218,12 +207,12 @@ public final class Item<T> {
 
   /// The parts of the last split.
   public Parts parts() {
-    return new Parts(leased.getParts(), source.store::parts);
+    return new Parts(attempt.leased.getParts(), attempt.store::parts);
   }
 
   /// In a queue with `keep`, the last ten failed attempts, oldest first.
   public List<QueueAttempt> failures() {
-    return leased.getFailuresList();
+    return attempt.leased.getFailuresList();
   }
 
   /// Reports progress, such as `3/12`, to those who wait for the result. It may have 256 bytes, and
@@ -234,13 +223,31 @@ public final class Item<T> {
 
   /// Sets the result, as JSON of up to 64 KiB. Like [#then] and [#split], this takes effect only if
   /// the handler then returns normally.
+  ///
+  /// A value that cannot be stored is dropped if nobody could read it, because the queue has no
+  /// `keep` and the item is not a part. Otherwise it causes an exception, which rejects the item
+  /// unless the handler catches it.
   public void setResult(Object value) {
-    setResultText(new String(Json.encode(value), UTF_8));
+    outputs().checkNoSplit();
+    try {
+      outputs().result(new String(Json.encode(value), UTF_8));
+    } catch (RuntimeException e) {
+      if (attempt.leased.hasHasCheckpoints() || attempt.leased.hasPart()) {
+        attempt.unstorableResult = e;
+        throw e;
+      }
+      Log.warn("the result cannot be stored, and is dropped because the queue keeps none", this);
+    }
   }
 
-  /// Like [#setResult], but sends the text as it is.
+  /// Like [#setResult], but sends the text as it is, and never drops it.
   public void setResultText(String text) {
-    outputs().result(text);
+    try {
+      outputs().result(text);
+    } catch (IllegalArgumentException e) {
+      attempt.unstorableResult = e;
+      throw e;
+    }
   }
 
   /// Adds follow-ups, which are produced exactly once if this attempt completes the item.
@@ -280,38 +287,85 @@ public final class Item<T> {
   /// Runs a step unless an earlier attempt has finished it, and returns its stored result. Like all
   /// checkpoints, this needs a queue with `keep`.
   ///
-  /// A step that is running during a crash runs again, so give external services the [#origin()]
-  /// and the name as an idempotency key. A [Reject] from the step is stored, and thrown again in
-  /// later attempts. Any other exception stores nothing.
+  /// A step that is running during a crash runs again, so give external services its [#stepKey]. A
+  /// [Reject] from the step is stored, and thrown again in later attempts. After any other
+  /// exception, the step runs again in the next attempt, unless the handler has caught the
+  /// exception and continued. It then gets a copy of that exception.
   ///
-  /// @param name may be used only once in an attempt
-  /// @param type for a list, use an array or a record. A result that is not JSON of up to 64 KiB
-  ///   rejects the job
+  /// @param name using it twice in an attempt rejects the job, unless the step has thrown. See
+  ///   [#loop]
+  /// @param type for a list, use an array or a record. A result that is not JSON of up to 1 MiB, or
+  ///   that cannot be read back as this type, rejects the job
   public <R> R once(String name, Class<R> type, Callable<? extends R> step) throws Exception {
-    return Json.parse(steps().once(name, step), type);
+    return once(name, StepOptions.NONE, type, step);
+  }
+
+  /// Like [#once(String, Class, Callable)], with options such as [StepOptions#attempts(int)].
+  public <R> R once(String name, StepOptions options, Class<R> type, Callable<? extends R> step)
+      throws Exception {
+    return workflow()
+        .steps()
+        .once(new Step<>(scope(), name, type, options.attempts, step.getClass()), step);
   }
 
   /// Like [#once(String, Class, Callable)], for a step without a result.
   public void once(String name, Action step) throws Exception {
-    steps()
+    once(name, StepOptions.NONE, step);
+  }
+
+  /// Like [#once(String, Action)], with options such as [StepOptions#attempts(int)].
+  public void once(String name, StepOptions options, Action step) throws Exception {
+    workflow()
+        .steps()
         .once(
-            name,
+            new Step<>(scope(), name, Void.class, options.attempts, step.getClass()),
             () -> {
               step.run();
               return null;
             });
   }
 
-  /// Stores a value, such as a cursor, and replaces the previous one. It is durable on return.
-  public void save(String name, @Nullable Object value) {
-    steps().save(name, value);
+  /// Returns an idempotency key for a step. It is the same in all attempts, and differs between
+  /// jobs and between the rounds of a loop.
+  public String stepKey(String name) {
+    Scope scope = scope();
+    return origin() + "/" + (scope.isRound() ? scope.label() + "/" : "") + name;
   }
 
-  /// Returns the value that this or an earlier attempt has last [saved][#save].
+  /// Repeats `body` until it returns [Loop#done], and returns that result. Each round has its own
+  /// names for steps, pauses and gathers. After a crash or a wait, the loop continues in its
+  /// current round, and finished rounds take no storage.
+  ///
+  /// ```java
+  /// boolean approved = item.loop("reminders", Integer.class, 0, Boolean.class, (round, sent) -> {
+  ///   if (round.pause("a-day", Duration.ofDays(1), "approval")) {
+  ///     return Loop.done(round.waitFor("approval", Boolean.class));
+  ///   }
+  ///   round.once("mail", () -> sendReminder(round.stepKey("mail")));
+  ///   return Loop.again(sent + 1);
+  /// });
+  /// ```
+  ///
+  /// The job is rejected if two rounds take the value of the same signal, or if loops are nested or
+  /// concurrent.
+  ///
+  /// @param name has at most 128 bytes
+  /// @param initial the state of the first round. A state is stored as JSON of up to 1 MiB
+  public <S, R> R loop(String name, Class<S> state, S initial, Class<R> result, Loop<T, S, R> body)
+      throws Exception {
+    return workflow().loops().run(this, new Loops.Definition<>(name, state, initial, result), body);
+  }
+
+  /// Stores a value, such as a cursor, and replaces the previous one. It is durable on return. To
+  /// repeat steps or waits, use [#loop] instead of a cursor.
+  public void save(String name, @Nullable Object value) {
+    workflow().steps().save(scope(), name, value);
+  }
+
+  /// Returns the value that this or an earlier attempt has last [saved][#save]. A value that a
+  /// round of a loop has saved ends with that round.
   public <V> Optional<V> saved(String name, Class<V> type) {
-    return steps()
-        .find(Steps.Key.ofStep(name))
-        .map(saved -> Json.parseOrQuote(saved.getValue(), type));
+    return workflow().steps().saved(scope(), name, type);
   }
 
   /// Sleeps without occupying a worker or using an attempt.
@@ -319,41 +373,54 @@ public final class Item<T> {
   /// Every wait leaves the handler by throwing an [Error], so `finally` blocks run. Afterwards the
   /// handler starts again from its first line, and finished steps return their stored results.
   public void pause(String name, Duration time) {
-    source.waits.pause(name, time);
+    workflow().waits().pause(scope(), name, time);
+  }
+
+  /// Like [#pause(String, Duration)], but ends early when a signal arrives. The signal can still be
+  /// sent after the pause. Read its value with [#waitFor(String, Class)].
+  ///
+  /// @return whether the signal has ended the pause
+  public boolean pause(String name, Duration time, String signal) {
+    return workflow().waits().pause(scope(), name, time, Records.Key.ofSignal(signal));
   }
 
   /// Waits for a signal as [#pause] does, and returns its value. The signal may arrive before the
   /// wait.
   public <V> V waitFor(String name, Class<V> type) {
-    return source.waits.signal(name, null).orElseThrow(() -> timedOut(name)).value(type);
+    Signal signal =
+        workflow().waits().signal(scope(), name, null).orElseThrow(() -> timedOut(name));
+    return StoredValues.signal(attempt, signal, type, null);
   }
 
   /// Like [#waitFor(String, Class)], but returns `fallback` after the timeout. All later attempts
   /// then return it too, and a late sender learns that the signal was not accepted.
   public <V> V waitFor(String name, Class<V> type, Duration timeout, V fallback) {
-    Optional<Signal> signal = source.waits.signal(name, requireNonNull(timeout, "timeout"));
-    return signal.isPresent() ? signal.get().value(type) : fallback;
+    Optional<Signal> signal =
+        workflow().waits().signal(scope(), name, requireNonNull(timeout, "timeout"));
+    return signal.isPresent()
+        ? StoredValues.signal(attempt, signal.get(), type, fallback)
+        : fallback;
   }
 
   /// Waits for the first of up to 32 signals. All later attempts get the same signal.
   public Signal waitForAny(List<String> names) {
-    return source
-        .waits
-        .firstSignal(names, null)
+    return workflow()
+        .waits()
+        .firstSignal(scope(), names, null)
         .orElseThrow(() -> timedOut(String.join(",", names)));
   }
 
   /// Like [#waitForAny(List)], but returns empty after the timeout.
   public Optional<Signal> waitForAny(List<String> names, Duration timeout) {
-    return source.waits.firstSignal(names, requireNonNull(timeout, "timeout"));
+    return workflow().waits().firstSignal(scope(), names, requireNonNull(timeout, "timeout"));
   }
 
   private static Reject timedOut(String name) {
-    return new Reject("an earlier wait for the signal '" + name + "' has timed out");
+    return Reject.stored("an earlier wait for the signal '" + name + "' has timed out");
   }
 
   /// Runs up to 10,000 parts, waits for them as [#pause] does, and stores their combined results as
-  /// the step `name`.
+  /// the step `name`. Concurrent gathers run one after another.
   ///
   /// @throws Reject if parts have failed or timed out. [#parts()] has the details
   public <R> R gather(
@@ -370,47 +437,58 @@ public final class Item<T> {
       Class<R> type,
       Combiner<Parts, ? extends R> combine)
       throws Exception {
-    return Json.parse(source.waits.gather(name, parts, options, combine), type);
+    return workflow()
+        .gathers()
+        .gather(new Step<>(scope(), name, type, 0, combine.getClass()), parts, options, combine);
   }
 
-  Steps steps() {
-    return source.steps;
+  private Workflow workflow() {
+    attempt.probe.entered();
+    return attempt.workflow();
+  }
+
+  private Scope scope() {
+    return round != null ? round : workflow().loops().currentScope();
+  }
+
+  Attempt attempt() {
+    return attempt;
   }
 
   Outputs outputs() {
-    return source.outputs;
+    return attempt.outputs;
   }
 
   /// Returns why the handler must stop, or empty if it has not been cancelled.
   public Optional<Cancellation> cancellation() {
-    return source.cancelled.isDone() ? Optional.of(source.cancelled.join()) : Optional.empty();
+    return attempt.cancelled.isDone() ? Optional.of(attempt.cancelled.join()) : Optional.empty();
   }
 
   /// Present if someone has cancelled the job, with the reason that they gave, which may be an
   /// empty string. The handler is then interrupted with [Cancellation#LEASE_LOST].
   public Optional<String> cancelMessage() {
-    return Optional.ofNullable(source.cancelMessage);
+    return Optional.ofNullable(attempt.cancelMessage);
   }
 
   void setCancelMessage(String message) {
-    source.cancelMessage = message;
+    attempt.cancelMessage = message;
   }
 
   /// Runs `action` on a new thread when the handler is cancelled, or immediately if it already was.
   /// Use it to stop work that ignores interrupts, such as a JDBC statement or a child process.
   public void onCancel(Consumer<Cancellation> action) {
-    source.cancelled.thenAccept(
+    attempt.cancelled.thenAccept(
         reason -> Threads.daemon("querator-cancel", () -> action.accept(reason)).start());
   }
 
   /// Only the first reason counts.
   void cancel(Cancellation reason) {
-    source.cancelled.complete(reason);
+    attempt.cancelled.complete(reason);
   }
 
   /// Describes the item for logs, without its payload.
   @Override
   public String toString() {
-    return "queue=%s id=%s origin=%s attempt=%s".formatted(queue(), id(), origin(), attempts());
+    return attempt.toString();
   }
 }

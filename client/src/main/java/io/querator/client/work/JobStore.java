@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
 import io.querator.client.message.QueuePart;
@@ -22,4 +23,7 @@ interface JobStore {
 
   /// Returns the time with which the deadlines of waits are compared.
   Instant now();
+
+  /// Returns the client for the job handles that steps have stored.
+  QueratorClient client();
 }

@@ -2,29 +2,45 @@ package io.querator.client.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -36,9 +52,90 @@ final class Json {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
           .addModule(new SimpleModule().setSerializerModifier(new RefuseOpaqueObjects()))
+          .addMixIn(StoredError.class, StoredErrorNames.class)
           .build();
 
   private Json() {}
+
+  interface StoredErrorNames {
+    @JsonProperty("final")
+    boolean permanent();
+  }
+
+  /// The values of checkpoints, which may contain job handles.
+  static final class Stored {
+    private static final JsonMapper WITH_HANDLES =
+        MAPPER
+            .rebuild()
+            .addModule(
+                new SimpleModule()
+                    .addSerializer(JobHandle.class, new HandleWriter())
+                    .setDeserializers(new HandleReaders()))
+            .build();
+
+    private static final ClassValue<Boolean> READABLE =
+        new ClassValue<>() {
+          @Override
+          protected Boolean computeValue(Class<?> type) {
+            try {
+              WITH_HANDLES.readValue("{}", type);
+              return true;
+            } catch (RuntimeException | AssertionError e) {
+              return !(e instanceof InvalidDefinitionException);
+            }
+          }
+        };
+
+    private Stored() {}
+
+    static String text(@Nullable Object value) {
+      return WITH_HANDLES.writeValueAsString(value);
+    }
+
+    static <T> T parse(String text, Class<T> type, JobStore store) {
+      return WITH_HANDLES.readerFor(type).withAttribute(JobStore.class, store).readValue(text);
+    }
+
+    /// Returns false for a type that Jackson cannot create, such as an interface.
+    static boolean isReadable(Class<?> type) {
+      return READABLE.get(type);
+    }
+  }
+
+  private static final class HandleWriter extends ValueSerializer<JobHandle> {
+    @Override
+    public void serialize(JobHandle job, JsonGenerator json, SerializationContext context) {
+      json.writePOJO(Map.of(StoredHandles.KEY, job.address()));
+    }
+  }
+
+  private static final class HandleReaders extends SimpleDeserializers {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public @Nullable ValueDeserializer<?> findBeanDeserializer(
+        JavaType type, DeserializationConfig config, BeanDescription.Supplier bean) {
+      if (!type.isTypeOrSubTypeOf(JobHandle.class)) {
+        return null;
+      }
+      return new ValueDeserializer<Object>() {
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
+          JsonNode stored = context.readTree(parser).required(StoredHandles.KEY);
+          Function<String, String> field = name -> stored.path(name).stringValue("");
+          return StoredHandles.restore(
+              type.getRawClass(),
+              ((JobStore) context.getAttribute(JobStore.class)).client(),
+              new JobHandle.Address(
+                  field.apply("queue"),
+                  field.apply("id"),
+                  field.apply("alias"),
+                  field.apply("result")),
+              type.containedTypeOrUnknown(0).getRawClass());
+        }
+      };
+    }
+  }
 
   /// Jackson with its defaults, which is set up only if a program asks for it.
   static final class Lenient {
@@ -78,9 +175,26 @@ final class Json {
     return MAPPER.readValue(text, type);
   }
 
+  /// Like [#parse], but keeps all digits of the numbers that have no declared type.
+  static <T> T parseExactly(String text, Class<T> type) {
+    return MAPPER
+        .readerFor(type)
+        .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+        .readValue(text);
+  }
+
+  /// Writes a value as JSON, and reads that as `type`.
+  static @Nullable Object convert(@Nullable Object value, Type type) {
+    return MAPPER.readValue(text(value), MAPPER.constructType(type));
+  }
+
   /// Like [#parse], but reads text that is not JSON as a string.
   static <T> T parseOrQuote(String text, Class<T> type) {
-    return parse(isValid(text.getBytes(UTF_8), "{[\"-0123456789tfn") ? text : text(text), type);
+    return parse(quoteUnlessValid(text), type);
+  }
+
+  static String quoteUnlessValid(String text) {
+    return isValid(text.getBytes(UTF_8), "{[\"-0123456789tfn") ? text : text(text);
   }
 
   /// Whether a payload is a JSON document that begins with one of the given characters.
@@ -99,15 +213,45 @@ final class Json {
   }
 
   static <T> Codec<T> codec(Class<T> type) {
-    ObjectReader reader = MAPPER.readerFor(type);
+    Reader<T> reader = reader(type);
+    return payload -> reader.read(payload, null);
+  }
+
+  /// Like a [Codec], but reports the fields that its type does not have.
+  interface Reader<T> {
+    T read(byte[] payload, @Nullable Consumer<String> onUnknownField) throws Exception;
+  }
+
+  private static final class UnknownFields extends DeserializationProblemHandler {
+    final List<String> names = new ArrayList<>();
+
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        ValueDeserializer<?> deserializer,
+        Object bean,
+        String name) {
+      names.add(name);
+      return false;
+    }
+  }
+
+  static <T> Reader<T> reader(Class<T> type) {
+    ObjectReader plain = MAPPER.readerFor(type);
     List<Method> required = requiredComponents(type);
-    return payload -> {
+    return (payload, onUnknownField) -> {
+      UnknownFields unknown = new UnknownFields();
+      ObjectReader reader = onUnknownField == null ? plain : plain.withHandler(unknown);
       T value;
       try (JsonParser parser = new ExactIntegers(reader.createParser(payload))) {
         value = reader.readValue(parser);
       } catch (InvalidDefinitionException e) {
         // This is the program's fault, which must not empty a queue of good items.
         throw new Handlers.UnusableTypeException(type, e);
+      }
+      if (onUnknownField != null) {
+        unknown.names.forEach(onUnknownField);
       }
       if (value != null && areAllUnset(required, value)) {
         checkIsAbout(payload, value);

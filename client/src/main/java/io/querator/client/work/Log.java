@@ -2,13 +2,33 @@ package io.querator.client.work;
 
 import io.querator.client.QueratorException;
 import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Logs a constant message and `key=value` pairs through `System.Logger`, which any logging library
 /// can receive.
 final class Log {
   private static final System.Logger LOGGER = System.getLogger(Log.class.getPackageName());
 
+  private static final int CAUSES_MAX = 1_000;
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
   private Log() {}
+
+  /// Logs a mistake in the program once in the life of the process.
+  static void warnOnce(String message, String queue) {
+    if (WARNED.size() < CAUSES_MAX && WARNED.add(message + queue)) {
+      warn(message, queue);
+    }
+  }
+
+  static void tolerated(String problem, String queue) {
+    warnOnce("strict mode would refuse this: " + problem, queue);
+  }
+
+  static void aboutStep(String message, Attempt attempt, Step<?> step) {
+    LOGGER.log(Level.WARNING, message + ": " + attempt + " step=" + quote(step.name()));
+  }
 
   static void warn(String message, Item<?> item) {
     LOGGER.log(Level.WARNING, message + ": " + item);
@@ -37,7 +57,11 @@ final class Log {
 
   /// @param text may be the page of a proxy, or quote a payload
   private static String error(String text) {
-    return " error=\"" + text.replaceAll("[\\p{Cc}\"]+", " ") + "\"";
+    return " error=" + quote(text);
+  }
+
+  static String quote(String text) {
+    return "\"" + text.replaceAll("[\\p{Cc}\"]+", " ") + "\"";
   }
 
   static void handlerFailed(Item<?> item, Throwable cause) {

@@ -58,7 +58,7 @@ final class Outputs {
     split = other.split;
   }
 
-  private void checkNoSplit() {
+  synchronized void checkNoSplit() {
     if (split != null) {
       throw new IllegalStateException(
           "an item that splits has no result or follow-ups until a later step");
@@ -101,6 +101,10 @@ final class Outputs {
 
   synchronized boolean isSplit() {
     return split != null;
+  }
+
+  synchronized boolean isGather() {
+    return split != null && !split.getGather().isEmpty();
   }
 
   synchronized int items() {

@@ -1,6 +1,7 @@
 package io.querator.client.work;
 
 import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
 import java.util.Locale;
 
 /// Decodes the payloads of handlers that name a class instead of a [Codec].
@@ -8,6 +9,8 @@ import java.util.Locale;
 /// A payload is JSON, except for `String` and `Object`. Those classes can also hold plain text, so
 /// the item's `encoding` decides, and text is never rejected for not being JSON.
 final class Payloads {
+  private static final Duration UNKNOWN_ARGUMENT_DELAY = Duration.ofSeconds(30);
+
   private Payloads() {}
 
   /// Like a [Codec], but with access to the item's encoding.
@@ -34,6 +37,25 @@ final class Payloads {
               ? Codec.text().decode(item.payload())
               : textOrBytes(item.payload(), encoding));
     };
+  }
+
+  /// Decodes the arguments of a task, which a newer producer may have extended.
+  static <T> Decoder<T> arguments(Class<T> type) {
+    Json.Reader<T> json = Json.reader(type);
+    return item -> json.read(item.payload(), name -> unknownArgument(item, name));
+  }
+
+  private static void unknownArgument(Item<?> item, String name) {
+    String problem =
+        "the task %s does not know the argument %s"
+            .formatted(Log.quote(item.kind()), Log.quote(name));
+    if (item.attempt().strict) {
+      Log.warn(problem + "; the job is given back", item);
+      item.attempt().declined = true;
+      throw new GiveBack(UNKNOWN_ARGUMENT_DELAY);
+    }
+    Log.warnOnce(
+        problem + ", and runs without it; strict mode would give the job back", item.queue());
   }
 
   private static Object textOrBytes(byte[] payload, String encoding) throws Exception {

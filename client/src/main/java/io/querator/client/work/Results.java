@@ -146,9 +146,19 @@ public final class Results {
         throw new TimeoutException(
             "item " + id + " is still " + (plain ? answer.getState() : answer.getStatus()));
       }
+      Attempt.current().ifPresent(Results::checkWaitInHandler);
       Duration wait =
           left.compareTo(CALL_MAX) > 0 ? CALL_MAX : left.compareTo(CALL_MIN) < 0 ? CALL_MIN : left;
       request.setSeen(answer.getSeen()).setRequestTimeout(GoDuration.format(wait));
+    }
+  }
+
+  private static void checkWaitInHandler(Attempt attempt) {
+    Log.warnOnce(
+        "a handler waits for the result of another job, which occupies its slot and can deadlock the worker; use item.gather",
+        attempt.queue);
+    if (attempt.cancelled.isDone()) {
+      throw Attempt.unwind();
     }
   }
 }

@@ -1,237 +1,126 @@
 package io.querator.client.work;
 
-import static java.util.Objects.requireNonNullElse;
-
-import io.querator.client.QueratorException;
-import io.querator.client.Text;
 import io.querator.client.message.Checkpoint;
-import io.querator.client.message.QueueCheckpointRequest;
-import io.querator.client.message.QueueLeaseItem;
-import io.querator.client.message.QueuePart;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import io.querator.client.work.Records.Key;
+import io.querator.client.work.Scope.Use;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The checkpoints of one attempt. Thread-safe, because a handler may run steps concurrently.
-///
-/// A wait, or a checkpoint that cannot be stored, ends the attempt. The outcome is recorded here,
-/// and an [Unwind] leaves the handler. If the handler catches it, no further step starts, and
-/// [#supervise] still applies the recorded outcome.
-final class Steps {
-  static final int NAME_BYTES_MAX = 256;
-  static final int VALUE_BYTES_MAX = 65_536;
-  private static final Duration WRITE_PAUSE = Duration.ofMillis(200);
+/// Runs the steps of one [Attempt], or returns their stored outcomes. Thread-safe.
+record Steps(Attempt attempt, Records records, CaughtErrors errors) {
+  /// The stored errors of a step that has a limit of attempts.
+  private record Tally(int count, String error) {}
 
-  /// How a node refuses a checkpoint that exceeds a limit. Any other refusal may be temporary.
-  private static final Pattern EXCEEDS_LIMIT = Pattern.compile("(name|value) is invalid;");
+  <R> R once(Step<R> step, Callable<?> code) throws Exception {
+    return finish(step, begin(step), code);
+  }
 
-  /// The step that the current thread is executing.
-  private static final ThreadLocal<@Nullable RunningStep> ENCLOSING = new ThreadLocal<>();
-
-  private final JobStore store;
-  private final Outputs outputs;
-  private final CompletableFuture<Cancellation> cancelled;
-  private final Map<Key, Checkpoint> stored = new LinkedHashMap<>();
-  private final Map<Key, Use> used = new HashMap<>();
-  private boolean loaded;
-  private boolean closed;
-  private int running;
-
-  /// The split with which the job is going to wait.
-  private @Nullable Outputs waiting;
-
-  private @Nullable RuntimeException failure;
-
-  /// Identifies a checkpoint. A signal and a step may have the same name.
-  record Key(boolean signal, String name) {
-    Key {
-      if (name.isEmpty()
-          || Text.utf8Bytes(NewItem.encodable("name", name)) > NAME_BYTES_MAX
-          || Text.containsNul(name)) {
-        throw new IllegalArgumentException(
-            "the name of a step or signal must have 1 to 256 bytes and no NUL character, but is '"
-                + name
-                + "'");
+  /// Claims a step's name, and throws the error that an earlier attempt has caught from this call.
+  ///
+  /// @return the number of this call of the step
+  int begin(Step<?> step) throws Exception {
+    checkNotCancelled(step);
+    claim(step.scope(), Key.ofStep(step.name()), Use.ONCE);
+    int call = step.scope().countCall(step.name());
+    Optional<Throwable> copy = errors.replay(step, call);
+    if (copy.isPresent()) {
+      step.scope().free(Key.ofStep(step.name()));
+      if (copy.get() instanceof Error error) {
+        throw error;
       }
+      throw (Exception) copy.get();
     }
-
-    static Key ofStep(String name) {
-      return new Key(false, name);
-    }
-
-    static Key ofSignal(String name) {
-      return new Key(true, name);
-    }
-
-    static Key of(Checkpoint checkpoint) {
-      return new Key(checkpoint.getSignal(), checkpoint.getName());
-    }
+    return call;
   }
 
-  /// How often an attempt may use a name.
-  enum Use {
-    ONCE,
-    REPEATEDLY
-  }
-
-  /// Owned by the thread that executes the step.
-  private static final class RunningStep {
-    /// An [Unwind] was thrown inside the step, so what it returns or throws is not its outcome.
-    boolean unwound;
-  }
-
-  /// Leaves the handler. It is an [Error], so that `catch (Exception e)` does not see it.
-  static final class Unwind extends Error {
-    private static final long serialVersionUID = 1;
-
-    Unwind() {
-      super("this attempt has ended, for example because the job waits", null, false, false);
-    }
-  }
-
-  Steps(
-      JobStore store,
-      QueueLeaseItem leased,
-      Outputs outputs,
-      CompletableFuture<Cancellation> cancelled) {
-    this.store = store;
-    this.outputs = outputs;
-    this.cancelled = cancelled;
-    loaded = leased.hasHasCheckpoints() && !leased.getHasCheckpoints();
-  }
-
-  /// Runs a handler and waits for the steps that it has started. Returns normally, with a split in
-  /// the outputs, if the job has to wait.
-  void supervise(Middleware.Next handler) throws Exception {
-    try {
-      handler.proceed();
-    } catch (Exception | Error e) {
-      if (!finish()) {
-        throw e;
-      }
-      return;
-    }
-    finish();
-  }
-
-  /// @return whether the job has to wait
-  private synchronized boolean finish() throws InterruptedException {
-    // A middleware may have made the whole handler a step, which cannot end before this returns.
-    while (running > 0 && !cancelled.isDone() && ENCLOSING.get() == null) {
-      wait();
-    }
-    if (failure != null) {
-      throw failure;
-    }
-    if (waiting != null) {
-      outputs.replaceWith(waiting);
-    }
-    return waiting != null;
-  }
-
-  /// Prevents all further writes. A released item keeps its id, so the node could not tell them
-  /// from those of the next worker.
-  synchronized void close() {
-    closed = true;
-  }
-
-  /// Returns the stored JSON of a step, after running the step if necessary.
-  String once(String name, Callable<?> step) throws Exception {
-    claim(Key.ofStep(name), Use.ONCE);
-    return run(name, step);
-  }
-
-  /// Like [#once], for a name that has been claimed.
-  String run(String name, Callable<?> step) throws Exception {
-    Optional<Checkpoint> found = find(Key.ofStep(name));
-    Checkpoint outcome = found.isPresent() ? found.get() : execute(name, step);
+  /// Returns the stored value of a step that has [begun][#begin], after running it if necessary.
+  <R> R finish(Step<R> step, int call, Callable<?> code) throws Exception {
+    Optional<Checkpoint> found = records.find(step.scope().key(step.name()));
+    found.ifPresent(stored -> attempt.probe.replaying(step.toString()));
+    Checkpoint outcome = found.isPresent() ? found.get() : execute(step, call, code);
     if (outcome.getRejected()) {
-      throw new Reject(outcome.getValue());
+      throw Reject.stored(outcome.getValue());
     }
-    return outcome.getValue();
+    errors.stepReturned();
+    return StoredValues.decode(attempt, step.toString(), outcome.getValue(), step.type());
   }
 
-  private Checkpoint execute(String name, Callable<?> step) throws Exception {
-    synchronized (this) {
-      checkNotEnded();
-      checkNotCancelled();
-      running++;
-    }
-    RunningStep outer = ENCLOSING.get();
-    RunningStep current = new RunningStep();
+  private Checkpoint execute(Step<?> step, int call, Callable<?> code) throws Exception {
+    StoredValues.checkType(attempt, step.toString(), step.type());
+    attempt.probe.before(step.toString());
+    checkNotCancelled(step);
+    RunningStep running = new RunningStep(step.scope());
+    int others = attempt.stepStarts(running);
     try {
-      QueueCheckpointRequest.Builder outcome;
+      checkRoundIsOpen(step.scope(), step.name());
+      checkRoom(step, others);
+      long mark = errors.mark();
+      Object value;
       try {
-        ENCLOSING.set(current);
-        outcome = outcomeOf(name, step);
-      } finally {
-        ENCLOSING.set(outer);
-      }
-      // A step that was interrupted may have returned before its work was complete.
-      checkNotCancelled();
-      if (!current.unwound) {
-        return write(outcome);
-      }
-    } catch (Exception | Error e) {
-      if (!current.unwound && !(e instanceof Unwind)) {
-        failIfWaiting(e);
+        value = running.call(code);
+      } catch (Exception | Error e) {
+        checkNotInterrupted(
+            step,
+            running.unwound || Throwables.causes(e).anyMatch(Attempt.Unwind.class::isInstance));
+        if (Throwables.unwrap(e) instanceof Reject reject) {
+          return storeRejection(step, reject);
+        }
+        errors.withdrawNested(e, mark);
+        if (step.attempts() > 0) {
+          return countError(step, Throwables.normalize(e));
+        }
+        running.nested.forEach(step.scope()::free);
+        step.scope().free(Key.ofStep(step.name()));
+        if (running.outer == null) {
+          errors.add(step, call, e);
+        }
         throw e;
       }
+      checkNotInterrupted(step, running.unwound);
+      if (value instanceof Loop.Next) {
+        throw attempt.reject(
+            step + " has returned Loop.again or Loop.done; return that from the round itself");
+      }
+      // The handler may already have ended, and is judged as soon as this step has.
+      errors.stepReturned();
+      return records.write(step.scope().request(step.name()), value);
     } finally {
-      synchronized (this) {
-        running--;
-        notifyAll();
-      }
-    }
-    throw unwind();
-  }
-
-  /// The signal for which another thread waits may depend on a step, so its failure is retried.
-  private synchronized void failIfWaiting(Throwable thrown) {
-    if (waiting != null && failure == null && !(thrown.getCause() instanceof Unwind)) {
-      failure = thrown instanceof RuntimeException e ? e : new CompletionException(thrown);
+      attempt.stepEnded(running);
     }
   }
 
-  private QueueCheckpointRequest.Builder outcomeOf(String name, Callable<?> step) throws Exception {
-    try {
-      return value(name, step.call());
-    } catch (Exception e) {
-      if (Throwables.normalize(e) instanceof Reject reject) {
-        return rejection(name, reject);
-      }
-      throw e;
+  /// Stores the step as rejected if this was its last error, and otherwise ends the attempt.
+  private Checkpoint countError(Step<?> step, Throwable error) {
+    if (error instanceof GiveBack) {
+      throw attempt.fail(error);
     }
+    String name = Records.fit("querator:attempts:", step.name());
+    int count = records.find(step.scope().key(name), Tally.class).map(Tally::count).orElse(0) + 1;
+    String text = Ending.retried(Throwables.describe(error)).error();
+    if (count >= step.attempts() || attempt.isLast()) {
+      return storeRejection(
+          step,
+          new Reject(
+              "%s failed after %s attempt%s: %s"
+                  .formatted(step, count, count == 1 ? "" : "s", text)));
+    }
+    records.write(step.scope().request(name).setReplace(true), new Tally(count, text));
+    throw attempt.fail(error);
   }
 
-  private static QueueCheckpointRequest.Builder rejection(String name, Reject reject) {
-    return QueueCheckpointRequest.newBuilder()
-        .setName(name)
-        .setRejected(true)
-        .setValue(reject.ending().error());
+  private Checkpoint storeRejection(Step<?> step, Reject reject) {
+    return records.write(
+        step.scope().request(step.name()).setRejected(true).setValue(reject.ending().error()));
   }
 
-  /// Returns the stored JSON of a value that the SDK itself remembers, such as a deadline.
-  String remember(String name, @Nullable Object value) {
-    return find(Key.ofStep(name)).orElseGet(() -> write(value(name, value))).getValue();
-  }
-
-  void save(String name, @Nullable Object value) {
-    claim(Key.ofStep(name), Use.REPEATEDLY);
-    load();
+  void save(Scope scope, String name, @Nullable Object value) {
     // A handler may save its position after it was interrupted for a shutdown.
     boolean interrupted = Thread.interrupted();
     try {
-      write(value(name, value).setReplace(true));
+      claim(scope, Key.ofStep(name), Use.REPEATEDLY);
+      records.load();
+      records.write(scope.request(name).setReplace(true), value);
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -239,147 +128,68 @@ final class Steps {
     }
   }
 
-  private QueueCheckpointRequest.Builder value(String name, @Nullable Object value) {
-    try {
-      return QueueCheckpointRequest.newBuilder()
-          .setName(name)
-          .setValue(Outputs.storable("a value", Json.text(value), VALUE_BYTES_MAX));
-    } catch (RuntimeException e) {
-      throw fail(unstorable(name, e));
+  <V> Optional<V> saved(Scope scope, String name, Class<V> type) {
+    return records
+        .find(scope.key(name))
+        .or(() -> records.find(Key.ofStep(name)))
+        .map(saved ->
+            Json.Stored.parse(Json.quoteUnlessValid(saved.getValue()), type, attempt.store));
+  }
+
+  /// Begins every step, save, wait and loop.
+  void claim(Scope scope, Key key, Use use) {
+    RunningStep enclosing = RunningStep.current();
+    if (enclosing == null) {
+      errors.store();
     }
-  }
-
-  /// The job is rejected, because each further attempt would repeat the step and fail again.
-  private static Reject unstorable(String name, RuntimeException cause) {
-    return new Reject("cannot store the checkpoint '" + name + "': " + cause.getLocalizedMessage());
-  }
-
-  synchronized void claim(Key key, Use use) {
-    checkNotEnded();
-    Use before = used.putIfAbsent(key, use);
-    if (before != null && (before == Use.ONCE || use == Use.ONCE)) {
-      throw new IllegalStateException(
-          "the name '"
-              + key.name()
-              + "' is used twice in one attempt; in a loop, add the index to the name");
+    attempt.checkNotEnded();
+    checkRoundIsOpen(scope, key.name());
+    if (!scope.claim(key, use)) {
+      throw attempt.reject(
+          "the name '%s' is used twice in one attempt; use item.loop, or add a number or an id to the name"
+              .formatted(key.name()));
     }
-  }
-
-  Optional<Checkpoint> find(Key key) {
-    load();
-    synchronized (this) {
-      return Optional.ofNullable(stored.get(key));
-    }
-  }
-
-  /// Returns the signal among `names` that arrived first. A node lists signals in that order.
-  Optional<Checkpoint> firstSent(List<String> names) {
-    load();
-    synchronized (this) {
-      return stored.values().stream()
-          .filter(one -> one.getSignal() && !one.getTimedOut() && names.contains(one.getName()))
-          .findFirst();
-    }
-  }
-
-  /// Reads a page of ended parts, or ends the attempt.
-  List<QueuePart> parts(int pivot) {
-    try {
-      return store.parts(pivot);
-    } catch (QueratorException e) {
-      throw fail(e);
-    }
-  }
-
-  private void load() {
-    synchronized (this) {
-      if (loaded) {
-        return;
-      }
-    }
-    try {
-      List<Checkpoint> all = store.checkpoints();
-      synchronized (this) {
-        all.forEach(checkpoint -> stored.putIfAbsent(Key.of(checkpoint), checkpoint));
-        loaded = true;
-      }
-    } catch (QueratorException e) {
-      throw fail(e);
-    }
-  }
-
-  /// Stores a checkpoint, or ends the attempt. The handler must not mistake a failed write for a
-  /// failed step, and compensate for work that has succeeded.
-  Checkpoint write(QueueCheckpointRequest.Builder request) {
-    try {
-      Checkpoint checkpoint = writeWhileLeased(request.build());
-      synchronized (this) {
-        stored.put(new Key(request.getTimedOut(), request.getName()), checkpoint);
-      }
-      return checkpoint;
-    } catch (QueratorException e) {
-      boolean exceedsLimit =
-          e.isFromNode() && EXCEEDS_LIMIT.matcher(String.valueOf(e.getMessage())).lookingAt();
-      throw fail(exceedsLimit ? unstorable(request.getName(), e) : e);
-    } catch (RuntimeException e) {
-      throw fail(e);
-    }
-  }
-
-  private Checkpoint writeWhileLeased(QueueCheckpointRequest request) {
-    while (true) {
-      checkNotClosed();
-      try {
-        return store.write(request);
-      } catch (QueratorException e) {
-        if (!Failures.isPassing(e)
-            || cancelled.isDone()
-            || Thread.currentThread().isInterrupted()) {
-          throw e;
-        }
-        LockSupport.parkNanos(WRITE_PAUSE.toNanos());
-      }
-    }
-  }
-
-  /// Makes the job wait with the split in `split`. The caller throws the returned error.
-  synchronized Unwind suspend(Outputs split) {
-    checkNotEnded();
-    waiting = requireNonNullElse(waiting, split);
-    return unwind();
-  }
-
-  private synchronized Unwind fail(RuntimeException cause) {
-    failure = requireNonNullElse(failure, cause);
-    return unwind();
-  }
-
-  private synchronized void checkNotEnded() {
-    checkNotClosed();
-    // A step that was running when the wait began finishes, together with the steps inside it.
-    RunningStep enclosing = ENCLOSING.get();
-    if (failure != null || (waiting != null && (enclosing == null || enclosing.unwound))) {
-      throw unwind();
-    }
-  }
-
-  private synchronized void checkNotClosed() {
-    if (closed) {
-      throw unwind();
-    }
-  }
-
-  private void checkNotCancelled() {
-    if (cancelled.isDone()) {
-      throw unwind();
-    }
-  }
-
-  private static Unwind unwind() {
-    RunningStep enclosing = ENCLOSING.get();
     if (enclosing != null) {
-      enclosing.unwound = true;
+      enclosing.nested.add(key);
     }
-    return new Unwind();
+  }
+
+  private void checkRoundIsOpen(Scope scope, String name) {
+    if (scope.ended) {
+      throw attempt.reject(
+          scope.describe("step", name)
+              + " cannot start, because its round has ended; join a round's threads before it returns");
+    }
+  }
+
+  void checkRoom(Step<?> step, int running) {
+    if (records.isFull(running)) {
+      throw attempt.reject(
+          step
+              + " cannot start, because the job's checkpoints are full; use item.loop, or store large data elsewhere");
+    }
+  }
+
+  private void checkNotCancelled(Step<?> step) {
+    if (attempt.cancelled.isDone()) {
+      Log.aboutStep(
+          "a step does not run because its job is cancelled or its lease has ended; clean up without a step, or in another job",
+          attempt,
+          step);
+      throw Attempt.unwind();
+    }
+  }
+
+  /// A step that was interrupted may have returned before its work was complete.
+  private void checkNotInterrupted(Step<?> step, boolean unwound) {
+    if (attempt.cancelled.isDone() && attempt.cancelled.join() == Cancellation.MAX_RUNTIME) {
+      Log.aboutStep(
+          "a step ran past maxRuntime, so it is not stored and will run again; raise maxRuntime or divide the step",
+          attempt,
+          step);
+    }
+    if (unwound || attempt.cancelled.isDone()) {
+      throw Attempt.unwind();
+    }
   }
 }

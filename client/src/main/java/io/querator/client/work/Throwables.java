@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /// Inspects what a handler has thrown. An exception is the application's code, so its methods may
 /// throw, and its causes may form a cycle.
@@ -31,10 +33,7 @@ final class Throwables {
   /// form that loggers and tracers can print.
   static Throwable normalize(Throwable thrown) {
     try {
-      Throwable inner = thrown;
-      for (int i = 0; i < WRAPPERS_MAX && isWrapper(inner) && inner.getCause() != null; i++) {
-        inner = inner.getCause();
-      }
+      Throwable inner = unwrap(thrown);
       if (inner instanceof Verdict) {
         return inner;
       }
@@ -45,6 +44,20 @@ final class Throwables {
     } catch (Throwable unprintable) {
       return new IllegalStateException("an exception cannot be printed: " + describe(thrown));
     }
+  }
+
+  /// Returns the exception that futures or reflective calls have wrapped, or else `thrown`.
+  static Throwable unwrap(Throwable thrown) {
+    Throwable inner = thrown;
+    for (int i = 0; i < WRAPPERS_MAX && isWrapper(inner) && inner.getCause() != null; i++) {
+      inner = inner.getCause();
+    }
+    return inner;
+  }
+
+  /// Returns `thrown`, followed by its causes.
+  static Stream<Throwable> causes(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(PARTS_MAX);
   }
 
   private static boolean isWrapper(Throwable thrown) {

@@ -1,180 +1,158 @@
 package io.querator.client.work;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.querator.client.GoDuration;
 import io.querator.client.Limits;
-import io.querator.client.Text;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
-import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueSplitRequest;
-import io.querator.client.work.Steps.Key;
-import io.querator.client.work.Steps.Use;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.querator.client.work.Records.Key;
+import io.querator.client.work.Scope.Use;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Builds pauses, waits for signals and joins from the [Steps] of an attempt. Each method either
-/// returns the stored outcome, or ends the attempt with a split. Thread-safe.
-final class Waits {
+/// The pauses and the waits for signals of one [Attempt]. Each method either returns the stored
+/// outcome, or ends the attempt with a split. Thread-safe.
+record Waits(Attempt attempt, Records records, CaughtErrors errors, Steps steps) {
   private static final Duration WAIT_MAX = Duration.ofDays(36_500);
   private static final int SIGNALS_MAX = 32;
 
-  private final JobStore store;
-  private final Steps steps;
-  private final QueueLeaseItem leased;
-
-  Waits(JobStore store, Steps steps, QueueLeaseItem leased) {
-    this.store = store;
-    this.steps = steps;
-    this.leased = leased;
+  void pause(Scope scope, String name, Duration time) {
+    steps.claim(scope, Key.ofStep(name), Use.ONCE);
+    Instant deadline = deadline(scope, name, time);
+    while (isAhead(deadline)) {
+      suspend(scope.describe("pause", name), List.of(), deadline);
+    }
+    errors.waitReturned();
   }
 
-  void pause(String name, Duration time) {
-    steps.claim(Key.ofStep(name), Use.ONCE);
-    Duration left = timeLeft(name, time);
-    if (!left.isZero()) {
-      throw suspend(QueueSplitRequest.newBuilder().setSleep(true), left);
+  /// @return whether the signal has ended the pause
+  boolean pause(Scope scope, String name, Duration time, Key signal) {
+    steps.claim(scope, Key.ofStep(name), Use.ONCE);
+    String woken =
+        remember(
+            scope, Records.fit("querator:woken:", name), () -> isWoken(scope, name, time, signal));
+    errors.waitReturned();
+    return Json.parse(woken, Boolean.class);
+  }
+
+  private boolean isWoken(Scope scope, String name, Duration time, Key signal) {
+    boolean isNew = records.find(scope.key(name)).isEmpty();
+    Instant deadline = deadline(scope, name, time);
+    while (!isSent(signal) && isAhead(deadline)) {
+      // A signal that has timed out in an earlier wait would wake the job at once.
+      List<String> until = records.find(signal).isEmpty() ? List.of(signal.name()) : List.of();
+      suspend(scope.describe("pause", name), until, deadline);
     }
+    if (isNew && !isSent(signal)) {
+      // A loop of very short pauses never leaves its attempt, and must still see the signal.
+      records.reload();
+    }
+    return isSent(signal);
+  }
+
+  private boolean isSent(Key signal) {
+    return records.find(signal).filter(Records::isSent).isPresent();
   }
 
   /// Returns the signal, or empty if the wait has timed out.
-  Optional<Item.Signal> signal(String name, @Nullable Duration timeout) {
-    steps.claim(Key.ofSignal(name), Use.ONCE);
-    return await(List.of(name), timeout).map(Waits::received);
+  Optional<Item.Signal> signal(Scope scope, String name, @Nullable Duration timeout) {
+    steps.claim(scope, Key.ofSignal(name), Use.ONCE);
+    return deliver(scope, List.of(name), await(scope, List.of(name), timeout).orElse(null));
   }
 
   /// Returns the first of several signals, or empty if the wait has timed out.
-  Optional<Item.Signal> firstSignal(List<String> names, @Nullable Duration timeout) {
+  Optional<Item.Signal> firstSignal(Scope scope, List<String> names, @Nullable Duration timeout) {
     Ranges.check("the number of signals", names.size(), 1, SIGNALS_MAX);
-    Key first = Key.ofStep(stepName("first:", names));
-    steps.claim(first, Use.ONCE);
-    String winner =
-        steps
-            .find(first)
-            .map(Checkpoint::getValue)
-            .orElseGet(() ->
-                steps.remember(
-                    first.name(), await(names, timeout).map(Checkpoint::getName).orElse(null)));
-    return Optional.ofNullable(Json.parse(winner, String.class))
-        .flatMap(name -> steps.find(Key.ofSignal(name)))
-        .map(Waits::received);
+    String first = Records.fit("first:", String.join(",", names));
+    steps.claim(scope, Key.ofStep(first), Use.ONCE);
+    String winner = remember(scope, first, () -> await(scope, names, timeout));
+    return deliver(scope, names, Json.parse(winner, String.class));
   }
 
-  private static Item.Signal received(Checkpoint signal) {
-    return new Item.Signal(signal.getName(), signal.getValue());
+  /// @param winner null after a timeout
+  private Optional<Item.Signal> deliver(Scope scope, List<String> names, @Nullable String winner) {
+    (winner == null ? names : List.of(winner)).forEach(name -> take(scope, name));
+    errors.waitReturned();
+    return Optional.ofNullable(winner)
+        .flatMap(name -> records.find(Key.ofSignal(name)))
+        .map(signal -> new Item.Signal(signal.getName(), signal.getValue()));
   }
 
-  private Optional<Checkpoint> await(List<String> names, @Nullable Duration timeout) {
-    Optional<Checkpoint> sent = steps.firstSent(names);
-    List<String> open =
-        names.stream().distinct().filter(name -> steps.find(Key.ofSignal(name)).isEmpty()).toList();
-    if (sent.isPresent() || open.isEmpty()) {
-      return sent;
+  /// Ensures that one approval does not approve several rounds.
+  private void take(Scope scope, String signal) {
+    String name = Records.fit("querator:taken:", signal);
+    if (scope.isRound()) {
+      remember(Scope.outside(), name, scope::label);
     }
-    Duration left = timeout == null ? WAIT_MAX : timeLeft(stepName("deadline:", names), timeout);
-    if (!left.isZero()) {
-      throw suspend(QueueSplitRequest.newBuilder().addAllUntil(open), left);
+    String owner = records.find(Key.ofStep(name), String.class).orElse(scope.label());
+    if (!owner.equals(scope.label())) {
+      throw attempt.reject(
+          "the signal '%s' is used twice: round %s has already taken it; put a number from the loop's state into the signal's name, or use pause with a signal for a reminder"
+              .formatted(signal, owner));
     }
-    for (String name : open) {
-      Checkpoint winner =
-          steps.write(QueueCheckpointRequest.newBuilder().setName(name).setTimedOut(true));
-      if (!winner.getTimedOut()) {
-        return Optional.of(winner);
+  }
+
+  /// Returns the name of the signal that has arrived first, or empty after the timeout.
+  private Optional<String> await(Scope scope, List<String> names, @Nullable Duration timeout) {
+    String joined = String.join(",", names);
+    while (true) {
+      Optional<Checkpoint> sent =
+          records.select(one -> Records.isSent(one) && names.contains(one.getName())).stream()
+              .findFirst();
+      List<String> open =
+          names.stream()
+              .distinct()
+              .filter(name -> records.find(Key.ofSignal(name)).isEmpty())
+              .toList();
+      if (sent.isPresent() || open.isEmpty()) {
+        return sent.map(Checkpoint::getName);
+      }
+      Instant deadline =
+          timeout == null
+              ? attempt.store.now().plus(WAIT_MAX)
+              : deadline(scope, Records.fit("deadline:", joined), timeout);
+      if (isAhead(deadline)) {
+        suspend(scope.describe("wait for", joined), open, deadline);
+      } else {
+        records.write(QueueCheckpointRequest.newBuilder().setName(open.get(0)).setTimedOut(true));
       }
     }
-    return Optional.empty();
   }
 
-  /// Returns the name of a step that belongs to a wait. A name that would be too long is hashed.
-  private static String stepName(String prefix, List<String> signals) {
-    String name = prefix + String.join(",", signals);
-    if (Text.utf8Bytes(name) <= Steps.NAME_BYTES_MAX) {
-      return name;
-    }
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8));
-      return prefix + HexFormat.of().formatHex(hash);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JVM has SHA-256", e);
-    }
+  /// Returns the JSON of a record, after storing it if it is missing.
+  private String remember(Scope scope, String name, Supplier<Object> value) {
+    return records
+        .find(scope.key(name))
+        .orElseGet(() -> records.write(scope.request(name), value.get()))
+        .getValue();
   }
 
-  /// Stores a deadline unless it exists, and returns the time until then, or zero if it has passed.
-  private Duration timeLeft(String name, Duration time) {
-    Instant proposed =
-        store
-            .now()
-            .plus(
-                Ranges.check(
-                    "the time to wait",
-                    time.isNegative() ? Duration.ZERO : time,
-                    Duration.ZERO,
-                    WAIT_MAX));
-    Instant deadline =
-        Instant.parse(Json.parse(steps.remember(name, proposed.toString()), String.class));
-    Duration left = Duration.between(store.now(), deadline);
-    return left.isNegative() ? Duration.ZERO : left;
+  private Instant deadline(Scope scope, String name, Duration time) {
+    Duration checked =
+        Ranges.check(
+            "the time to wait", time.isNegative() ? Duration.ZERO : time, Duration.ZERO, WAIT_MAX);
+    String stored = remember(scope, name, () -> attempt.store.now().plus(checked).toString());
+    return Instant.parse(Json.parse(stored, String.class));
+  }
+
+  private boolean isAhead(Instant deadline) {
+    return deadline.isAfter(attempt.store.now());
   }
 
   /// A wait that is longer than a node allows is repeated when the job is delivered again.
-  private Steps.Unwind suspend(QueueSplitRequest.Builder request, Duration left) {
+  private void suspend(String what, List<String> until, Instant deadline) {
+    Duration left = Duration.between(attempt.store.now(), deadline);
     long millis = Ranges.clamp(left.plusNanos(999_999).toMillis(), 1, Limits.DELAY_MAX.toMillis());
-    return suspend(List.of(), request.setTimeout(GoDuration.format(Duration.ofMillis(millis))));
-  }
-
-  private Steps.Unwind suspend(List<NewItem> parts, QueueSplitRequest.Builder request) {
-    Outputs split = new Outputs();
-    split.split(parts, request);
-    return steps.suspend(split);
-  }
-
-  /// Returns the stored JSON of the combined results.
-  String gather(
-      String name, List<NewItem> parts, SplitOptions options, Item.Combiner<Parts, ?> combine)
-      throws Exception {
-    steps.claim(Key.ofStep(name), Use.ONCE);
-    if (steps.find(Key.ofStep(name)).isEmpty() && !leased.getGather().equals(name)) {
-      checkLastGatherIsStored(name);
-      throw suspend(parts, options.request().setGather(name));
-    }
-    Parts ended = new Parts(leased.getParts(), steps::parts);
-    return steps.run(
-        name,
-        () -> {
-          if (!ended.ok()) {
-            throw new Reject(describeFailure(name, ended));
-          }
-          return combine.apply(ended);
-        });
-  }
-
-  /// A split discards the results of the previous parts.
-  private void checkLastGatherIsStored(String next) {
-    String last = leased.getGather();
-    if (!last.isEmpty() && steps.find(Key.ofStep(last)).isEmpty()) {
-      throw new IllegalStateException(
-          "gather '%s' cannot start before the result of gather '%s' is stored; run them one after the other"
-              .formatted(next, last));
-    }
-  }
-
-  private static String describeFailure(String name, Parts parts) {
-    int missing = parts.total() - parts.completed() - parts.failed();
-    String counts =
-        "gather '%s': %s of %s parts failed".formatted(name, parts.failed(), parts.total())
-            + (missing == 0 ? "" : ", and " + missing + " timed out");
-    return counts
-        + parts.stream()
-            .filter(part -> !part.ok())
-            .findFirst()
-            .map(part -> "; part %s (%s): %s".formatted(part.number(), part.reason(), part.error()))
-            .orElse("");
+    attempt.suspend(
+        what,
+        List.of(),
+        QueueSplitRequest.newBuilder()
+            .setSleep(until.isEmpty())
+            .addAllUntil(until)
+            .setTimeout(GoDuration.format(Duration.ofMillis(millis))));
   }
 }

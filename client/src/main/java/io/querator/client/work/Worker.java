@@ -203,6 +203,7 @@ public final class Worker implements AutoCloseable {
     private boolean stopWhenEmpty;
     private boolean failWithoutQueue;
     private boolean linkTraces;
+    private boolean strict;
     private boolean stackTraces = true;
     private @Nullable OpenTelemetry openTelemetry;
     private @Nullable ThreadFactory threads;
@@ -260,6 +261,15 @@ public final class Worker implements AutoCloseable {
       return route(new Route(own(queue), requireNonNull(kind, "kind")), decoder(codec), handler);
     }
 
+    /// Like [#handleQueue(String, String, Class, Handler)], for a payload that holds the arguments
+    /// of a task. If it has an argument that `type` lacks, a [strict][#strict] worker gives the job
+    /// back for 30 seconds, so that a newer worker can run it.
+    public <T extends Record> Builder handleTask(
+        String queue, String kind, Class<T> type, Handler<T> handler) {
+      return route(
+          new Route(own(queue), requireNonNull(kind, "kind")), Payloads.arguments(type), handler);
+    }
+
     private String own(String queue) {
       if (!queues.contains(queue)) {
         throw new IllegalArgumentException(
@@ -284,6 +294,15 @@ public final class Worker implements AutoCloseable {
     /// survives a rolling deploy. By default, such an item is retried.
     public Builder giveBackUnknownKinds(Duration delay) {
       unknownKindDelay = Ranges.check("delay", delay, Duration.ofSeconds(1), TIME_MAX);
+      return this;
+    }
+
+    /// Refuses what could silently change a value, instead of logging a warning: a step with a raw
+    /// type such as `Map.class`, a signal that is not `true` or `false` where a boolean is
+    /// expected, and an [unknown argument][#handleTask]. A wait throws [Reject] for any signal that
+    /// it cannot decode.
+    public Builder strict() {
+      strict = true;
       return this;
     }
 
@@ -416,7 +435,7 @@ public final class Worker implements AutoCloseable {
           new Queues(calls),
           new WorkerSettings(
               String.join(",", queues),
-              new Handlers(byRoute, middleware, unknownKindDelay),
+              new Handlers(byRoute, middleware, unknownKindDelay, strict),
               concurrency,
               new WorkerSettings.Polling(
                   clientId, pollTimeout, maxItems, prefetch, stopWhenEmpty, failWithoutQueue),

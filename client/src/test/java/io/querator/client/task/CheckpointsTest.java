@@ -180,10 +180,24 @@ final class CheckpointsTest {
   }
 
   @Test
-  void refusesAGatherBeforeTheLastOneIsStored() {
+  void continuesAfterADeployAddsAGatherBeforeTheOneThatIsWaiting() {
+    node.queue("jobs").drain(worker(item -> film(item, "old", SplitOptions.DEFAULTS)));
+
+    node.crashAfterEachStep()
+        .run(
+            worker(item ->
+                effects.add(
+                    film(item, "new", SplitOptions.DEFAULTS)
+                        + film(item, "old", SplitOptions.DEFAULTS))));
+
+    assertThat(effects).containsExactly(0, 1, 2, 0, 1, 2, "[0, 1, 2][0, 1, 2]");
+  }
+
+  @Test
+  void refusesAGatherWhoseNameKeepsChanging() {
     node.run(worker(item -> film(item, "film " + item.step(), SplitOptions.DEFAULTS)));
 
-    assertThat(job.status().item().getError()).contains("before the result of gather 'film 0'");
+    assertThat(job.status().item().getError()).contains("changes in every attempt", "'film 3'");
   }
 
   @Test
@@ -306,7 +320,7 @@ final class CheckpointsTest {
         node.run(
             worker(item -> {
               try {
-                item.once("large", String.class, () -> "x".repeat(70_000));
+                item.once("large", String.class, () -> "x".repeat(1 << 20));
               } catch (Reject e) {
                 effects.add("compensated");
               }

@@ -1,0 +1,240 @@
+package io.querator.client.work;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.querator.client.message.QueueLeaseItem;
+import io.querator.client.message.QueueSplitRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a handler, and the way in which it ends. Thread-safe, because a handler may run steps
+/// concurrently.
+///
+/// A wait, or a problem such as a checkpoint that cannot be stored, ends the attempt. The outcome
+/// is recorded here, and an [Unwind] leaves the handler. If the handler catches it, no further step
+/// starts, and [#supervise] still applies the recorded outcome.
+final class Attempt {
+  /// The attempt whose handler runs on the current thread.
+  private static final ThreadLocal<@Nullable Attempt> CURRENT = new ThreadLocal<>();
+
+  final String queue;
+  final JobStore store;
+  final Outputs outputs = new Outputs();
+  final CompletableFuture<Cancellation> cancelled = new CompletableFuture<>();
+
+  /// Changes only when a [StraightRun] continues after a wait.
+  volatile QueueLeaseItem leased;
+
+  volatile @Nullable String cancelMessage;
+  volatile boolean strict;
+
+  /// The handler's own limit of attempts.
+  volatile int attemptsMax = Integer.MAX_VALUE;
+
+  /// Whether the job was given back because the handler does not know its arguments.
+  volatile boolean declined;
+
+  /// Why the result was refused. The job is rejected unless the handler catches this exception.
+  volatile @Nullable RuntimeException unstorableResult;
+
+  volatile Probe probe = Probe.NONE;
+
+  /// Null until the handler uses a checkpoint.
+  private volatile @Nullable Workflow workflow;
+
+  /// The split with which the job is going to wait.
+  private volatile @Nullable Outputs waiting;
+
+  private volatile @Nullable Exception failure;
+  private volatile boolean closed;
+  private final List<RunningStep> running = new ArrayList<>();
+
+  /// Leaves the handler. It is an [Error], so that `catch (Exception e)` does not see it.
+  static final class Unwind extends Error {
+    private static final long serialVersionUID = 1;
+
+    Unwind() {
+      super("this attempt has ended, for example because the job waits", null, false, false);
+    }
+  }
+
+  Attempt(String queue, QueueLeaseItem leased, JobStore store) {
+    this.queue = queue;
+    this.leased = leased;
+    this.store = store;
+  }
+
+  static Optional<Attempt> current() {
+    return Optional.ofNullable(CURRENT.get());
+  }
+
+  synchronized Workflow workflow() {
+    Workflow existing = workflow;
+    if (existing == null) {
+      existing = Workflow.of(this);
+      workflow = existing;
+    }
+    return existing;
+  }
+
+  /// Runs a handler and waits for the steps that it has started. Returns normally, with a split in
+  /// the outputs, if the job has to wait.
+  void supervise(Middleware.Next handler) throws Exception {
+    Attempt outer = CURRENT.get();
+    try {
+      CURRENT.set(this);
+      handler.proceed();
+    } catch (Exception | Error e) {
+      if (!finish(e)) {
+        throw e;
+      }
+      return;
+    } finally {
+      CURRENT.set(outer);
+    }
+    finish(null);
+  }
+
+  /// @return whether the job has to wait
+  private boolean finish(@Nullable Throwable thrown) throws Exception {
+    conclude(thrown);
+    if (failure != null) {
+      throw failure;
+    }
+    if (waiting != null) {
+      outputs.replaceWith(waiting);
+      return true;
+    }
+    if (thrown != null && thrown.equals(unstorableResult)) {
+      throw new Reject("the result cannot be stored: " + thrown.getMessage());
+    }
+    return false;
+  }
+
+  /// Waits for the running steps, and stores what the next attempt has to know.
+  ///
+  /// @param thrown what the handler has thrown, or null if it has returned
+  void conclude(@Nullable Throwable thrown) throws InterruptedException {
+    Workflow used = workflow;
+    // A middleware may have made the whole handler a step, which cannot end before this returns.
+    if (used == null || RunningStep.current() != null) {
+      return;
+    }
+    awaitSteps(step -> true);
+    if (!isBroken()) {
+      try {
+        used.conclude(thrown, waiting);
+      } catch (Unwind e) {
+        // The reason has been recorded as the attempt's failure.
+      }
+    }
+  }
+
+  synchronized void awaitSteps(Predicate<RunningStep> selected) throws InterruptedException {
+    while (running.stream().anyMatch(selected) && !cancelled.isDone()) {
+      wait();
+    }
+  }
+
+  /// Registers a step that is about to run, and returns the number of other running steps.
+  synchronized int stepStarts(RunningStep step) {
+    checkNotEnded();
+    running.add(step);
+    return running.size() - 1;
+  }
+
+  synchronized void stepEnded(RunningStep step) {
+    running.remove(step);
+    notifyAll();
+  }
+
+  /// Prevents all further writes. A released item keeps its id, so the node could not tell them
+  /// from those of the next worker.
+  void close() {
+    closed = true;
+  }
+
+  /// Makes the job wait with a split, unless another thread has already made it wait. This returns
+  /// only in a [StraightRun], after the wait.
+  ///
+  /// @param what describes the wait, as in `the pause 'cooling-off'`
+  void suspend(String what, List<NewItem> parts, QueueSplitRequest.Builder request) {
+    Outputs split = new Outputs();
+    split.split(parts, request);
+    probe.before(what);
+    synchronized (this) {
+      checkNotEnded();
+      waiting = requireNonNullElse(waiting, split);
+    }
+    if (!probe.waitInPlace(split)) {
+      throw unwind();
+    }
+  }
+
+  /// Continues after a wait that has not left the handler.
+  void resume(QueueLeaseItem next) {
+    leased = next;
+    workflow().records().reload();
+    waiting = null;
+  }
+
+  /// Ends the attempt with `cause`, whatever the handler catches. The caller throws the result.
+  synchronized Unwind fail(Throwable cause) {
+    if (failure == null) {
+      failure = cause instanceof Exception e ? e : new CompletionException(cause);
+    }
+    return unwind();
+  }
+
+  /// Rejects the job, whatever the handler catches. The caller throws the result.
+  Unwind reject(String reason) {
+    return fail(new Reject(reason));
+  }
+
+  boolean isWaiting() {
+    return waiting != null;
+  }
+
+  /// Whether the attempt has failed, was cancelled or has lost its lease.
+  boolean isBroken() {
+    return failure != null || closed || cancelled.isDone();
+  }
+
+  boolean isLast() {
+    return leased.getAttempts() >= attemptsMax || leased.getLastAttempt();
+  }
+
+  void checkNotEnded() {
+    checkNotClosed();
+    // A step that was running when the wait began finishes, together with the steps inside it.
+    RunningStep enclosing = RunningStep.current();
+    if (failure != null || (waiting != null && (enclosing == null || enclosing.unwound))) {
+      throw unwind();
+    }
+  }
+
+  void checkNotClosed() {
+    if (closed) {
+      throw unwind();
+    }
+  }
+
+  static Unwind unwind() {
+    RunningStep enclosing = RunningStep.current();
+    if (enclosing != null) {
+      enclosing.unwound = true;
+    }
+    return new Unwind();
+  }
+
+  @Override
+  public String toString() {
+    return "queue=%s id=%s origin=%s attempt=%s"
+        .formatted(queue, leased.getId(), leased.getOrigin(), leased.getAttempts());
+  }
+}

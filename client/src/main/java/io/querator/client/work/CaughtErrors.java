@@ -1,0 +1,229 @@
+package io.querator.client.work;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers the errors of steps after which the handler has continued, so that a replay takes the
+/// same path. Without this, a replay would try a declined card again after its fallback has paid.
+///
+/// A failure is stored before the next step or wait, and becomes permanent when the job waits. It
+/// is withdrawn if the handler's own code throws, so that a retry runs the step again.
+///
+/// Thread-safe. The lock is held while failures are written, because no thread may start a step
+/// before that has finished.
+final class CaughtErrors {
+  private final Attempt attempt;
+  private final Records records;
+  private final List<Failure> failures = new ArrayList<>();
+
+  /// How many failures were ever added.
+  private long added;
+
+  /// Whether the handler's exception has been judged. Middleware may turn it into another one.
+  private boolean judged;
+
+  /// An error that a step has thrown in this attempt, either itself or as a copy.
+  private final class Failure {
+    final Step<?> step;
+    final String recordName;
+    final Throwable error;
+    final long number = added++;
+    final boolean besideWait = attempt.isWaiting();
+    final Thread thread = Thread.currentThread();
+    final boolean onHandlerThread = Attempt.current().isPresent();
+
+    /// Null until it has been written.
+    @Nullable StoredError stored;
+
+    boolean replayed;
+    boolean incomplete;
+
+    /// Whether a step has returned since the error.
+    boolean followed;
+
+    /// Whether such a step was on a thread that may have caught the error, and not beside it.
+    boolean handled;
+
+    /// Whether a wait has returned since the error.
+    boolean waited;
+
+    Failure(Step<?> step, int call, Throwable error) {
+      this.step = step;
+      this.recordName = recordName(step, call);
+      this.error = error;
+    }
+
+    /// Whether a fallback may have succeeded. A replay can end before it reaches that step again.
+    boolean mayHaveFallback() {
+      return followed || replayed;
+    }
+
+    boolean isPermanent() {
+      return stored != null && stored.permanent();
+    }
+
+    /// Whether `thrown` is this error, possibly as a future has passed it on.
+    boolean is(@Nullable Throwable thrown) {
+      return thrown != null && Throwables.unwrap(thrown) == Throwables.unwrap(error);
+    }
+  }
+
+  CaughtErrors(Attempt attempt, Records records) {
+    this.attempt = attempt;
+    this.records = records;
+  }
+
+  private static String recordName(Step<?> step, int call) {
+    return Records.fit("querator:failed:" + call + ":", step.name());
+  }
+
+  synchronized void add(Step<?> step, int call, Throwable error) {
+    failures.add(new Failure(step, call, error));
+    judged = false;
+  }
+
+  /// Returns a copy of the error that an earlier attempt has stored for this call of a step.
+  synchronized Optional<Throwable> replay(Step<?> step, int call) {
+    Optional<StoredError> stored =
+        records.find(step.scope().key(recordName(step, call)), StoredError.class);
+    if (stored.isEmpty()) {
+      return Optional.empty();
+    }
+    ErrorCopies.Copy copy = ErrorCopies.restore(stored.get(), step.author().getClassLoader());
+    Failure failure = new Failure(step, call, copy.error());
+    failure.stored = stored.get();
+    failure.replayed = true;
+    failure.incomplete = !copy.complete();
+    failures.add(failure);
+    return Optional.of(copy.error());
+  }
+
+  /// Stores the new failures, because the handler has continued after them.
+  synchronized void store() {
+    for (Failure failure : failures) {
+      if (failure.stored == null) {
+        write(failure, ErrorCopies.describe(failure.error));
+      }
+    }
+  }
+
+  synchronized void stepReturned() {
+    for (Failure failure : failures) {
+      failure.followed = true;
+      failure.handled |=
+          failure.thread.equals(Thread.currentThread()) || Attempt.current().isPresent();
+    }
+  }
+
+  synchronized void waitReturned() {
+    failures.forEach(failure -> failure.waited = true);
+  }
+
+  synchronized void forget(Scope round) {
+    failures.removeIf(failure -> failure.step.scope().equals(round));
+  }
+
+  synchronized boolean areAllStored() {
+    return failures.stream().allMatch(failure -> failure.stored != null);
+  }
+
+  /// Returns a position for [#withdrawNested].
+  synchronized long mark() {
+    return added;
+  }
+
+  /// Withdraws the failures since `mark` that have caused a step's error. They belong to steps that
+  /// it has run on other threads, where their nesting could not be seen.
+  synchronized void withdrawNested(Throwable error, long mark) {
+    withdraw(failure -> failure.number >= mark && Throwables.causes(error).anyMatch(failure::is));
+  }
+
+  /// Makes all failures permanent. An error that nobody has handled fails the attempt instead,
+  /// because the signal for which another thread waits may depend on that step.
+  synchronized void beforeWait(@Nullable Throwable thrown) {
+    for (Failure failure : failures) {
+      if (failure.is(thrown) || (failure.besideWait && failure.stored == null)) {
+        handlerThrew(failure.error);
+        throw attempt.fail(failure.error);
+      }
+    }
+    store();
+    for (Failure failure : failures) {
+      if (!failure.isPermanent()) {
+        write(failure, requireNonNull(failure.stored).asPermanent());
+      }
+    }
+  }
+
+  /// Decides which steps run again in the next attempt.
+  synchronized void handlerThrew(Throwable thrown) {
+    if (judged) {
+      return;
+    }
+    judged = true;
+    if (isStoredRejection(Throwables.unwrap(thrown))
+        || thrown.equals(attempt.unstorableResult)
+        || failures.stream().anyMatch(failure -> failure.stored == null && failure.is(thrown))) {
+      return;
+    }
+    failures.forEach(failure -> checkRetryIsSafe(failure, thrown));
+    Failure cause =
+        Throwables.causes(thrown)
+            .flatMap(each -> failures.stream().filter(failure -> failure.is(each)))
+            .findFirst()
+            .orElse(null);
+    boolean fromStep =
+        cause != null || Throwables.causes(thrown).anyMatch(CaughtErrors::isStoredRejection);
+    boolean onlyReplayed = failures.stream().allMatch(failure -> failure.replayed);
+    // A fallback that has succeeded is kept if the error of another step has ended the attempt.
+    withdraw(failure ->
+        failure.is(thrown)
+            || (!failure.isPermanent()
+                && !failure.waited
+                && (!fromStep || cause == failure || !failure.mayHaveFallback())));
+    // When many steps in a thread pool fail, each replay shows of only one that nobody has caught
+    // it.
+    // Such a replay uses no attempt. This ends, because it stores no failure and withdraws one.
+    if (onlyReplayed && cause != null && !cause.onHandlerThread && !failures.contains(cause)) {
+      throw attempt.fail(new GiveBack());
+    }
+  }
+
+  private static boolean isStoredRejection(Throwable thrown) {
+    return thrown instanceof Reject reject && reject.isStored();
+  }
+
+  private void checkRetryIsSafe(Failure failure, Throwable thrown) {
+    if (failure.incomplete
+        && (failure.is(thrown) || !failure.waited)
+        && !(Throwables.unwrap(thrown) instanceof Reject)) {
+      throw attempt.reject(
+          "the handler failed on an incomplete copy of the error of %s (%s); catch the error inside the step, or give the step attempts and catch Reject"
+              .formatted(failure.step, Throwables.describe(thrown)));
+    }
+    if (failure.is(thrown) && failure.isPermanent() && failure.handled) {
+      throw attempt.reject(
+          "%s cannot run again, because the job has handled its error and waited (%s); give the step attempts"
+              .formatted(failure.step, Throwables.describe(thrown)));
+    }
+  }
+
+  private void withdraw(Predicate<Failure> selected) {
+    for (Failure failure : failures.stream().filter(selected).toList()) {
+      failures.remove(failure);
+      if (failure.stored != null) {
+        write(failure, null);
+      }
+    }
+  }
+
+  private void write(Failure failure, @Nullable StoredError value) {
+    records.write(failure.step.scope().request(failure.recordName).setReplace(true), value);
+    failure.stored = value;
+  }
+}

@@ -1,0 +1,21 @@
+package io.querator.client.work;
+
+/// Options for a [step][Item#once(String, StepOptions, Item.Action)]. Immutable.
+public final class StepOptions {
+  static final StepOptions NONE = new StepOptions(0);
+
+  final int attempts;
+
+  private StepOptions(int attempts) {
+    this.attempts = attempts;
+  }
+
+  /// Gives a step its own limit of attempts, which is counted durably.
+  ///
+  /// The step's last error, or an error in the job's last attempt, is stored and thrown as a
+  /// [Reject], which the handler can catch to fall back or to compensate. An earlier error ends the
+  /// job's attempt, whatever the handler catches.
+  public static StepOptions attempts(int limit) {
+    return new StepOptions(Ranges.check("attempts", limit, 1, Integer.MAX_VALUE));
+  }
+}

@@ -1,0 +1,71 @@
+package io.querator.client.work;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.client.Call;
+import io.querator.client.message.QueueLeaseResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Steps in a real worker, whose node answers as Querator 0.4.0 does.
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class StepsInWorkerTest {
+  @AutoClose private final SteppedNode node = new SteppedNode();
+
+  StepsInWorkerTest() throws IOException {}
+
+  private String errorOf(Handler<String> handler) throws Exception {
+    QueueLeaseResponse.Builder fresh = SteppedNode.items("1h", "a").toBuilder();
+    fresh.getItemsBuilder(0).setHasCheckpoints(false);
+    try (Worker _ =
+        Worker.builder(node.client(), "q")
+            .handle(Codec.text(), handler)
+            .maxRuntime(Duration.ofMinutes(1))
+            .maxItems(1)
+            .build()
+            .start()) {
+      node.take(Call.QUEUE_LEASE).answer(fresh.build());
+      return node.take(Call.QUEUE_RETRY).succeed().getItems(0).getError();
+    }
+  }
+
+  @Test
+  void startsNoLoopOnAnOldNode() throws Exception {
+    String error =
+        errorOf(item ->
+            item.loop(
+                "l",
+                Integer.class,
+                0,
+                Integer.class,
+                (_, _) -> {
+                  throw new Reject("the round has run");
+                }));
+
+    assertThat(error).contains("needs Querator 0.5.0");
+  }
+
+  @Test
+  void logsThatAStepHasRunTooLong() throws Exception {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    StreamHandler capture = new StreamHandler(log, new SimpleFormatter());
+    Logger logger = Logger.getLogger(Worker.class.getPackageName());
+    logger.addHandler(capture);
+    try {
+      errorOf(item -> item.once("slow", () -> item.cancel(Cancellation.MAX_RUNTIME)));
+    } finally {
+      logger.removeHandler(capture);
+      capture.close();
+    }
+
+    assertThat(log.toString(UTF_8)).contains("raise maxRuntime", "step=\"slow\"");
+  }
+}
