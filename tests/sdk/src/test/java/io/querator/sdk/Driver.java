@@ -39,7 +39,7 @@ final class Driver implements AutoCloseable {
     }
 
     Driver producer() throws IOException, InterruptedException {
-      return new Driver(this, "produce", "16");
+      return new Driver(this, sdk.driver(), "produce", "16");
     }
 
     Driver worker(int concurrency) throws IOException, InterruptedException {
@@ -47,23 +47,33 @@ final class Driver implements AutoCloseable {
     }
 
     Driver worker(int concurrency, Duration grace) throws IOException, InterruptedException {
-      return start("work", concurrency, grace);
+      return start(sdk.driver(), "work", concurrency, grace);
+    }
+
+    /// Starts a worker with one slot from another build of the driver.
+    Driver worker(List<String> program) throws IOException, InterruptedException {
+      return start(program, "work", 1, Duration.ofSeconds(25));
     }
 
     Driver taskProducer() throws IOException, InterruptedException {
-      return new Driver(this, "enqueue", "1");
+      return new Driver(this, sdk.driver(), "enqueue", "1");
     }
 
     Driver taskWorker() throws IOException, InterruptedException {
-      return start("tasks", 4, Duration.ofSeconds(25));
+      return start(sdk.driver(), "tasks", 4, Duration.ofSeconds(25));
     }
 
-    private Driver start(String mode, int concurrency, Duration grace)
+    private Driver start(List<String> program, String mode, int concurrency, Duration grace)
         throws IOException, InterruptedException {
       STARTING.acquire();
       try {
         Driver worker =
-            new Driver(this, mode, Integer.toString(concurrency), Long.toString(grace.toMillis()));
+            new Driver(
+                this,
+                program,
+                mode,
+                Integer.toString(concurrency),
+                Long.toString(grace.toMillis()));
         worker.awaitLines("ready");
         return worker;
       } finally {
@@ -72,8 +82,9 @@ final class Driver implements AutoCloseable {
     }
   }
 
-  private Driver(Plan plan, String mode, String... more) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(plan.sdk().driver());
+  private Driver(Plan plan, List<String> program, String mode, String... more)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(program);
     String urls = plan.nodes().stream().map(URI::toString).collect(Collectors.joining(","));
     command.addAll(List.of(mode, urls, plan.queue()));
     command.addAll(List.of(more));

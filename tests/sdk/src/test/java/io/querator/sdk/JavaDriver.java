@@ -4,6 +4,7 @@ import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
+import io.querator.client.task.Tasks;
 import io.querator.client.work.GiveBack;
 import io.querator.client.work.Item;
 import io.querator.client.work.NewItem;
@@ -27,7 +28,11 @@ import tools.jackson.databind.json.JsonMapper;
 final class JavaDriver {
   private final Map<String, Integer> seen = new ConcurrentHashMap<>();
 
-  private JavaDriver() {}
+  private final Tasks tasks;
+
+  private JavaDriver(QueratorClient client) {
+    tasks = new Tasks(client);
+  }
 
   static void main(String[] arguments) throws Exception {
     URI[] nodes = Stream.of(arguments[1].split(",", -1)).map(URI::create).toArray(URI[]::new);
@@ -45,7 +50,7 @@ final class JavaDriver {
       } else {
         Worker worker =
             Worker.builder(client, queue)
-                .handle(Job.class, new JavaDriver()::handle)
+                .handle(Job.class, new JavaDriver(client)::handle)
                 .concurrency(concurrency)
                 .grace(Duration.ofMillis(Long.parseLong(arguments[4])))
                 .build();
@@ -100,7 +105,7 @@ final class JavaDriver {
     IO.println("start " + job.name() + " " + item.attempts());
     int deliveries = seen.merge(job.name(), 1, Integer::sum);
     if (job.action().equals("script")) {
-      new ScriptedHandler(item, deliveries).run();
+      new ScriptedHandler(tasks, item, deliveries).run();
     } else if (deliveries <= job.times()) {
       act(item);
     }

@@ -52,6 +52,7 @@ final class JavaTypesIT {
           SHOP.task("mail", ?.class) | Order | String
           item.once("step", Invoice.class, () -> ?) | invoice | order
           item.waitFor("go", Boolean.class, Duration.ZERO, ?) | false | 0
+          item.loop("l", Order.class, order, Invoice.class, (r, s) -> Loop.again(?)) | order | invoice
           """)
   void compilesOnlyTheRightProgram(String statement, String right, String wrong)
       throws IOException {

@@ -1,0 +1,91 @@
+package io.querator.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.querator.client.task.JobState;
+import io.querator.release.ReleasedJar;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Workers with the released Java client and with today's client share a queue during a deploy.
+@Order(2)
+@ExtendWith(Nodes.Shared.class)
+final class ReleasedJavaWorkerIT {
+  private static final String[] SAGA = {
+    "once:a",
+    "reject:r",
+    "wait:late:1",
+    "gather:g:2",
+    "any:go:stop",
+    "pause:p:300",
+    "gather:h:1",
+    "once:b"
+  };
+
+  @Test
+  void finishesTheWorkflowsThatTheOtherVersionHasBegun(Nodes nodes) throws Exception {
+    TestQueue queue = nodes.queue(Duration.ofHours(1), 1).keeping(3);
+    List<String> steps = new ArrayList<>();
+    Submitted upgraded = queue.submit(Job.scripted("upgraded", SAGA));
+    try (Driver old = releasedWorker(queue)) {
+      awaitGo(upgraded);
+      old.stop();
+      steps.addAll(old.after("ran"));
+    }
+
+    Submitted downgraded = queue.submit(Job.scripted("downgraded", SAGA));
+    Submitted fallback = queue.submit(Job.scripted("fallback", "fallback:card:bank", "wait:go"));
+    try (Driver current = queue.with(Sdk.JAVA).worker(1)) {
+      finish(upgraded);
+      awaitGo(downgraded);
+      awaitGo(fallback);
+      try (Driver old = releasedWorker(queue)) {
+        IntStream.range(0, 4)
+            .mapToObj(n -> queue.submit(Job.scripted("shared" + n, SAGA)))
+            .toList()
+            .forEach(ReleasedJavaWorkerIT::finish);
+        current.stop();
+        finish(downgraded);
+        finish(fallback);
+
+        steps.addAll(current.after("ran"));
+        steps.addAll(old.after("ran"));
+        // The released worker ignores the stored error, and does not take it for the step's value.
+        assertThat(old.after("ran fallback")).containsExactly("card");
+      }
+    }
+
+    assertThat(steps)
+        .filteredOn(step -> !step.startsWith("fallback"))
+        .hasSize(6 * 3)
+        .doesNotHaveDuplicates();
+  }
+
+  private static void awaitGo(Submitted job) {
+    Patience.await().until(job.handle()::awaitedSignals, names -> names.contains("go"));
+  }
+
+  private static void finish(Submitted job) {
+    job.handle().signal("go", true);
+    job.awaitState(JobState.COMPLETED);
+  }
+
+  /// Starts the driver with the client of 0.4.0 in place of today's.
+  private static Driver releasedWorker(TestQueue queue) throws Exception {
+    Path client =
+        ReleasedJar.of(Path.of("../.."), "0.4.0")
+            .orElseThrow()
+            .resolveSibling("lib/querator-client-0.4.0-SNAPSHOT.jar");
+    assertThat(client).exists();
+    List<String> command = new ArrayList<>(Sdk.JAVA.driver());
+    command.set(command.indexOf("-cp") + 1, client + File.pathSeparator + Sdk.classPath());
+    return queue.with(Sdk.JAVA).worker(command);
+  }
+}
