@@ -62,8 +62,14 @@ final class TracesIT {
             .replace("ASKED", asked)
             .replace("OWNER", owner);
     await()
-        .untilAsserted(
-            () -> assertThat(collector.tree("send " + queue.name())).isEqualTo(expected));
+        .untilAsserted(() ->
+            assertThat(comparable(collector.tree("send " + queue.name()), to)).isEqualTo(expected));
+  }
+
+  /// While only one child is ready, a worker's lease comes back full, so it may complete the item
+  /// with `queue.next`.
+  private static String comparable(String tree, Sdk worker) {
+    return worker.hasProcesses() ? tree.replace("queue.next", "queue.complete") : tree;
   }
 
   private static String service(Sdk sdk) {
