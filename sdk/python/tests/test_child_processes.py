@@ -85,14 +85,15 @@ def app(url, make_tasks, tmp_path):
     return Application(url, make_tasks(max_attempts=1), tmp_path.resolve())
 
 
-def test_one_bad_job_in_a_hundred_harms_no_other(app, client):
+@pytest.mark.parametrize("prefetch", [0, pytest.param(100, marks=pytest.mark.long)])
+def test_one_bad_job_in_a_hundred_harms_no_other(app, client, prefetch):
     troubles = [*CAUSES, "leak"]
     kinds = [troubles[n // 100 % len(troubles)] if n % 100 == 50 else "healthy" for n in range(JOBS)]
     items = [NewItem({"number": n} if kind == "healthy" else {}, kind=kind) for n, kind in enumerate(kinds)]
     batches = (client.produce_all(app.tasks.queue, items[n : n + 1000]) for n in range(0, JOBS, 1000))
     jobs = [app.tasks.job(each.id) for batch in batches for each in batch]
 
-    with app.worker("--processes 4 --cancel-grace 0.2 --max-memory-per-process 150MB"):
+    with app.worker(f"--processes 4 --prefetch {prefetch} --cancel-grace 0.2 --max-memory-per-process 150MB"):
         for kind, job in zip(kinds, jobs, strict=True):
             if kind in CAUSES:
                 cause, _, stack = error_of(job).partition("\n")

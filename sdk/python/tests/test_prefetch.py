@@ -67,3 +67,25 @@ def test_an_item_with_a_tenant_or_group_suspends_it(name):
     prefetch.inspect([Lease(None, read_item("q", 0, {"id": "a", name: "x"}), 60, False, False)])
     prefetch.end_period(999)
     assert prefetch.lend(0) == 0
+
+
+def test_a_result_lingers_only_while_items_wait_for_a_handler():
+    async def lingers():
+        task = asyncio.create_task(prefetch.linger())
+        await asyncio.sleep(0)
+        waited = not task.done()
+        await task
+        return waited
+
+    async def work():
+        lease = Lease(asyncio.get_running_loop(), read_item("q", 0, {"id": "a"}), 60, False, False)
+        await prefetch.take_handler(lease)
+        assert not await lingers()
+        waiting = asyncio.create_task(prefetch.take_handler(lease))
+        assert await lingers()
+        prefetch.free_handler()
+        assert await waiting
+
+    prefetch = Prefetch(1, 100)
+    prefetch.end_period(100)
+    asyncio.run(work())

@@ -206,6 +206,21 @@ def test_a_lease_that_is_lost_in_an_outage_does_not_make_a_worker_dead(gate, cap
         assert probes(worker.health_port)[0] == "200 ok"
 
 
+def test_a_worker_is_dead_while_a_stuck_handler_blocks_its_loop(gate, monkeypatch):
+    monkeypatch.setattr(_running, "START_SECONDS_MAX", 0.5)
+
+    async def node(_):
+        await asyncio.sleep(0.05)
+        return httpx.Response(200, json={"items": [{"id": "a", "lease_left": "1m"}]})
+
+    async def block(_):
+        gate.wait()
+
+    options = {"client": Client(transport=httpx.MockTransport(node)), "cancel_grace": 0, "health": ANY_PORT}
+    with Worker("q", lambda item: block(item), max_runtime=0.2, **options) as worker:
+        until(lambda: probes(worker.health_port) == ("503 stuck", "503 stuck"))
+
+
 def test_a_wrong_health_port_is_an_error():
     for wrong in (-1, 70000, True, "http://x:1"):
         with pytest.raises(ValueError, match="health must be a port"):

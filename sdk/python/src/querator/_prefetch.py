@@ -12,6 +12,7 @@ _COMPLETED_MIN = 20
 """With fewer items in a period, calls are not the bottleneck."""
 _WAIT_SECONDS_MAX = 1.0
 _SUSPENSION_SECONDS = 60
+_LINGER_SECONDS_MAX = 0.02
 
 
 class Prefetch:
@@ -23,7 +24,8 @@ class Prefetch:
     def __init__(self, concurrency: int, slots_max: int) -> None:
         self.lent = 0
         self._slots_max = slots_max
-        self._wanted = self._completed = 0
+        self._wanted = self._completed = self._recent = 0
+        self._lingering: asyncio.Task[None] | None = None
         self._suspended_until = 0.0
         self._idle_handlers = concurrency if slots_max else math.inf
         self._line: deque[tuple[float, asyncio.Future[bool]]] = deque()
@@ -41,6 +43,7 @@ class Prefetch:
     def end_period(self, completed: int) -> None:
         """Takes the worker's total of completed items."""
         now, recent, self._completed = time.monotonic(), completed - self._completed, completed
+        self._recent = recent
         is_busy = recent >= _COMPLETED_MIN and now >= self._suspended_until
         self._wanted = min(recent, self._slots_max) if is_busy else 0
         if self._line and now - self._line[0][0] >= _WAIT_SECONDS_MAX:
@@ -59,6 +62,18 @@ class Prefetch:
         admitted: asyncio.Future[bool] = lease.loop.create_future()
         self._line.append((time.monotonic(), admitted))
         return await admitted
+
+    async def linger(self) -> None:
+        """Holds a result back while the handlers work through half of the line, so that results share a call.
+
+        Child processes need this, because their results arrive one by one.
+        """
+        if not (self._line and self._recent):
+            return
+        if not self._lingering or self._lingering.done():
+            seconds = PERIOD_SECONDS * len(self._line) / self._recent / 2
+            self._lingering = asyncio.create_task(asyncio.sleep(min(seconds, _LINGER_SECONDS_MAX)))
+        await self._lingering
 
     def free_handler(self) -> None:
         if self._line:

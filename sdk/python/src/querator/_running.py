@@ -15,7 +15,7 @@ from ._handlers import Handlers, Result
 from ._items import CancelReason, Item
 from ._log import about, log_error, warn
 from ._run import CHECK_SECONDS, START_SECONDS_MAX, Run
-from ._threads import Inbox, ThreadPool, post
+from ._threads import CallingThread, Inbox, ThreadPool, post
 
 _FRAMES_MAX = 50
 
@@ -28,7 +28,7 @@ class ThreadRunner:
     def __init__(
         self,
         handlers: Handlers,
-        pool: ThreadPool,
+        pool: ThreadPool | CallingThread,
         handlers_loop: asyncio.AbstractEventLoop,
         post_end: Callable[[Callable[[], None]], None],
     ) -> None:

@@ -115,7 +115,7 @@ class ThreadPool:
 
     def submit(self, job: Callable[[], None]) -> None:
         if self._threads < self._size:
-            threading.Thread(target=self.serve, name=f"querator-handler-{self._threads}", daemon=True).start()
+            threading.Thread(target=self._run, name=f"querator-handler-{self._threads}", daemon=True).start()
             self._threads += 1
         self._jobs.put(job)
 
@@ -123,8 +123,17 @@ class ThreadPool:
         for _ in range(self._threads):
             self._jobs.put(None)
 
-    def serve(self) -> None:
-        """Runs jobs on the caller's thread. Any thread can submit jobs to a pool of size 0."""
+    def _run(self) -> None:
         while job := self._jobs.get():
             job()
             del job  # An idle thread must not keep its last item in memory.
+
+
+class CallingThread:
+    """A pool that runs each job at once, on the thread that submits it."""
+
+    def submit(self, job: Callable[[], None]) -> None:
+        job()
+
+    def stop(self) -> None:
+        pass

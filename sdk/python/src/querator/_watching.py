@@ -106,7 +106,7 @@ class Watcher:
     def needs_restart(self) -> bool:
         """A lost lease alone does not count, or an outage of the cluster would restart all busy workers."""
         stuck = [run for run in self._stuck() if not self._interrupted[run].is_lost or self._is_overdue(run)]
-        if self._runner.obstacle == "blocked" and any(self._handlers.is_async(run.item) for run in stuck):
+        if self._runner.obstacle == "blocked" and stuck:
             return True
         return len(stuck) >= self._plan.concurrency
 

@@ -327,6 +327,8 @@ class WorkLoop:
             result = await self._watcher.watch(lease, run)
             if run.result and not group:
                 self._prefetch.free_handler()
+                if self._plan.processes:
+                    await self._prefetch.linger()
                 await self._reporter.settle(lease, result)
                 free_variables(run.result)
                 return True

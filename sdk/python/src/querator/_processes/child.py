@@ -61,7 +61,7 @@ class Child:
     def forward_cancel(self) -> None:
         if self.run and self.run.item.cancelled and not self._is_cancelled:
             self._is_cancelled = True
-            self._process.send("cancel", self.run.item.cancelled, self.run.item.cancel_message)
+            self._process.send_to_job("cancel", self.run.item.cancelled, self.run.item.cancel_message)
 
     def kill(self) -> None:
         self._is_killed = self.is_leaving = True
@@ -91,7 +91,7 @@ class Child:
         try:
             self._call(number, kind, *arguments).add_done_callback(partial(self._answer, call_id))
         except Cancelled as error:
-            self._process.send("answer", call_id, None, write_error(error))
+            self._process.send_to_job("answer", call_id, None, write_error(error))
 
     def on_result(self, fields: list[Any], resident_bytes: int) -> None:
         assert self.run
@@ -123,9 +123,9 @@ class Child:
     def _answer(self, call_id: int, call: "Future[Any] | asyncio.Future[Any]") -> None:
         self.forward_cancel()  # The step must know if a cancel is why its call has failed.
         if error := Cancelled() if call.cancelled() else call.exception():
-            self._process.send("answer", call_id, None, write_error(error))
+            self._process.send_to_job("answer", call_id, None, write_error(error))
         else:
-            self._process.send("answer", call_id, call.result(), None)
+            self._process.send_to_job("answer", call_id, call.result(), None)
 
     def _end_without_process(self, run: Run, ended: Exit) -> None:
         if self._late_result:

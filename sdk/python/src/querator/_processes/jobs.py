@@ -12,10 +12,12 @@ import socket
 import sys
 import threading
 import traceback
+from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
 from io import TextIOWrapper
+from queue import SimpleQueue
 from typing import Any
 
 from .._connection import Json
@@ -25,7 +27,7 @@ from .._plan import ProcessPlan
 from .._run import Run
 from .._running import ThreadRunner
 from .._signals import stopped_by_signals
-from .._threads import LoopThread, ThreadPool
+from .._threads import CallingThread, LoopThread
 from .._worker import Worker
 from .messages import JOB_NUMBER, encode, read_error, write_result
 
@@ -34,9 +36,10 @@ _PROGRESS_SECONDS = 0.25
 
 def main(setup: Json) -> None:
     sys.argv[:] = setup["argv"]
-    channel, crash_file = socket.socket(fileno=setup["channel"]), setup["crash_file"]
-    channel.set_inheritable(False)
-    os.set_inheritable(crash_file, False)
+    for descriptor in setup["descriptors"]:
+        os.set_inheritable(descriptor, False)
+    *sockets, crash_file = setup["descriptors"]
+    channel, control = (socket.socket(fileno=each) for each in sockets)
     if isinstance(sys.stdout, TextIOWrapper):  # A kill would lose what is in the buffer.
         sys.stdout.reconfigure(line_buffering=True)
     faulthandler.enable(crash_file)
@@ -47,14 +50,16 @@ def main(setup: Json) -> None:
     except Exception:
         channel.sendall(encode("failed", traceback.format_exc()))
         sys.exit(1)
-    channel.setblocking(True)
     # systemd sends SIGTERM to every process of a service, but the job must get its grace period.
     with stopped_by_signals(lambda _: None, exclusive=True):
-        Jobs(worker, plan, channel, crash_file).run()
+        Jobs(worker, plan, channel, crash_file).run(control)
 
 
 class Jobs:
-    """Plain handlers run on the main thread. Another thread passes messages to the `on_` methods."""
+    """The `on_` methods receive the worker's messages.
+
+    The main thread reads `job` and `exit`, and runs plain handlers. Another thread reads the control socket.
+    """
 
     def __init__(self, worker: Worker, plan: ProcessPlan, channel: socket.socket, crash_file: int) -> None:
         self._worker = worker
@@ -62,18 +67,20 @@ class Jobs:
         self._channel = channel
         self._crash_file = crash_file
         self._sending = threading.Lock()
-        self._main_thread = ThreadPool(0)
+        self._ends: SimpleQueue[Callable[[], None]] = SimpleQueue()
         loop = LoopThread("querator-async-handlers").loop
-        self._runner = ThreadRunner(worker._handlers, self._main_thread, loop, self._main_thread.submit)
+        self._runner = ThreadRunner(worker._handlers, CallingThread(), loop, self._ends.put)
         self._run: Run | None = None
+        self._cancel: tuple[CancelReason, str | None] | None = None
+        """A cancel can overtake its job. It is never reset, because a cancelled job is a child's last."""
         self._calls: dict[int, Future[Any]] = {}
         self._call_ids = itertools.count()
         self._progress_timer: threading.Timer | None = None
 
-    def run(self) -> None:
-        threading.Thread(target=self._read, name="querator-messages", daemon=True).start()
+    def run(self, control: socket.socket) -> None:
+        threading.Thread(target=self._read, args=(control,), name="querator-control", daemon=True).start()
         self._send("ready")
-        self._main_thread.serve()
+        self._read(self._channel)
 
     def on_job(self, number: int, queue: str, partition: int, fields: Json, data: str) -> None:
         os.pwrite(self._crash_file, JOB_NUMBER.pack(number), 0)
@@ -83,9 +90,13 @@ class Jobs:
         item.parts._fetch = partial(self._call, number, "parts")
         item._on_progress = partial(self._send_progress, number, item, "")
         self._run = Run(item, fields, partial(self._finish, number))
+        if self._cancel:
+            self.on_cancel(*self._cancel)
         self._runner.start(self._run)
+        self._ends.get()()
 
     def on_cancel(self, reason: CancelReason, message: str | None) -> None:
+        self._cancel = reason, message
         if run := self._run:
             run.item.cancel_message = message
             self._runner.cancel(run, reason)
@@ -98,21 +109,19 @@ class Jobs:
 
     def on_exit(self) -> None:
         """Exits normally, so that `atexit` functions can flush traces and error reports."""
-        self._main_thread.submit(sys.exit)
+        sys.exit()
 
-    def _read(self) -> None:
-        try:
-            with self._channel.makefile("rb") as lines, suppress(ConnectionError):
-                while self._dispatch(lines.readline()):
-                    pass
-        except Exception:
-            traceback.print_exc()
+    def _read(self, source: socket.socket) -> None:
+        source.setblocking(True)
+        with open(source.fileno(), "rb", closefd=False) as lines, suppress(ConnectionError):
+            while self._dispatch(lines.readline()):
+                pass
         os.killpg(0, signal.SIGKILL)  # The guard may have been killed together with the worker.
 
     def _dispatch(self, line: bytes) -> bool:
         if not line.endswith(b"\n"):
             return False
-        name, *arguments = json.loads(line)
+        name, *arguments = json.loads(line.decode())
         getattr(self, f"on_{name}")(*arguments)
         return True
 

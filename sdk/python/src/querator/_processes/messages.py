@@ -1,6 +1,7 @@
 """What a worker and its child exchange.
 
 A message is a line of JSON: an array with the name of the receiver's method, followed by its arguments.
+The messages for a running job have their own socket, so that a new job wakes only the thread that runs it.
 The two also share a crash file, which outlives the child. It starts with the number of the last job that the
 child began, and `faulthandler` appends the stacks.
 """

@@ -20,6 +20,7 @@ from . import guard
 from .messages import JOB_NUMBER, encode
 
 _LAST_MESSAGES_SECONDS = 1
+_READ_BYTES = 65_536
 _STACK_BYTES_MAX = 100_000
 _PROGRAM = (
     "import json, sys; setup = json.loads(sys.argv[1]); sys.path[:] = setup['path']; "
@@ -35,11 +36,12 @@ class Exit(NamedTuple):
     """The number of the last job that the child began."""
 
 
-class Process(asyncio.Protocol):
+class Process(asyncio.BufferedProtocol):
     """Owned by the worker's loop."""
 
     def __init__(self, receive: Callable[..., None]) -> None:
         self._receive = receive
+        self._buffer = bytearray(_READ_BYTES)
         self._partial = bytearray()
         self._guard: socket.socket | None = None
         self._loop = asyncio.get_running_loop()
@@ -51,12 +53,17 @@ class Process(asyncio.Protocol):
             crash_file = stack.enter_context(tempfile.TemporaryFile(buffering=0))
             crash_file.write(JOB_NUMBER.pack(0))
             channel, child_end = map(stack.enter_context, socket.socketpair())
+            control, control_end = map(stack.enter_context, socket.socketpair())
             self._guard, guard_end = map(stack.enter_context, socket.socketpair())
             self._transport, _ = await self._loop.create_unix_connection(lambda: self, sock=channel)
             stack.callback(self._transport.abort)
-            with child_end, guard_end:
+            self._control, _ = await self._loop.create_unix_connection(asyncio.Protocol, sock=control)
+            stack.callback(self._control.abort)
+            with child_end, control_end, guard_end:
                 guard_end.setblocking(True)  # The application may have set a default timeout.
-                process = _start(plan, guard_end.fileno(), child_end.fileno(), crash_file.fileno())
+                process = _start(
+                    plan, guard_end.fileno(), [each.fileno() for each in (child_end, control_end, crash_file)]
+                )
             code = await self._exit_code(process, self._guard)
             await asyncio.wait([self._disconnected], timeout=_LAST_MESSAGES_SECONDS)
             crash_file.seek(0)
@@ -67,17 +74,26 @@ class Process(asyncio.Protocol):
         if not self._transport.is_closing():
             self._transport.write(encode(*message))
 
+    def send_to_job(self, *message: object) -> None:
+        """Unlike `send`, it reaches a child whose main thread is busy."""
+        if not self._control.is_closing():
+            self._control.write(encode(*message))
+
     def kill(self) -> None:
         if self._guard:
             with suppress(OSError):  # The guard has already ended.
                 self._guard.shutdown(socket.SHUT_WR)
 
-    def data_received(self, data: bytes) -> None:
+    def get_buffer(self, sizehint: int) -> bytearray:
+        return self._buffer
+
+    def buffer_updated(self, nbytes: int) -> None:
+        data = self._buffer[:nbytes]
         self._partial += data
         if b"\n" in data:
             *lines, self._partial = self._partial.split(b"\n")
             for line in lines:
-                self._receive(*json.loads(line))
+                self._receive(*json.loads(line.decode()))
 
     def connection_lost(self, exc: Exception | None) -> None:
         self._disconnected.set_result(None)
@@ -97,12 +113,11 @@ class Process(asyncio.Protocol):
         return guard_code
 
 
-def _start(plan: ProcessPlan, link: int, channel: int, crash_file: int) -> "subprocess.Popen[bytes]":
+def _start(plan: ProcessPlan, link: int, descriptors: list[int]) -> "subprocess.Popen[bytes]":
     """Starts a new interpreter instead of forking, so that the child inherits no connections or locks."""
     setup = {
         "plan": asdict(plan),
-        "channel": channel,
-        "crash_file": crash_file,
+        "descriptors": descriptors,
         "argv": sys.argv,
         "path": list(map(str, sys.path)),
     }
@@ -112,7 +127,7 @@ def _start(plan: ProcessPlan, link: int, channel: int, crash_file: int) -> "subp
     return subprocess.Popen(
         [sys.executable, "-S", guard.__file__, str(link), *child],
         stdin=subprocess.DEVNULL,
-        pass_fds=(link, channel, crash_file),
+        pass_fds=(link, *descriptors),
         start_new_session=True,
     )
 
@@ -129,11 +144,10 @@ def _describe(code: int) -> str:
 def _stack(dump: bytes) -> str:
     """Leaves the SDK's frames and idle threads out of a dump of `faulthandler`, because errors are cut."""
     hidden = (SDK_FOLDER, '"<string>"', f"{os.sep}threading.py", f"{os.sep}asyncio{os.sep}")
-    waiting = (f"{os.sep}socket.py", f"{os.sep}selectors.py")
     threads = []
     for thread in reversed(dump.decode(errors="replace").split("\n\n")):
         frames = [line for line in thread.splitlines() if line.startswith("  File ")]
         frames = [line for line in frames if not any(each in line for each in hidden)]
-        if not all(any(each in line for each in waiting) for line in frames):
+        if not all(f"{os.sep}selectors.py" in line for line in frames):
             threads.append("\n".join(["Stack (most recent call first):", *frames]))
     return "\n".join(threads)
