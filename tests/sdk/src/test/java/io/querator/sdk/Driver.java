@@ -42,8 +42,10 @@ final class Driver implements AutoCloseable {
       return new Driver(this, sdk.driver(), "produce", "16");
     }
 
+    /// Starts at most three child processes, because many scenarios run at the same time.
     Driver worker(int concurrency) throws IOException, InterruptedException {
-      return worker(concurrency, Duration.ofSeconds(25));
+      return worker(
+          sdk.hasProcesses() ? Math.min(concurrency, 3) : concurrency, Duration.ofSeconds(25));
     }
 
     Driver worker(int concurrency, Duration grace) throws IOException, InterruptedException {

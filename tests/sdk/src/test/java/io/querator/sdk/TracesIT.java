@@ -32,11 +32,7 @@ final class TracesIT {
     try (Driver producer =
             queue.with(from).through(nodes.uri(asked)).tracedTo(collector.uri()).producer();
         Driver worker =
-            queue
-                .with(to)
-                .through(nodes.uri(asked))
-                .tracedTo(collector.uri())
-                .worker(to.hasProcesses() ? 2 : 10)) {
+            queue.with(to).through(nodes.uri(asked)).tracedTo(collector.uri()).worker(10)) {
       producer.send(Job.of("a", "return"));
       producer.finish();
       queue.awaitEmpty();
