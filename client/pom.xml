@@ -110,6 +110,17 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>jul-to-slf4j</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.sentry</groupId>
+          <artifactId>sentry-logback</artifactId>
+          <version>8.64.0</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>com.squareup.wire</groupId>
           <artifactId>wire-schema-jvm</artifactId>
           <scope>test</scope>

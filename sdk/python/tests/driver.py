@@ -449,6 +449,8 @@ def set_up(urls, queue):
 def make_worker(mode, urls, queue, concurrency, grace_ms):
     tasks = set_up(urls, queue)
     options = {"concurrency": int(concurrency), "grace": int(grace_ms) / 1000}
+    if port := os.environ.get("DRIVER_HEALTH_PORT"):
+        options |= {"health": f"127.0.0.1:{port}", "max_runtime": 2, "cancel_grace": 0.2}
     if mode == "tasks":
         return tasks.worker(**options)
     handler, client = (handle_async, AsyncClient(urls)) if IS_ASYNC else (handle, Client(urls))

@@ -178,7 +178,11 @@ function countsInFiles() {
   };
 }
 
-const workerOptions = () => ({ client, processes, concurrency: Number(concurrency), graceMs: Number(graceMs) });
+function workerOptions() {
+  const port = process.env.DRIVER_HEALTH_PORT;
+  const limits = port && { health: `127.0.0.1:${port}`, maxRuntimeMs: 2000, cancelGraceMs: 200 };
+  return { client, processes, concurrency: Number(concurrency), graceMs: Number(graceMs), ...limits };
+}
 
 async function work() {
   const running = new Worker(queue, handle, workerOptions()).run();

@@ -150,6 +150,7 @@ abstract class WorkerCommand extends NodeCommand {
     Worker.Builder builder =
         Worker.builder(client(), queue)
             .failWithoutQueue()
+            .logLastFailures(false)
             .cancelTimeout(Spawner.KILL_AFTER.plusSeconds(2))
             .concurrency(NumberArgument.within("--jobs", jobs, 1, Limits.LEASE_ITEMS_MAX))
             .grace(DurationArgument.within("--grace", grace, Duration.ZERO, Limits.DELAY_MAX));

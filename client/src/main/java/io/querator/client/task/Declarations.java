@@ -5,26 +5,43 @@ import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.http.HttpSender;
+import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesPutRequest;
-import io.querator.client.work.Worker;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.SchedulesListResponse;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Declares queues and schedules when a worker starts.
 record Declarations(QueratorClient client) {
-  private static final System.Logger LOG = System.getLogger(Worker.class.getPackageName());
+  private static final String DECLARED = "Declared by the task of the same name.";
+
+  /// An operator's pause does not have this note, so no worker ends it.
+  private static final String PAUSED = "Paused by the task of the same name.";
+
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
   void declare(Collection<QueuesPutRequest> queues, List<Task<?, ?>> tasks) {
+    Map<String, Boolean> allowed = new LinkedHashMap<>();
     for (QueuesPutRequest queue : queues) {
       String name = queue.getQueueName();
       List<Task<?, ?>> limited =
-          tasks.stream().filter(task -> task.queue().equals(name) && task.maxAttempts > 0).toList();
+          tasks.stream()
+              .filter(task -> task.queue().equals(name) && task.retries.maxAttempts() > 0)
+              .toList();
       checkAttempts(limited, queue.getMaxAttempts());
-      call("declare the queue '" + name + "'", () -> client.putQueue(queue));
+      allowed.put(name, call("declare the queue '" + name + "'", () -> putQueue(queue)));
       if (!limited.isEmpty()) {
         QueuesInfoRequest info = QueuesInfoRequest.newBuilder().setQueueName(name).build();
         call(
@@ -32,42 +49,146 @@ record Declarations(QueratorClient client) {
             () -> checkAttempts(limited, client.queueInfo(info).getMaxAttempts()));
       }
     }
+    allowed.forEach((name, mayDeclare) ->
+        declareSchedules(
+            name, tasks.stream().filter(task -> task.queue().equals(name)).toList(), mayDeclare));
+  }
+
+  private void putQueue(QueuesPutRequest request) {
+    QueuesInfoRequest info =
+        QueuesInfoRequest.newBuilder().setQueueName(request.getQueueName()).build();
+    boolean hasSettings = request.getAllFields().size() > 1;
+    Optional<QueueInfo> before =
+        hasSettings ? readIfAllowed(() -> client.queueInfo(info)) : Optional.empty();
+    if (!client.putQueue(request).getResult().equals("updated")) {
+      return;
+    }
+    String message = "the worker changed a setting of its queue: queue=" + request.getQueueName();
+    before.ifPresentOrElse(
+        old ->
+            call(
+                "read the queue's new settings",
+                () -> ChangeLog.compare(message, old, client.queueInfo(info))),
+        () -> ChangeLog.warn(message + " old=unknown new=" + ChangeLog.quote(request)));
+  }
+
+  private void declareSchedules(String queue, List<Task<?, ?>> tasks, boolean mayDeclare) {
+    Map<String, Schedule> stored = new TreeMap<>();
+    SchedulesListRequest list = SchedulesListRequest.newBuilder().setQueueName(queue).build();
+    Consumer<SchedulesListResponse> remember =
+        page -> page.getItemsList().forEach(one -> stored.put(one.getName(), settingsOf(one)));
+    String purpose = "list the schedules of the queue '" + queue + "'";
+    if (tasks.stream().anyMatch(Task::pausesSchedule)) {
+      call(purpose, () -> remember.accept(client.schedules(list)));
+    } else if (mayDeclare) {
+      call(purpose, () -> readIfAllowed(() -> client.schedules(list)).ifPresent(remember));
+    }
     for (Task<?, ?> task : tasks) {
-      task.schedule()
-          .ifPresent(schedule ->
-              call("declare the schedule of " + task, () -> client.putSchedule(schedule)));
+      Schedule before = stored.remove(task.kind());
+      call("declare the schedule of " + task, () -> declareSchedule(task, before));
+    }
+    stored.values().stream()
+        .filter(one -> !one.getPaused() && hasTaskNote(one))
+        .forEach(Declarations::warnUndeclared);
+  }
+
+  private void declareSchedule(Task<?, ?> task, @Nullable Schedule before) {
+    Optional<Schedule> declared = task.schedule();
+    if (declared.isPresent()) {
+      Schedule.Builder wanted = declared.get().toBuilder().setNote(DECLARED);
+      boolean resumes = before != null && before.getNote().equals(PAUSED);
+      putSchedule(resumes ? wanted.setPaused(false) : wanted, before);
+      return;
+    }
+    // Version 0.4.0 declared its schedules without a note.
+    if (before == null
+        || before.getPaused()
+        || !(hasTaskNote(before) || before.getNote().isEmpty())) {
+      return;
+    }
+    if (task.pausesSchedule()) {
+      putSchedule(before.toBuilder().setPaused(true).setNote(PAUSED), before);
+    } else {
+      warnUndeclared(before);
+    }
+  }
+
+  private void putSchedule(Schedule.Builder wanted, @Nullable Schedule before) {
+    Schedule after = settingsOf(client.putSchedule(wanted.build()));
+    if (before != null) {
+      ChangeLog.compare("the worker changed a schedule: " + describe(before), before, after);
+    }
+  }
+
+  private static boolean hasTaskNote(Schedule schedule) {
+    return schedule.getNote().equals(DECLARED) || schedule.getNote().equals(PAUSED);
+  }
+
+  private static void warnUndeclared(Schedule schedule) {
+    ChangeLog.warn(
+        "no task of this worker declares this schedule, but it still runs; pause it with noCron(), or delete it: "
+            + describe(schedule));
+  }
+
+  private static String describe(Schedule schedule) {
+    return "queue=" + schedule.getQueueName() + " schedule=" + ChangeLog.quote(schedule.getName());
+  }
+
+  private static Schedule settingsOf(Schedule schedule) {
+    return schedule.toBuilder()
+        .clearKeepPaused()
+        .clearNext()
+        .clearLastAt()
+        .clearLastId()
+        .clearMissed()
+        .clearMissedAt()
+        .clearSkipped()
+        .clearSkippedAt()
+        .clearWarnings()
+        .build();
+  }
+
+  /// Returns empty if the queue does not exist yet, or the API key lacks this optional permission.
+  private <T> Optional<T> readIfAllowed(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (QueratorException e) {
+      if (isTemporary(e) || !e.isFromNode()) {
+        throw e;
+      }
+      return Optional.empty();
     }
   }
 
   /// @param limit zero for none
   private static void checkAttempts(List<Task<?, ?>> tasks, int limit) {
     for (Task<?, ?> task : tasks) {
-      if (limit > 0 && task.maxAttempts > limit) {
+      if (limit > 0 && task.retries.maxAttempts() > limit) {
         throw new IllegalStateException(
             "%s has maxAttempts %s, but the queue allows only %s; raise the queue's max_attempts"
-                .formatted(task, task.maxAttempts, limit));
+                .formatted(task, task.retries.maxAttempts(), limit));
       }
     }
   }
 
-  private void call(String purpose, Runnable call) {
+  /// Returns false if the call was skipped, because a permission or the queue is missing.
+  private boolean call(String purpose, Runnable call) {
     while (true) {
       try {
         call.run();
-        return;
+        return true;
       } catch (QueratorException e) {
         boolean skipped = e.is(RefusalCode.NO_PERMISSION) || e.is(RefusalCode.NO_QUEUE);
         if (!skipped && !isTemporary(e)) {
           throw e;
         }
-        LOG.log(
-            System.Logger.Level.WARNING,
+        ChangeLog.warn(
             "cannot "
                 + purpose
                 + (skipped ? "; continuing: " : "; trying again: ")
-                + String.valueOf(e.getMessage()).replaceAll("\\p{Cc}+", " "));
+                + e.getMessage());
         if (skipped) {
-          return;
+          return false;
         }
         LockSupport.parkNanos(RETRY_PAUSE.toNanos());
       }

@@ -6,6 +6,7 @@ import io.querator.client.work.NewItem;
 import io.querator.client.work.OutboxRow;
 import io.querator.client.work.Parts;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -26,25 +27,27 @@ import org.jspecify.annotations.Nullable;
 /// @param <R> the result, which is stored as JSON
 public final class Task<P extends Record, R> {
   final Signature<P, R> signature;
-
-  /// Zero stands for the queue's limit.
-  final int maxAttempts;
+  final Retries retries;
 
   private final UnaryOperator<NewItem> options;
-  private final @Nullable Cron<P> cron;
+  private final @Nullable Scheduling<P> cron;
 
   record Signature<P, R>(TaskQueue queue, String kind, Class<P> payload, Class<R> result) {}
 
-  record Cron<P>(String expression, String zone, P payload) {}
+  sealed interface Scheduling<P> {}
+
+  record Cron<P>(String expression, String zone, P payload) implements Scheduling<P> {}
+
+  record Paused<P>() implements Scheduling<P> {}
 
   Task(
       Signature<P, R> signature,
       UnaryOperator<NewItem> options,
-      int maxAttempts,
-      @Nullable Cron<P> cron) {
+      Retries retries,
+      @Nullable Scheduling<P> cron) {
     this.signature = signature;
     this.options = options;
-    this.maxAttempts = maxAttempts;
+    this.retries = retries;
     this.cron = cron;
   }
 
@@ -59,7 +62,7 @@ public final class Task<P extends Record, R> {
   /// Adds options for the task's jobs, as in `using(job -> job.tenant("acme").priority(1))`.
   /// Deduplication and `replace` apply only to jobs of this task.
   public Task<P, R> using(UnaryOperator<NewItem> more) {
-    return new Task<>(signature, item -> more.apply(options.apply(item)), maxAttempts, cron);
+    return new Task<>(signature, item -> more.apply(options.apply(item)), retries, cron);
   }
 
   /// Makes the worker reject a job after this many failed attempts. The queue must allow as many.
@@ -67,18 +70,32 @@ public final class Task<P extends Record, R> {
     if (value < 1) {
       throw new IllegalArgumentException("maxAttempts must be at least 1, but is " + value);
     }
-    return new Task<>(signature, options, value, cron);
+    return new Task<>(signature, options, new Retries(value, retries.types()), cron);
+  }
+
+  /// Makes the worker retry a job only after this exception or a subclass, and reject it after any
+  /// other. Call it again to add another exception.
+  public Task<P, R> retryOn(Class<? extends Throwable> type) {
+    List<Class<? extends Throwable>> types = new ArrayList<>(retries.types());
+    types.add(type);
+    return new Task<>(
+        signature, options, new Retries(retries.maxAttempts(), List.copyOf(types)), cron);
   }
 
   /// Makes the worker declare a schedule in UTC, whose name is the task's kind.
   public Task<P, R> cron(String expression, P payload) {
-    return new Task<>(signature, options, maxAttempts, new Cron<>(expression, "UTC", payload));
+    return new Task<>(signature, options, retries, new Cron<>(expression, "UTC", payload));
   }
 
   /// Like [#cron(String, Record)], in a time zone such as `Europe/Berlin`.
   public Task<P, R> cron(String expression, ZoneId zone, P payload) {
-    return new Task<>(
-        signature, options, maxAttempts, new Cron<>(expression, zone.getId(), payload));
+    return new Task<>(signature, options, retries, new Cron<>(expression, zone.getId(), payload));
+  }
+
+  /// Makes the worker pause the schedule that an earlier version of this task has declared. Only
+  /// removing `cron` does not pause it, because an old worker may restart during a deploy.
+  public Task<P, R> noCron() {
+    return new Task<>(signature, options, retries, new Paused<>());
   }
 
   /// Returns a job of this task for use as a part or as a
@@ -119,16 +136,22 @@ public final class Task<P extends Record, R> {
     return item(payload).queue("");
   }
 
+  boolean pausesSchedule() {
+    return cron instanceof Paused<P>;
+  }
+
   Optional<Schedule> schedule() {
-    return Optional.ofNullable(cron)
-        .map(given ->
-            Schedule.newBuilder()
-                .setQueueName(queue())
-                .setName(kind())
-                .setCron(given.expression())
-                .setTimeZone(given.zone())
-                .setItem(scheduledItem(given.payload()))
-                .build());
+    if (!(cron instanceof Cron<P> given)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Schedule.newBuilder()
+            .setQueueName(queue())
+            .setName(kind())
+            .setCron(given.expression())
+            .setTimeZone(given.zone())
+            .setItem(scheduledItem(given.payload()))
+            .build());
   }
 
   /// A schedule has its own times, and skips a run while the previous job is not done.

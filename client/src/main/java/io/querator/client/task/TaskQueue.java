@@ -39,7 +39,8 @@ public final class TaskQueue {
     if (kind.isBlank()) {
       throw new IllegalArgumentException("a task needs a kind, such as 'invoice'");
     }
-    return new Task<>(new Task.Signature<>(this, kind, payload, result), item -> item, 0, null);
+    return new Task<>(
+        new Task.Signature<>(this, kind, payload, result), item -> item, Retries.DEFAULT, null);
   }
 
   /// Defines a task without a result.

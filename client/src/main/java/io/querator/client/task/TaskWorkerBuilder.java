@@ -65,8 +65,7 @@ public final class TaskWorkerBuilder {
           task + " has other queue settings than an earlier task; define both from one TaskQueue");
     }
     tasks.add(task);
-    Handler<P> limited =
-        task.maxAttempts == 0 ? handler : Handler.withMaxAttempts(task.maxAttempts, handler);
+    Handler<P> limited = task.retries.applyTo(handler);
     return configure(
         worker -> worker.handleTask(task.queue(), task.kind(), task.signature.payload(), limited));
   }
@@ -89,7 +88,14 @@ public final class TaskWorkerBuilder {
         Worker.builder(client, List.copyOf(queues.keySet()))
             .giveBackUnknownKinds(UNKNOWN_KIND_DELAY);
     settings.forEach(change -> change.accept(worker));
-    new Declarations(client).declare(queues.values(), tasks);
-    return worker.build();
+    // The health probes must already answer while the declarations wait for a node.
+    Worker built = worker.build();
+    try {
+      new Declarations(client).declare(queues.values(), tasks);
+    } catch (RuntimeException e) {
+      built.close();
+      throw e;
+    }
+    return built;
   }
 }

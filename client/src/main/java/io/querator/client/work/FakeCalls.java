@@ -26,6 +26,8 @@ import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.QueuesPutResponse;
 import io.querator.client.message.Reply;
+import io.querator.client.message.Schedule;
+import io.querator.client.message.SchedulesListResponse;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
@@ -36,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -46,6 +49,7 @@ final class FakeCalls implements LocalCalls {
 
   private final FakeJobs jobs;
   private final Map<String, Route<?, ?>> byPath = new HashMap<>();
+  private final Map<String, TreeMap<String, Schedule>> schedulesByQueue = new HashMap<>();
 
   private record Route<Q, A>(Function<Q, A> handler, List<Q> requests) {}
 
@@ -63,8 +67,24 @@ final class FakeCalls implements LocalCalls {
                     .mergeFrom(info)
                     .build()));
     on(Call.QUEUES_INFO, request -> settings(request.getQueueName()));
-    on(Call.SCHEDULES_PUT, schedule -> ifDeclared(schedule.getQueueName(), schedule));
-    on(Call.SCHEDULES_DELETE, request -> ifDeclared(request.getQueueName(), OK));
+    on(
+        Call.SCHEDULES_PUT,
+        schedule -> {
+          schedules(schedule.getQueueName()).put(schedule.getName(), schedule);
+          return schedule;
+        });
+    on(
+        Call.SCHEDULES_DELETE,
+        request -> {
+          schedules(request.getQueueName()).remove(request.getName());
+          return OK;
+        });
+    on(
+        Call.SCHEDULES_LIST,
+        request ->
+            SchedulesListResponse.newBuilder()
+                .addAllItems(schedules(request.getQueueName()).tailMap(request.getPivot()).values())
+                .build());
     on(Call.PUSH_PUT, push -> ifDeclared(push.getQueueName(), push));
     on(Call.PUSH_DELETE, request -> ifDeclared(request.getQueueName(), OK));
     on(Call.SUBSCRIPTIONS_PUT, request -> ifDeclared(request.getQueueName(), OK));
@@ -130,6 +150,10 @@ final class FakeCalls implements LocalCalls {
 
   private QueueInfo settings(String queue) {
     return requireNonNull(jobs.queue(queue).settings);
+  }
+
+  private TreeMap<String, Schedule> schedules(String queue) {
+    return ifDeclared(queue, schedulesByQueue).computeIfAbsent(queue, name -> new TreeMap<>());
   }
 
   private <A> A ifDeclared(String queue, A answer) {

@@ -30,6 +30,8 @@ final class Hand {
   private final Set<Held> items = new LinkedHashSet<>();
   private final Prefetch prefetch;
   private final Followers followers = new Followers();
+  private final RunningHandlers handlers;
+  private final LastFailures failures;
 
   /// Handlers that have not ended.
   private int running;
@@ -51,12 +53,20 @@ final class Hand {
     this.queues = queues;
     this.settings = settings;
     this.prefetch = new Prefetch(mailbox, settings.polling().prefetch());
+    this.handlers = new RunningHandlers(mailbox, settings);
+    this.failures = new LastFailures(mailbox, queues);
   }
 
   /// Negative while a slow listener holds the worker up.
   int freeSlots() {
     int slots = settings.concurrency() + prefetch.slots(mailbox.now());
-    return slots - (items.size() - followers.waiting()) - Math.max(0, telling - slots);
+    return slots
+        - (items.size() - followers.waiting() - handlers.refused())
+        - Math.max(0, telling - slots);
+  }
+
+  boolean isStuck() {
+    return handlers.areAllStuck();
   }
 
   Prefetch prefetch() {
@@ -96,7 +106,7 @@ final class Hand {
 
   /// Whether nothing is left to wait for. Handlers that ignore cancellation may still be running.
   boolean isDone() {
-    return telling == 0 && items.stream().allMatch(Held::isDone);
+    return telling == 0 && failures.isDone() && items.stream().allMatch(Held::isDone);
   }
 
   Summary summary() {
@@ -168,7 +178,7 @@ final class Hand {
     while (running < settings.concurrency() && !prefetch.isEmpty()) {
       Held held = prefetch.takeOldest();
       // While the item waited, it may have lost its lease or been cancelled.
-      if (!held.settled && held.ending == null) {
+      if (!held.settled && held.ending == null && handlers.admit(held)) {
         running++;
         held.overdueAt = mailbox.after(maxRuntime == null ? WARN_AFTER : maxRuntime);
         held.handler = mailbox.run(() -> handle(held));
@@ -193,7 +203,11 @@ final class Hand {
     process.end(thrown instanceof GiveBack || thrown instanceof RetryLater ? null : thrown);
     Ending ending =
         cancellation.map(this::after).orElse(thrown == null ? Ending.COMPLETED : endingOf(thrown));
-    return () -> handled(held, ending, process.context());
+    Throwable failure = thrown;
+    return () -> {
+      held.thrown = failure;
+      handled(held, ending, process.context());
+    };
   }
 
   private Ending endingOf(Throwable thrown) {
@@ -214,6 +228,7 @@ final class Hand {
   private void handled(Held held, Ending ending, Context trace) {
     held.delivery.handlerEnded();
     running--;
+    handlers.ended(held);
     if (ending.kind() == Ending.Kind.COMPLETED) {
       prefetch.countCompleted(mailbox.now());
     }
@@ -235,7 +250,6 @@ final class Hand {
       while (mailbox.due(held.overdueAt)) {
         held.overdueAt = Mailbox.NEVER;
         if (held.abandonFor != null) {
-          Log.warn("handler goes on although it was cancelled", held.item);
           held.ending = after(held.abandonFor);
           held.item.attempt().close();
         } else if (settings.patience().maxRuntime() == null) {
@@ -246,6 +260,7 @@ final class Hand {
         }
       }
     }
+    handlers.turn();
   }
 
   void cancelAll() {
@@ -255,15 +270,8 @@ final class Hand {
   private void cancel(Held held, Cancellation reason) {
     if (held.handler != null && held.abandonFor == null) {
       held.abandonFor = reason;
-      interrupt(held, reason);
+      handlers.interrupt(held, reason);
       held.overdueAt = mailbox.after(settings.patience().cancelTimeout());
-    }
-  }
-
-  private static void interrupt(Held held, Cancellation reason) {
-    if (held.handler != null && held.item.cancellation().isEmpty()) {
-      held.item.cancel(reason);
-      held.handler.interrupt();
     }
   }
 
@@ -285,7 +293,7 @@ final class Hand {
   private void jobCancelled(Held held, String message) {
     held.item.setCancelMessage(message);
     if (held.handler != null) {
-      interrupt(held, Cancellation.LEASE_LOST);
+      handlers.interrupt(held, Cancellation.LEASE_LOST);
     } else if (held.leader != null) {
       followers.dropBehind(held.leader);
     } else {
@@ -320,6 +328,9 @@ final class Hand {
       return;
     }
     summary.set(summary().plus(ending.kind()));
+    if (settings.logLastFailures()) {
+      failures.settled(held, ending);
+    }
     BiConsumer<Item<byte[]>, Ending> listener = settings.onSettled();
     if (listener != null) {
       tell(() -> listener.accept(held.item, ending));

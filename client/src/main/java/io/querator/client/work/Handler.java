@@ -1,6 +1,7 @@
 package io.querator.client.work;
 
 import io.querator.client.Limits;
+import java.util.List;
 
 /// Processes one item. The way the handler ends determines what happens to the item:
 ///
@@ -48,7 +49,28 @@ public interface Handler<T> {
         }
         // Which steps a redrive repeats depends on the handler's error, and not on this rejection.
         item.attempt().conclude(e);
-        throw new Reject(Ending.of(thrown).error());
+        throw Reject.insteadOf(thrown);
+      }
+    };
+  }
+
+  /// Returns a handler that retries an item only after one of these exceptions, and rejects it
+  /// after any other. A [Verdict] and a cancellation keep their meaning.
+  static <T> Handler<T> retryingOn(List<Class<? extends Throwable>> types, Handler<T> handler) {
+    List<Class<? extends Throwable>> retried = List.copyOf(types);
+    return item -> {
+      try {
+        handler.handle(item);
+      } catch (Exception | Error e) {
+        Throwable thrown = Throwables.normalize(e);
+        if (thrown instanceof Verdict
+            || thrown instanceof Attempt.Unwind
+            || item.attempt().isBroken()
+            || retried.stream().anyMatch(type -> type.isInstance(thrown) || type.isInstance(e))) {
+          throw e;
+        }
+        item.attempt().conclude(e);
+        throw Reject.insteadOf(thrown);
       }
     };
   }

@@ -48,6 +48,13 @@ final class Held {
   /// Whether the worker has finished all calls for this item.
   boolean settled;
 
+  /// What the handler has thrown, or null.
+  @Nullable Throwable thrown;
+
+  /// Whether the log already says that this item's handler holds up its group.
+  boolean hasBlockedItsGroup;
+
+  long startedAt;
   long leaseEndsAt;
   long extendAt;
 

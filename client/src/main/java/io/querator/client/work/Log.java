@@ -4,6 +4,7 @@ import io.querator.client.QueratorException;
 import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Logs a constant message and `key=value` pairs through `System.Logger`, which any logging library
 /// can receive.
@@ -31,7 +32,7 @@ final class Log {
   }
 
   static void warn(String message, Item<?> item) {
-    LOGGER.log(Level.WARNING, message + ": " + item);
+    LOGGER.log(Level.WARNING, message + ": " + describe(item));
   }
 
   static void warn(String message, String queue, QueratorException cause) {
@@ -52,7 +53,7 @@ final class Log {
   }
 
   static void rejected(Item<?> item, String reason) {
-    LOGGER.log(Level.WARNING, "item rejected: " + item + error(reason));
+    LOGGER.log(Level.WARNING, "item rejected: " + describe(item) + error(reason));
   }
 
   /// @param text may be the page of a proxy, or quote a payload
@@ -64,12 +65,49 @@ final class Log {
     return "\"" + text.replaceAll("[\\p{Cc}\"]+", " ") + "\"";
   }
 
+  private static String describe(Item<?> item) {
+    return item + (item.kind().isEmpty() ? "" : " kind=" + quote(item.kind()));
+  }
+
   static void handlerFailed(Item<?> item, Throwable cause) {
-    try {
-      LOGGER.log(Level.WARNING, "handler failed: " + item, cause);
-    } catch (RuntimeException | StackOverflowError unprintable) {
-      LOGGER.log(Level.WARNING, "handler failed: " + item + error(Throwables.describe(cause)));
+    withCause(Level.WARNING, "handler failed: " + describe(item), cause);
+  }
+
+  static void failed(String message, Item<?> item, Ending ending, @Nullable Throwable thrown) {
+    String text =
+        message + ": " + describe(item) + error(ending.error().lines().findFirst().orElse(""));
+    Throwable cause = thrown instanceof Reject reject ? reject.failure() : thrown;
+    if (cause == null) {
+      LOGGER.log(Level.ERROR, text);
+    } else {
+      withCause(Level.ERROR, text, cause);
     }
+  }
+
+  private static void withCause(Level level, String text, Throwable cause) {
+    try {
+      LOGGER.log(level, text, cause);
+    } catch (RuntimeException | StackOverflowError unprintable) {
+      LOGGER.log(level, text + error(Throwables.describe(cause)));
+    }
+  }
+
+  static void stuck(Item<?> item, StackTraceElement[] stack) {
+    Throwable place = new Throwable("the handler is here");
+    place.setStackTrace(stack);
+    LOGGER.log(
+        Level.ERROR,
+        "a handler is stuck; it keeps its slot until it returns: "
+            + describe(item)
+            + " reason="
+            + item.cancellation().orElseThrow(),
+        place);
+  }
+
+  static void allStuck(String queue) {
+    LOGGER.log(
+        Level.ERROR,
+        "all handlers are stuck; the worker runs nothing until it is restarted: queue=" + queue);
   }
 
   static void listenerFailed(String queue, Throwable cause) {

@@ -146,6 +146,10 @@ final class Mailbox implements AutoCloseable {
       }
     }
 
+    synchronized StackTraceElement[] stackTrace() {
+      return thread == null ? new StackTraceElement[0] : thread.getStackTrace();
+    }
+
     synchronized boolean isInterrupted() {
       return interrupted;
     }

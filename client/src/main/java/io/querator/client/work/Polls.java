@@ -34,6 +34,9 @@ final class Polls {
   /// call gives the other partitions their turn.
   private static final int REFILLS_MAX = 8;
 
+  /// A healthy long poll can be silent for minutes, so a failure counts only for this long.
+  private static final Duration FAILURE_KEPT = Duration.ofSeconds(10);
+
   private final Mailbox mailbox;
   private final Hand hand;
   private final WorkerSettings.Polling settings;
@@ -54,6 +57,7 @@ final class Polls {
   /// Answers that contained items.
   private long deliveries;
 
+  private long failingUntil;
   private boolean closed;
   private @Nullable QueratorException refusal;
 
@@ -96,6 +100,11 @@ final class Polls {
   /// Whether no call that could bring items is in flight.
   boolean isQuiet() {
     return orders == 0;
+  }
+
+  /// Whether a lease call has failed recently, and none has succeeded since.
+  boolean isFailing() {
+    return !mailbox.due(failingUntil);
   }
 
   /// Whether no more items will come.
@@ -218,6 +227,7 @@ final class Polls {
 
   void delivered(Order order, QueueLeaseResponse answer) {
     ended(order, answer.getItemsCount());
+    failingUntil = 0;
     order.source().answered(order.clientId());
     deliveries += answer.getItemsCount() > 0 ? 1 : 0;
     hand.take(order.source().calls.queue(), answer, !closed);
@@ -252,6 +262,7 @@ final class Polls {
       giveUp(failure);
     } else {
       Log.warn("lease call failed; trying again", calls.queue(), failure);
+      failingUntil = mailbox.after(FAILURE_KEPT);
       order.source().failed(failure, mailbox.now() - order.begunAt());
     }
   }

@@ -10,6 +10,7 @@ public final class Reject extends Verdict {
   private static final long serialVersionUID = 1;
 
   private boolean stored;
+  private @Nullable Throwable failure;
 
   /// @param reason the item's `error` in the dead-letter queue. It may be null, so that you can
   ///   pass any exception's message
@@ -22,6 +23,17 @@ public final class Reject extends Verdict {
     Reject reject = new Reject(reason);
     reject.stored = true;
     return reject;
+  }
+
+  /// Returns a rejection in place of a failure that is not retried.
+  static Reject insteadOf(Throwable failure) {
+    Reject reject = new Reject(Ending.of(failure).error());
+    reject.failure = failure instanceof Reject inner ? inner.failure : failure;
+    return reject;
+  }
+
+  @Nullable Throwable failure() {
+    return failure;
   }
 
   boolean isStored() {

@@ -19,6 +19,7 @@ final class WorkLoop {
   private final Settlements settlements;
   private long cancelAt = Mailbox.NEVER;
   private long abandonAt = Mailbox.NEVER;
+  private volatile Health health = Health.STARTING;
 
   WorkLoop(Queues queues, WorkerSettings settings, Mailbox mailbox) {
     this.mailbox = mailbox;
@@ -63,6 +64,22 @@ final class WorkLoop {
     }
     settlements.turn();
     polls.turn();
+    health = assess();
+  }
+
+  private Health assess() {
+    if (hand.isStuck()) {
+      return Health.STUCK;
+    }
+    if (cancelAt != Mailbox.NEVER) {
+      return Health.STOPPING;
+    }
+    return polls.isFailing() ? Health.UNREACHABLE : Health.OK;
+  }
+
+  /// Called by any thread.
+  Health health() {
+    return health;
   }
 
   /// Marks all unsettled items as lost, and waits briefly for the listener to be notified.

@@ -7,11 +7,13 @@ import io.querator.client.Limits;
 import io.querator.client.QueratorClient;
 import io.querator.client.http.Threads;
 import io.querator.client.work.Handlers.Route;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,14 +41,20 @@ public final class Worker implements AutoCloseable {
   private final WorkLoop loop;
   private final List<String> queueNames;
   private final @Nullable ThreadFactory threads;
+  private final @Nullable HealthProbes probes;
   private final AtomicBoolean started = new AtomicBoolean();
   private final CompletableFuture<Summary> ended = new CompletableFuture<>();
 
-  private Worker(Queues queues, WorkerSettings settings, @Nullable ThreadFactory threads) {
+  private Worker(
+      Queues queues,
+      WorkerSettings settings,
+      @Nullable ThreadFactory threads,
+      @Nullable InetSocketAddress health) {
     this.threads = threads;
     this.settings = settings;
     this.queueNames = queues.all().stream().map(QueueCalls::queue).toList();
     this.loop = new WorkLoop(queues, settings, new Mailbox(threads));
+    this.probes = health == null ? null : new HealthProbes(health, loop::health);
   }
 
   public static Builder builder(QueratorClient client, String queue) {
@@ -102,7 +110,9 @@ public final class Worker implements AutoCloseable {
 
   private void runLoop() {
     try {
-      loop.run();
+      try (probes) {
+        loop.run();
+      }
       ended.complete(summary());
     } catch (Throwable e) {
       ended.completeExceptionally(e);
@@ -150,9 +160,14 @@ public final class Worker implements AutoCloseable {
     loop.stop(Duration.ZERO);
   }
 
-  /// Whether the worker has started and has not stopped yet. Useful for health checks.
+  /// Whether the worker has started and has not stopped yet.
   public boolean isRunning() {
     return started.get() && !ended.isDone();
+  }
+
+  /// Returns the port of the [health probes][Builder#health(int)], if the worker has them.
+  public OptionalInt healthPort() {
+    return probes == null ? OptionalInt.empty() : OptionalInt.of(probes.port());
   }
 
   /// Returns the counts of the outcomes so far.
@@ -164,6 +179,9 @@ public final class Worker implements AutoCloseable {
   @Override
   public void close() {
     if (started.compareAndSet(false, true)) {
+      if (probes != null) {
+        probes.close();
+      }
       ended.complete(Summary.NONE);
     }
     stop();
@@ -205,9 +223,11 @@ public final class Worker implements AutoCloseable {
     private boolean linkTraces;
     private boolean strict;
     private boolean stackTraces = true;
+    private boolean logLastFailures = true;
     private @Nullable OpenTelemetry openTelemetry;
     private @Nullable ThreadFactory threads;
     private @Nullable BiConsumer<Item<byte[]>, Ending> onSettled;
+    private @Nullable InetSocketAddress health;
     private Runnable onStopping = () -> {};
 
     private Builder(QueratorClient client, List<String> queues) {
@@ -341,9 +361,28 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
+    /// Serves `/health/live` and `/health/ready` on this port of all interfaces, from [#build()]
+    /// until the worker has stopped. The first fails only when stuck handlers hold all slots.
+    public Builder health(int port) {
+      return health(new InetSocketAddress(port));
+    }
+
+    /// Like [#health(int)], on one interface.
+    public Builder health(InetSocketAddress address) {
+      health = requireNonNull(address, "address");
+      return this;
+    }
+
     /// Whether the error of a failed item includes the stack trace. Defaults to true.
     public Builder stackTraces(boolean value) {
       stackTraces = value;
+      return this;
+    }
+
+    /// Whether a job's last failure is logged as an error. Defaults to true. Turn it off if
+    /// [#onSettled] reports failures.
+    public Builder logLastFailures(boolean value) {
+      logLastFailures = value;
       return this;
     }
 
@@ -441,9 +480,11 @@ public final class Worker implements AutoCloseable {
                   clientId, pollTimeout, maxItems, prefetch, stopWhenEmpty, failWithoutQueue),
               new WorkerSettings.Patience(grace, maxRuntime, cancelTimeout),
               stackTraces,
+              logLastFailures,
               onSettled,
               onStopping),
-          threads);
+          threads,
+          health);
     }
   }
 }

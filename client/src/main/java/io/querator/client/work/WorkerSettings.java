@@ -14,6 +14,7 @@ record WorkerSettings(
     Polling polling,
     Patience patience,
     boolean stackTraces,
+    boolean logLastFailures,
     @Nullable BiConsumer<Item<byte[]>, Ending> onSettled,
     Runnable onStopping) {
 

@@ -124,6 +124,7 @@ final class Pusher implements PushTask.Consumer {
             .openTelemetry(OpenTelemetry.noop())
             // Without a listener, the worker logs each rejected item with the receiver's response.
             .onSettled((_, _) -> {})
+            .logLastFailures(false)
             .build();
     life.onStop(() -> {
       worker.stop();

@@ -57,6 +57,13 @@ final class Driver implements AutoCloseable {
       return start(program, "work", 1, Duration.ofSeconds(25));
     }
 
+    /// Starts a worker that has health probes and a maximum runtime.
+    Driver limitedWorker(int concurrency, int healthPort) throws IOException, InterruptedException {
+      List<String> program = new ArrayList<>(List.of("env", "DRIVER_HEALTH_PORT=" + healthPort));
+      program.addAll(sdk.driver());
+      return start(program, "work", concurrency, Duration.ZERO);
+    }
+
     Driver taskProducer() throws IOException, InterruptedException {
       return new Driver(this, sdk.driver(), "enqueue", "1");
     }

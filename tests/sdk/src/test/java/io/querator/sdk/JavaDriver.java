@@ -12,6 +12,7 @@ import io.querator.client.work.Producer;
 import io.querator.client.work.Reject;
 import io.querator.client.work.RetryLater;
 import io.querator.client.work.Worker;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class JavaDriver {
             .work(concurrency, Duration.ofMillis(Long.parseLong(arguments[4])));
       } else {
         Worker worker =
-            Worker.builder(client, queue)
+            builder(client, queue)
                 .handle(Job.class, new JavaDriver(client)::handle)
                 .concurrency(concurrency)
                 .grace(Duration.ofMillis(Long.parseLong(arguments[4])))
@@ -58,6 +59,17 @@ final class JavaDriver {
         worker.run();
       }
     }
+  }
+
+  private static Worker.Builder builder(QueratorClient client, String queue) {
+    Worker.Builder builder = Worker.builder(client, queue);
+    String port = System.getenv("DRIVER_HEALTH_PORT");
+    return port == null
+        ? builder
+        : builder
+            .health(new InetSocketAddress("127.0.0.1", Integer.parseInt(port)))
+            .maxRuntime(Duration.ofSeconds(2))
+            .cancelTimeout(Duration.ofMillis(200));
   }
 
   private static @Nullable OpenTelemetrySdk telemetry() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueuePart;
 import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.task.Job;
 import io.querator.client.task.JobState;
 import io.querator.client.task.Task;
@@ -41,6 +42,23 @@ final class JavaTasksIT {
   JavaTasksIT(Nodes nodes) {
     client = nodes.client();
     tasks = new Tasks(client);
+  }
+
+  @Test
+  void pausesARetiredScheduleAndResumesItAfterARollback() {
+    Task<Input, Integer> yearly = echo.cron("0 0 1 1 *", new Input(0));
+    SchedulesListRequest list =
+        SchedulesListRequest.newBuilder().setQueueName(queue.name()).build();
+
+    List<Boolean> paused =
+        Stream.of(yearly, echo, echo.noCron(), echo, yearly)
+            .map(task -> {
+              tasks.worker().handle(task, _ -> 0).build().close();
+              return client.schedules(list).getItems(0).getPaused();
+            })
+            .toList();
+
+    assertThat(paused).containsExactly(false, false, true, true, false);
   }
 
   @Test
