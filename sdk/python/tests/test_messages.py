@@ -7,7 +7,7 @@ import pytest
 import yaml
 from support import until
 
-from querator import Done, GiveBack, NewItem, RetryLater, Worker
+from querator import Done, GiveBack, NewItem, QueratorError, RetryLater, Worker
 from querator._connection import Connection
 
 OPENAPI = Path(__file__).parents[3] / "client/src/main/resources/io/querator/client/openapi.yaml"
@@ -100,3 +100,24 @@ def test_a_wrong_field_is_noticed():
         checked({"attempt": 1}, schema)
     with pytest.raises(AssertionError):
         checked({}, schema).get("attempt")
+
+
+def request_examples():
+    for path, methods in API["paths"].items():
+        content = (
+            methods.get("post", {}).get("requestBody", {}).get("content", {}).get("application/json", {})
+        )
+        for example in content.get("examples", {}).values():
+            yield path.removeprefix("/v1/"), example["value"], resolved(content["schema"]).get("required", [])
+
+
+def test_a_node_refuses_a_request_without_one_of_its_required_fields(client, queue):
+    for call, example, required in request_examples():
+        assert example.keys() >= set(required), call
+        request = example | {name: queue for name in ("queue_name", "dead_queue") if name in required}
+        for missing in required:
+            with pytest.raises(QueratorError) as refusal:
+                client.call(call, {name: each for name, each in request.items() if name != missing})
+            assert not refusal.value.temporary, (call, missing)
+        if not required and "queue_name" in example:
+            client.call(call, {})

@@ -38,6 +38,7 @@ info:
 
     **Newer fields are opt-in**, because some clients fail on fields that they do not know. Fields with an `x-protobuf-number` of
     100 or more are returned only for requests with `Accept: application/protobuf` or `Accept: application/json;fields=all`.
+    `fields=all` also counts in a second `Accept` header for the same encoding, as generated clients send it.
 
     **Routing.** In a cluster, successful responses to lease, next, complete, retry, extend and release have the headers
     `Querator-Node` and `Querator-Owner`. They hold opaque ids of the node that responded and of the partition's owner. Any node

@@ -27,6 +27,7 @@ info:
 
     **Newer fields are opt-in**, because some clients fail on fields that they do not know. Fields with an `x-protobuf-number` of
     100 or more are returned only for requests with `Accept: application/protobuf` or `Accept: application/json;fields=all`.
+    `fields=all` also counts in a second `Accept` header for the same encoding, as generated clients send it.
 
     **Routing.** In a cluster, successful responses to lease, next, complete, retry, extend and release have the headers
     `Querator-Node` and `Querator-Owner`. They hold opaque ids of the node that responded and of the partition's owner. Any node
@@ -4451,6 +4452,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueProduceRequest
       additionalProperties: false
+      required: [queue_name, items]
       properties:
         queue_name:
           type: string
@@ -4628,6 +4630,7 @@ components:
       type: object
       x-protobuf-message: querator.ItemAttribute
       additionalProperties: false
+      required: [name, type]
       properties:
         name:
           description: Case-sensitive, and unique within the item.
@@ -4660,6 +4663,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueLeaseRequest
       additionalProperties: false
+      required: [queue_name, batch_size, client_id]
       properties:
         queue_name:
           type: string
@@ -4683,7 +4687,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
         request_timeout:
-          description: How long to wait for items. More than 10ms and at most 15m.
+          description: How long to wait for items. More than 10ms and at most 15m. Required unless `no_wait` is set.
           type: string
           format: go-duration
           x-protobuf-name: requestTimeout
@@ -4703,6 +4707,7 @@ components:
           x-protobuf-number: 261
           x-protobuf-type: bool
     QueueLeaseResponse:
+      x-go-name: QueueLeaseResponseBody
       type: object
       x-protobuf-message: querator.QueueLeaseResponse
       additionalProperties: false
@@ -4751,6 +4756,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueLeaseItem
       additionalProperties: false
+      required: [id]
       properties:
         encoding:
           type: string
@@ -5003,6 +5009,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueCompleteRequest
       additionalProperties: false
+      required: [queue_name, request_timeout]
       properties:
         queue_name:
           type: string
@@ -5055,6 +5062,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueRetryRequest
       additionalProperties: false
+      required: [queue_name, items]
       properties:
         queue_name:
           type: string
@@ -5087,6 +5095,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueRetryItem
       additionalProperties: false
+      required: [id]
       properties:
         id:
           type: string
@@ -5124,6 +5133,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueExtendRequest
       additionalProperties: false
+      required: [queue_name, ids]
       properties:
         queue_name:
           type: string
@@ -5186,6 +5196,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: bool
     QueueExtendResponse:
+      x-go-name: QueueExtendResponseBody
       type: object
       x-protobuf-message: querator.QueueExtendResponse
       additionalProperties: false
@@ -5257,6 +5268,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueReleaseRequest
       additionalProperties: false
+      required: [queue_name, ids]
       properties:
         queue_name:
           type: string
@@ -5297,6 +5309,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueNextRequest
       additionalProperties: false
+      required: [queue_name, client_id, batch_size]
       properties:
         queue_name:
           type: string
@@ -5362,6 +5375,7 @@ components:
       type: object
       x-protobuf-message: querator.QueuePauseRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -5392,6 +5406,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueResumeRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -5403,6 +5418,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueRedriveRequest
       additionalProperties: false
+      required: [dead_queue]
       properties:
         dead_queue:
           type: string
@@ -5498,6 +5514,7 @@ components:
           x-protobuf-number: 301
           x-protobuf-type: string
     QueueRedriveResponse:
+      x-go-name: QueueRedriveResponseBody
       type: object
       x-protobuf-message: querator.QueueRedriveResponse
       additionalProperties: false
@@ -5738,6 +5755,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: int32
     RedrivesListResponse:
+      x-go-name: RedrivesListResponseBody
       type: object
       x-protobuf-message: querator.RedrivesListResponse
       additionalProperties: false
@@ -5753,6 +5771,7 @@ components:
       type: object
       x-protobuf-message: querator.RedrivesStopRequest
       additionalProperties: false
+      required: [dead_queue]
       properties:
         dead_queue:
           type: string
@@ -5783,6 +5802,7 @@ components:
           x-protobuf-number: 190
           x-protobuf-type: bool
     DeadOverviewResponse:
+      x-go-name: DeadOverviewResponseBody
       type: object
       x-protobuf-message: querator.DeadOverviewResponse
       additionalProperties: false
@@ -5879,6 +5899,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueClearRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -5920,6 +5941,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueReloadRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -5931,6 +5953,7 @@ components:
       type: object
       x-protobuf-message: querator.ClusterNodeRequest
       additionalProperties: false
+      required: [node]
       properties:
         node:
           description: The name of a node.
@@ -5942,6 +5965,7 @@ components:
       type: object
       x-protobuf-message: querator.PartitionsMoveRequest
       additionalProperties: false
+      required: [queue_name, storage]
       properties:
         queue_name:
           type: string
@@ -5964,6 +5988,7 @@ components:
       type: object
       x-protobuf-message: querator.PartitionsListRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -5971,6 +5996,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
     PartitionsListResponse:
+      x-go-name: PartitionsListResponseBody
       type: object
       x-protobuf-message: querator.PartitionsListResponse
       additionalProperties: false
@@ -6021,6 +6047,7 @@ components:
       type: object
       x-protobuf-message: querator.StoragesDrainRequest
       additionalProperties: false
+      required: [storage]
       properties:
         storage:
           description: The name of a configured storage.
@@ -6032,6 +6059,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueStatsRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -6040,6 +6068,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
     QueueStatsResponse:
+      x-go-name: QueueStatsResponseBody
       type: object
       x-protobuf-message: querator.QueueStatsResponse
       additionalProperties: false
@@ -6198,6 +6227,7 @@ components:
       type: object
       x-protobuf-message: querator.Push
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -6274,6 +6304,7 @@ components:
       type: object
       x-protobuf-message: querator.PushDeleteRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -6375,6 +6406,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueExplainRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -6395,6 +6427,7 @@ components:
           x-protobuf-number: 100
           x-protobuf-type: string
     QueueExplainResponse:
+      x-go-name: QueueExplainResponseBody
       type: object
       x-protobuf-message: querator.QueueExplainResponse
       additionalProperties: false
@@ -6922,6 +6955,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueFailuresRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -7008,6 +7042,7 @@ components:
       type: object
       x-protobuf-message: querator.Schedule
       additionalProperties: false
+      required: [queue_name, name]
       properties:
         queue_name:
           type: string
@@ -7143,6 +7178,7 @@ components:
       type: object
       x-protobuf-message: querator.SchedulesListRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -7175,6 +7211,7 @@ components:
           x-protobuf-number: 100
           x-protobuf-type: bool
     SchedulesListResponse:
+      x-go-name: SchedulesListResponseBody
       type: object
       x-protobuf-message: querator.SchedulesListResponse
       additionalProperties: false
@@ -7189,6 +7226,7 @@ components:
       type: object
       x-protobuf-message: querator.ScheduleRequest
       additionalProperties: false
+      required: [queue_name, name]
       properties:
         queue_name:
           type: string
@@ -7201,6 +7239,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: string
     SchedulesRunResponse:
+      x-go-name: SchedulesRunResponseBody
       type: object
       x-protobuf-message: querator.SchedulesRunResponse
       additionalProperties: false
@@ -7221,6 +7260,7 @@ components:
       type: object
       x-protobuf-message: querator.QueuesPutRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -7337,6 +7377,7 @@ components:
           x-protobuf-number: 261
           x-protobuf-type: querator.StringMap
     QueuesPutResponse:
+      x-go-name: QueuesPutResponseBody
       type: object
       x-protobuf-message: querator.QueuesPutResponse
       additionalProperties: false
@@ -7359,6 +7400,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueInfo
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -7705,6 +7747,7 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: string
     QueuesListResponse:
+      x-go-name: QueuesListResponseBody
       type: object
       x-protobuf-message: querator.QueuesListResponse
       additionalProperties: false
@@ -7760,6 +7803,7 @@ components:
           x-protobuf-number: 190
           x-protobuf-type: bool
     QueuesOverviewResponse:
+      x-go-name: QueuesOverviewResponseBody
       type: object
       x-protobuf-message: querator.QueuesOverviewResponse
       additionalProperties: false
@@ -8264,6 +8308,7 @@ components:
       type: object
       x-protobuf-message: querator.QueuesDeleteRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -8280,6 +8325,7 @@ components:
       type: object
       x-protobuf-message: querator.QueuesInfoRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -8291,6 +8337,7 @@ components:
       type: object
       x-protobuf-message: querator.StorageItemsListRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -8334,6 +8381,7 @@ components:
           x-protobuf-number: 122
           x-protobuf-type: string
     StorageItemsListResponse:
+      x-go-name: StorageItemsListResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsListResponse
       additionalProperties: false
@@ -8348,6 +8396,7 @@ components:
       type: object
       x-protobuf-message: querator.StorageItemsImportRequest
       additionalProperties: false
+      required: [queue_name, items]
       properties:
         queue_name:
           type: string
@@ -8370,6 +8419,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: repeated querator.StorageItem
     StorageItemsImportResponse:
+      x-go-name: StorageItemsImportResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsImportResponse
       additionalProperties: false
@@ -8385,6 +8435,7 @@ components:
       type: object
       x-protobuf-message: querator.StorageItemsDeleteRequest
       additionalProperties: false
+      required: [queue_name, ids]
       properties:
         queue_name:
           type: string
@@ -8411,6 +8462,7 @@ components:
       type: object
       x-protobuf-message: querator.StorageItemsRunRequest
       additionalProperties: false
+      required: [queue_name, ids]
       properties:
         queue_name:
           type: string
@@ -8449,6 +8501,7 @@ components:
           x-protobuf-number: 301
           x-protobuf-type: google.protobuf.Timestamp
     StorageItemsRunResponse:
+      x-go-name: StorageItemsRunResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsRunResponse
       additionalProperties: false
@@ -8471,6 +8524,7 @@ components:
       type: object
       x-protobuf-message: querator.StorageItemsFindRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -8545,6 +8599,7 @@ components:
       type: object
       x-protobuf-message: querator.StorageItemsSearchRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -8637,6 +8692,7 @@ components:
           x-protobuf-number: 310
           x-protobuf-type: bool
     StorageItemsSearchResponse:
+      x-go-name: StorageItemsSearchResponseBody
       type: object
       x-protobuf-message: querator.StorageItemsSearchResponse
       additionalProperties: false
@@ -9107,6 +9163,7 @@ components:
       type: object
       x-protobuf-message: querator.NamespaceInfo
       additionalProperties: false
+      required: [name]
       properties:
         name:
           description: At most 256 bytes.
@@ -9156,6 +9213,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: int32
     NamespacesListResponse:
+      x-go-name: NamespacesListResponseBody
       type: object
       x-protobuf-message: querator.NamespacesListResponse
       additionalProperties: false
@@ -9170,6 +9228,7 @@ components:
       type: object
       x-protobuf-message: querator.NamespacesDeleteRequest
       additionalProperties: false
+      required: [name]
       properties:
         name:
           type: string
@@ -9217,6 +9276,7 @@ components:
       type: object
       x-protobuf-message: querator.UserCreateRequest
       additionalProperties: false
+      required: [username]
       properties:
         username:
           description: At most 128 bytes.
@@ -9237,6 +9297,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
     UserCreateResponse:
+      x-go-name: UserCreateResponseBody
       type: object
       x-protobuf-message: querator.UserCreateResponse
       additionalProperties: false
@@ -9265,6 +9326,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: string
     UsersListResponse:
+      x-go-name: UsersListResponseBody
       type: object
       x-protobuf-message: querator.UsersListResponse
       additionalProperties: false
@@ -9279,6 +9341,7 @@ components:
       type: object
       x-protobuf-message: querator.UsersDeleteRequest
       additionalProperties: false
+      required: [id]
       properties:
         id:
           type: string
@@ -9408,6 +9471,7 @@ components:
           x-protobuf-number: 102
           x-protobuf-type: string
     APIKeyCreateResponse:
+      x-go-name: APIKeyCreateResponseBody
       type: object
       x-protobuf-message: querator.APIKeyCreateResponse
       additionalProperties: false
@@ -9459,6 +9523,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
     APIKeysListResponse:
+      x-go-name: APIKeysListResponseBody
       type: object
       x-protobuf-message: querator.APIKeysListResponse
       additionalProperties: false
@@ -9473,6 +9538,7 @@ components:
       type: object
       x-protobuf-message: querator.APIKeysDeleteRequest
       additionalProperties: false
+      required: [id]
       properties:
         id:
           type: string
@@ -9516,6 +9582,7 @@ components:
       type: object
       x-protobuf-message: querator.RoleCreateRequest
       additionalProperties: false
+      required: [namespace, name]
       properties:
         namespace:
           type: string
@@ -9535,6 +9602,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: repeated string
     RoleCreateResponse:
+      x-go-name: RoleCreateResponseBody
       type: object
       x-protobuf-message: querator.RoleCreateResponse
       additionalProperties: false
@@ -9548,6 +9616,7 @@ components:
       type: object
       x-protobuf-message: querator.RoleUpdateRequest
       additionalProperties: false
+      required: [namespace, name]
       properties:
         namespace:
           type: string
@@ -9591,6 +9660,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
     RolesListResponse:
+      x-go-name: RolesListResponseBody
       type: object
       x-protobuf-message: querator.RolesListResponse
       additionalProperties: false
@@ -9605,6 +9675,7 @@ components:
       type: object
       x-protobuf-message: querator.RolesDeleteRequest
       additionalProperties: false
+      required: [name]
       properties:
         namespace:
           type: string
@@ -9652,6 +9723,7 @@ components:
       type: object
       x-protobuf-message: querator.RoleBindingCreateRequest
       additionalProperties: false
+      required: [namespace, role_name, user_id]
       properties:
         namespace:
           type: string
@@ -9670,6 +9742,7 @@ components:
           x-protobuf-number: 3
           x-protobuf-type: string
     RoleBindingCreateResponse:
+      x-go-name: RoleBindingCreateResponseBody
       type: object
       x-protobuf-message: querator.RoleBindingCreateResponse
       additionalProperties: false
@@ -9683,6 +9756,7 @@ components:
       type: object
       x-protobuf-message: querator.RoleBindingDeleteRequest
       additionalProperties: false
+      required: [role_name, user_id]
       properties:
         namespace:
           type: string
@@ -9730,6 +9804,7 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: string
     RoleBindingsListResponse:
+      x-go-name: RoleBindingsListResponseBody
       type: object
       x-protobuf-message: querator.RoleBindingsListResponse
       additionalProperties: false
@@ -9759,6 +9834,7 @@ components:
           x-protobuf-number: 2
           x-protobuf-type: int32
     AccessOverviewResponse:
+      x-go-name: AccessOverviewResponseBody
       type: object
       x-protobuf-message: querator.AccessOverviewResponse
       additionalProperties: false
@@ -9800,6 +9876,7 @@ components:
       additionalProperties: false
       properties: {}
     OutboxesListResponse:
+      x-go-name: OutboxesListResponseBody
       type: object
       x-protobuf-message: querator.OutboxesListResponse
       additionalProperties: false
@@ -9999,6 +10076,7 @@ components:
       properties: {}
     AccessMeResponse:
       description: The caller's identity, and the permissions of the key that made the call.
+      x-go-name: AccessMeResponseBody
       type: object
       x-protobuf-message: querator.AccessMeResponse
       additionalProperties: false
@@ -10067,6 +10145,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueDone
       additionalProperties: false
+      required: [id]
       properties:
         id:
           type: string
@@ -10140,6 +10219,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueSplitRequest
       additionalProperties: false
+      required: [queue_name, id]
       properties:
         queue_name:
           type: string
@@ -10219,6 +10299,7 @@ components:
       type: object
       x-protobuf-message: querator.QueuePartsRequest
       additionalProperties: false
+      required: [queue_name, id]
       properties:
         queue_name:
           type: string
@@ -10275,6 +10356,7 @@ components:
           x-protobuf-number: 303
           x-protobuf-type: string
     QueuePartsResponse:
+      x-go-name: QueuePartsResponseBody
       type: object
       x-protobuf-message: querator.QueuePartsResponse
       additionalProperties: false
@@ -10480,6 +10562,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueWaitRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -10518,6 +10601,7 @@ components:
       type: object
       x-protobuf-message: querator.Subscription
       additionalProperties: false
+      required: [queue_name, to]
       properties:
         queue_name:
           type: string
@@ -10594,6 +10678,7 @@ components:
       type: object
       x-protobuf-message: querator.SubscriptionsDeleteRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -10610,6 +10695,7 @@ components:
       type: object
       x-protobuf-message: querator.SubscriptionsListRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -10618,6 +10704,7 @@ components:
           x-protobuf-number: 1
           x-protobuf-type: string
     SubscriptionsListResponse:
+      x-go-name: SubscriptionsListResponseBody
       type: object
       x-protobuf-message: querator.SubscriptionsListResponse
       additionalProperties: false
@@ -10672,6 +10759,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueCancelRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           description: The name of the queue.
@@ -10708,6 +10796,7 @@ components:
           x-protobuf-number: 5
           x-protobuf-type: string
     QueueCancelResponse:
+      x-go-name: QueueCancelResponseBody
       type: object
       x-protobuf-message: querator.QueueCancelResponse
       additionalProperties: false
@@ -10747,6 +10836,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueCheckpointRequest
       additionalProperties: false
+      required: [queue_name, id, name]
       properties:
         queue_name:
           description: The name of the queue.
@@ -10902,6 +10992,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueSignalRequest
       additionalProperties: false
+      required: [queue_name, name]
       properties:
         queue_name:
           description: The name of the queue.
@@ -10944,6 +11035,7 @@ components:
       type: object
       x-protobuf-message: querator.QueueCheckpointsRequest
       additionalProperties: false
+      required: [queue_name]
       properties:
         queue_name:
           description: The name of the queue.
@@ -10971,6 +11063,7 @@ components:
           x-protobuf-number: 300
           x-protobuf-type: bool
     QueueCheckpointsResponse:
+      x-go-name: QueueCheckpointsResponseBody
       type: object
       x-protobuf-message: querator.QueueCheckpointsResponse
       additionalProperties: false
@@ -10992,6 +11085,7 @@ components:
       type: object
       x-protobuf-message: querator.QueuesPlanRequest
       additionalProperties: false
+      required: [puts]
       properties:
         puts:
           description: Up to 50,000 puts, in the order in which they would be made. The schedules of one queue must be adjacent.
@@ -11031,6 +11125,7 @@ components:
           x-protobuf-number: 4
           x-protobuf-type: querator.Push
     QueuesPlanResponse:
+      x-go-name: QueuesPlanResponseBody
       type: object
       x-protobuf-message: querator.QueuesPlanResponse
       additionalProperties: false

@@ -30,7 +30,12 @@ final class OpenApiSchemas {
       properties.put(field.getJsonName(), property(field, comments.of(field)));
     }
     Comment comment = comments.of(message);
-    return described(comment)
+    YamlMap schema = described(comment);
+    if (message.getName().endsWith("Response")) {
+      // oapi-codegen gives the name `QueueLeaseResponse` to the HTTP response of `queueLease`.
+      schema.put("x-go-name", message.getName() + "Body");
+    }
+    return schema
         .put("type", "object")
         .put("x-protobuf-message", message.getFullName())
         .putYaml("additionalProperties", false)

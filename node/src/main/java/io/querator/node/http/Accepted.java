@@ -61,7 +61,19 @@ public record Accepted(BodyFormat format, boolean optionalFields, boolean optedI
         .filter(range -> range.weight() > 0)
         .flatMap(range -> Stream.ofNullable(of(range, refused)))
         .findFirst()
+        .map(preferred -> withRequestedFields(preferred, ranges, refused))
         .orElse(null);
+  }
+
+  /// Generated clients send their own `application/json` before the caller's `;fields=all`.
+  private static Accepted withRequestedFields(
+      Accepted preferred, List<MediaRange> ranges, Set<BodyFormat> refused) {
+    return ranges.stream()
+        .filter(range -> range.weight() > 0)
+        .flatMap(range -> Stream.ofNullable(of(range, refused)))
+        .filter(each -> each.optedIn() && each.format() == preferred.format())
+        .findFirst()
+        .orElse(preferred);
   }
 
   private static @Nullable Accepted of(MediaRange range, Set<BodyFormat> refused) {

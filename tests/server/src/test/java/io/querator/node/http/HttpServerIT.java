@@ -286,6 +286,9 @@ class HttpServerIT {
         "application/json; fields=all",
         "application/json;q=1;Fields=ALL",
         "*/*;fields=all, text/html",
+        "application/json, application/json;fields=all",
+        "application/json\r\nAccept: application/json;fields=all",
+        "application/json;fields=all\r\nAccept: application/json",
         "text/plain, application/json;fields=all, */*",
         "application/protobuf",
         "text/plain, application/json;q=0.8, application/protobuf;q=0.9",
@@ -303,6 +306,8 @@ class HttpServerIT {
       strings = {
         "application/json;fields=some",
         "application/json, x;fields=all",
+        "application/json, application/protobuf;fields=all",
+        "application/json, */*;fields=all;q=0",
         "application/json;xfields=all"
       })
   void doesNotTakeOtherParametersForThat(String accept) throws IOException {
