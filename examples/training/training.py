@@ -10,7 +10,8 @@ from network import Network, samples
 
 from querator import Tasks, current_item
 
-tasks = Tasks("training", keep=3600, lease_timeout=5)  # A killed worker's job returns within 5 s.
+# A killed worker's job returns within 5 s.
+tasks = Tasks("training", keep=3600, lease_timeout=5, strict=True)
 
 
 @tasks.task

@@ -16,7 +16,7 @@ def sign_up(request: HttpRequest) -> JsonResponse:
     if not form.is_valid():
         return JsonResponse(form.errors, status=400)
     member = form.save()
-    welcome.enqueue(member.pk)  # Inside a transaction, use the backend's option OUTBOX.
+    welcome.enqueue(member.pk)
     return JsonResponse({"id": member.pk}, status=202)
 
 

@@ -294,13 +294,19 @@ def test_the_guide(tmp_path):
     settings, module = re.findall(r"```python\n(.*?)```", guide, re.DOTALL)
     (tmp_path / "shop").mkdir()
     (tmp_path / "shop/tasks.py").write_text(module)
-    (tmp_path / "settings.py").write_text(f"INSTALLED_APPS = ['shop']\n{settings}")
+    base = "from webshop.settings import DATABASES\nINSTALLED_APPS = ['shop']"
+    (tmp_path / "settings.py").write_text(f"{base}\n{settings}")
     program = """
+from django.db import transaction
+from django.tasks.signals import task_enqueued
 from shop.tasks import price
-result = price.enqueue(17)
+task_enqueued.connect(lambda **_: print("enqueued"), weak=False)
+with transaction.atomic():
+    result = price.enqueue(17)
+    print("committing")
 price.get_backend().client.result("default", alias=result.id, timeout=60)
 print(price.get_result(result.id).return_value)
 """
     manage = partial(running, sys.executable, "-m", "django", cwd=tmp_path, DJANGO_SETTINGS_MODULE="settings")
     with manage("querator_worker"), manage("shell", "--command", program) as shell:
-        assert output_of(shell).endswith("1700\n")
+        assert output_of(shell).endswith("committing\nenqueued\n1700\n")
