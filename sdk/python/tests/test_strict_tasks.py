@@ -269,3 +269,16 @@ def test_retry_on_does_not_reject_a_job_whose_step_cannot_reach_a_node():
 def test_wrong_options_fail_at_import(options):
     with pytest.raises(TypeError, match="must be"):
         Tasks("q").task(**options)
+
+
+def test_a_model_may_contain_a_type_that_only_pydantic_can_resolve():
+    @dataclass
+    class Tree:
+        children: "list[Tree]"
+
+    class Forest(BaseModel):
+        tree: Tree
+
+    tasks, echo, seen = echo_task(Forest)
+    run_item(tasks, echo.item(forest := Forest(tree=Tree([Tree([])]))))
+    assert seen == [forest]

@@ -29,7 +29,7 @@ def changes(sent: Any, received: Any, options: Options, path: str) -> Iterator[s
                 yield from changes(before, after, options_at(options, index), f"{path}[]")
     elif type(sent) is type(received):
         for name in _sent_fields(sent):
-            inner = options_at((type(sent),), name)
+            inner = options_at(options, name)
             yield from changes(getattr(sent, name), getattr(received, name), inner, f"{path}.{name}")
     elif sent != received and not _may_be_converted(sent, options):
         yield _changed_type(sent, received, path)

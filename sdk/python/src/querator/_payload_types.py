@@ -105,10 +105,19 @@ def options_at(options: Options, place: str | int) -> Options:
                 fixed = tuple_types(each)
                 found += fixed[place : place + 1] if fixed else arguments[:1] or [Any]
         elif is_model(base):
-            found += types_of_field(base, place)
+            found += map(_if_resolvable, types_of_field(base, place))
         elif is_record(base) and place in field_types(base):
             found.append(field_types(base)[place])
     return options_of(*found)
+
+
+def _if_resolvable(wanted: Any) -> Any:
+    """pydantic also resolves local names and type variables, so its fields can have types that we cannot."""
+    try:
+        list(_parts(wanted))
+    except (NameError, TypeError):
+        return Any
+    return wanted
 
 
 def tuple_types(wanted: Any) -> tuple[Any, ...]:
