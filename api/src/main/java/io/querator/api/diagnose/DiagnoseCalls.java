@@ -4,6 +4,7 @@ import io.querator.api.CallHandlers;
 import io.querator.api.QueueLookup;
 import io.querator.api.field.Deadlines;
 import io.querator.api.item.FindItemHandler;
+import io.querator.api.item.SearchItemsHandler;
 import io.querator.api.outbox.OutboxReports;
 import io.querator.api.part.PartsHandler;
 import io.querator.api.push.LocalPush;
@@ -51,7 +52,9 @@ public final class DiagnoseCalls {
             outboxes,
             pushes,
             new HoldReasons(service, routes, new ShownSchedules(schedules)),
-            new MemoryReasons(service.member().node(), routes, pools));
+            new MemoryReasons(service.member().node(), routes, pools),
+            new WorkerReasons(
+                summaries, new SearchItemsHandler(queues, deadlines, routes, service.stats())));
     FailuresHandler failures =
         new FailuresHandler(service, queues, deadlines, routes, FAILURES_TIMEOUT);
 

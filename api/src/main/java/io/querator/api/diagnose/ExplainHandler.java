@@ -50,7 +50,8 @@ public record ExplainHandler(
     OutboxReports outboxes,
     PushReports pushes,
     HoldReasons holds,
-    MemoryReasons memory)
+    MemoryReasons memory,
+    WorkerReasons workers)
     implements CallHandler<QueueExplainRequest, QueueExplainResponse> {
   private static final FailuresHandler.Size FAILURES = new FailuresHandler.Size(1_000, 5);
 
@@ -99,6 +100,7 @@ public record ExplainHandler(
           .getFiguresBuilder()
           .setFailures(failures.of(queue, condition.stats(), FAILURES, context));
     }
+    workers.writeForQueue(answer, queue, condition, context);
     CommandAdvice.write(answer);
     return answer.build();
   }
@@ -156,13 +158,17 @@ public record ExplainHandler(
     if (code.equals(ItemReason.GONE)) {
       return found;
     }
+    ServedQueue queue = queues.find(request.getQueueName());
     QueueExplainResponse.Builder answer =
-        found.toBuilder()
-            .setInfo(QueueInfos.of(queues.find(request.getQueueName()).record(), context.access()));
+        found.toBuilder().setInfo(QueueInfos.of(queue.record(), context.access()));
     if (code.equals(ItemReason.WAITING)) {
       answer.addAllReasons(blocking(request, context, found.getReasonsCount() == 1));
+      workers.writeIfStuck(answer, queue, condition(queue), context);
     }
     read(request, context).ifPresent(answer::setItem);
+    if (code.equals(ItemReason.WAITING) || code.equals(Reasons.SCHEDULED)) {
+      WorkerReasons.writeIfGivenBack(answer, queue);
+    }
     parts.write(answer, context);
     CommandAdvice.write(answer);
     JobReasons.ofRedrive(answer.getItem().getItem(), Micros.of(service.calendar().instant()))

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /// Handles `storage/items.search`. Each partition is searched by its owner, so that no payloads are
 /// sent between nodes.
-final class SearchItemsHandler
+public final class SearchItemsHandler
     implements CallHandler<StorageItemsSearchRequest, StorageItemsSearchResponse> {
   /// How long a sorted search may spend reading rows.
   private static final Duration SORT_SCAN = Duration.ofSeconds(10);
@@ -46,7 +46,7 @@ final class SearchItemsHandler
   private final Deadlines deadlines;
   private final PartitionCall<StorageItemsSearchRequest, StorageItemsSearchResponse> partition;
 
-  SearchItemsHandler(
+  public SearchItemsHandler(
       QueueLookup queues, Deadlines deadlines, Routes routes, ClusterStats clusterStats) {
     this.clusterStats = clusterStats;
     this.queues = queues;

@@ -89,6 +89,25 @@ class ReasonsTest {
         });
   }
 
+  private String stuckAdvice(String error, String... notices) {
+    return WorkerReasons.stuckAdvice(reasons().queue(), List.of(error), List.of(notices))
+        .orElse("");
+  }
+
+  @Test
+  void suspectsStuckWorkersAfterTimeoutsOnlyIfNobodyAsksForItems() {
+    waiting = 5;
+    assertThat(stuckAdvice("OSError: down")).isEmpty();
+    assertThat(stuckAdvice("the handler ran for more than 2 s")).contains("may be stuck");
+    assertThat(stuckAdvice("the handler ran longer than 2s")).contains("may be stuck");
+    recent = RecentWork.of(kind -> new int[] {kind == RecentWork.Kind.FAILED ? 1 : 0});
+    assertThat(stuckAdvice("")).contains("stopped asking after failed attempts");
+
+    leaseCalls = 1;
+    assertThat(stuckAdvice("the handler ran for more than 2 s")).isEmpty();
+    assertThat(stuckAdvice("", "stuck")).contains("complete nothing");
+  }
+
   @Test
   void noItems() {
     leaseCalls = 2;

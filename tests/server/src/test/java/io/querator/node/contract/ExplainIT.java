@@ -19,6 +19,7 @@ import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.QueueTenant;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,47 @@ class ExplainIT {
     QueueExplainResponse paused = explain(server.api(), queue, "");
     assertThat(codes(paused)).containsExactly("paused", "scheduled");
     assertThat(paused.getReasons(0).getText()).endsWith("The note says: <b>year end</b>");
+  }
+
+  @Test
+  void namesTheKindThatWorkersKeepGivingBack() {
+    TestQueue queue = server.queue();
+    queue.produce(TestQueue.item("a").toBuilder().setKind("purge").build());
+    QueueReleaseRequest.Builder release =
+        QueueReleaseRequest.newBuilder().setQueueName(queue.name());
+    for (String delay : List.of("200ms", "200ms", "1h")) {
+      assertThat(codes(queue, "")).doesNotContain("given_back");
+      release.clearIds().addIds(queue.leaseOne().getId()).setDelay(delay);
+      Reply _ = server.api().ok(Call.QUEUE_RELEASE, release);
+    }
+    queue.produce("b");
+
+    for (String id : List.of("", queue.scheduled().getFirst().getId())) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() ->
+              assertThat(explain(server.api(), queue, id).getReasonsList())
+                  .noneMatch(reason -> reason.getAdvice().contains("Start"))
+                  .extracting(QueueReason::getText)
+                  .contains("Workers have given back 1 item of the kind 'purge', up to 3 times."));
+    }
+  }
+
+  @Test
+  void doesNotAdviseStartingAWorkerWhenWorkersAreStuck() {
+    TestQueue queue = server.queue();
+    queue.produce("hangs", "healthy");
+    String error = "an earlier attempt of this job is still running in this worker";
+
+    Answer _ =
+        queue.retry(TestQueue.retried(queue.leaseOne().getId()).setError(error).setDelay("1h"));
+
+    for (String id : List.of("", queue.items().getFirst().getId())) {
+      assertThat(explain(server.api(), queue, id).getReasonsList())
+          .extracting(QueueReason::getAdvice)
+          .anyMatch(advice -> advice.contains("handlers that are stuck"))
+          .noneMatch(advice -> advice.contains("Start"));
+    }
   }
 
   @Test
