@@ -7,8 +7,6 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URI;
-import java.nio.file.FileSystemException;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +28,14 @@ final class ErrorCopies {
   private static final int RECORD_BYTES_MAX = 32_000;
   private static final int DEPTH_MAX = 4;
 
+  /// Exceptions of the JDK whose fields are closed to reflection, with the properties that their
+  /// constructors take. They are given by name, so that the client does not need their modules.
+  private static final Map<String, List<String>> PROPERTIES =
+      Map.of(
+          "java.sql.SQLException", List.of("Message", "SQLState", "ErrorCode"),
+          "java.nio.file.FileSystemException", List.of("File", "OtherFile", "Reason"),
+          "java.lang.NullPointerException", List.of("Message"));
+
   /// @param complete whether it has the class, message and fields of the original
   record Copy(Throwable error, boolean complete) {}
 
@@ -42,7 +47,7 @@ final class ErrorCopies {
         StoredError stored = describe(error, causes);
         Outputs.storable("an error", Json.text(stored), RECORD_BYTES_MAX);
         return stored;
-      } catch (RuntimeException | IllegalAccessException e) {
+      } catch (RuntimeException | ReflectiveOperationException e) {
         // The error is too large or cannot be inspected, which may be due to one of its causes.
       }
     }
@@ -53,16 +58,14 @@ final class ErrorCopies {
         error.getClass().getName(), message, Map.of(), false, false, bases(error), null);
   }
 
-  private static StoredError describe(Throwable error, int causes) throws IllegalAccessException {
+  private static StoredError describe(Throwable error, int causes)
+      throws ReflectiveOperationException {
     Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
-    if (error instanceof SQLException sql) {
-      attributes.put("SQLState", sql.getSQLState());
-      attributes.put("vendorCode", sql.getErrorCode());
-    } else if (error instanceof FileSystemException file) {
-      attributes.put("file", file.getFile());
-      attributes.put("other", file.getOtherFile());
-      attributes.put("reason", file.getReason());
-    } else if (error instanceof Verdict verdict) {
+    Class<?> base = knownBase(error.getClass());
+    for (String property : properties(base)) {
+      attributes.put(property, base.getMethod("get" + property).invoke(error));
+    }
+    if (error instanceof Verdict verdict) {
       attributes.put("delay", verdict.ending().delayText());
     }
     boolean complete = true;
@@ -94,16 +97,21 @@ final class ErrorCopies {
     return Stream.<Class<?>>iterate(type, each -> each != Throwable.class, Class::getSuperclass);
   }
 
+  private static Class<?> knownBase(Class<?> type) {
+    return hierarchy(type)
+        .filter(each -> !properties(each).isEmpty())
+        .findFirst()
+        .orElse(Throwable.class);
+  }
+
+  private static List<String> properties(Class<?> type) {
+    return PROPERTIES.getOrDefault(type.getName(), List.of());
+  }
+
   /// Returns the fields that [#create] does not set.
   private static List<Field> fields(Class<?> type) {
-    Set<Class<?>> constructed =
-        Set.of(
-            SQLException.class,
-            FileSystemException.class,
-            Verdict.class,
-            NullPointerException.class);
     return hierarchy(type)
-        .filter(each -> !constructed.contains(each))
+        .filter(each -> each != Verdict.class && properties(each).isEmpty())
         .flatMap(each -> Arrays.stream(each.getDeclaredFields()))
         .filter(field -> !Modifier.isStatic(field.getModifiers()))
         .toList();
@@ -194,19 +202,16 @@ final class ErrorCopies {
           ? new RetryLater(stored.message())
           : new RetryLater(delay, stored.message());
     }
-    if (SQLException.class.isAssignableFrom(type)) {
-      return inherit(type, SQLException.class.getConstructor(String.class, String.class, int.class))
-          .newInstance(
-              stored.message(), values.get("SQLState"), values.getOrDefault("vendorCode", 0));
+    Class<?> base = knownBase(type);
+    if (base == Throwable.class) {
+      return inherit(type, base.getConstructor(String.class)).newInstance(stored.message());
     }
-    if (FileSystemException.class.isAssignableFrom(type)) {
-      return inherit(
-              type,
-              FileSystemException.class.getConstructor(String.class, String.class, String.class))
-          .newInstance(values.get("file"), values.get("other"), values.get("reason"));
+    List<Class<?>> parameters = new ArrayList<>();
+    for (String property : properties(base)) {
+      parameters.add(base.getMethod("get" + property).getReturnType());
     }
-    return inherit(type, Throwable.class.getConstructor(String.class))
-        .newInstance(stored.message());
+    return inherit(type, base.getConstructor(parameters.toArray(Class<?>[]::new)))
+        .newInstance(properties(base).stream().map(values::get).toArray());
   }
 
   /// Returns a constructor that creates a `type`, but runs only the code of its superclass.
