@@ -7,10 +7,11 @@ import { partsWarning } from './deletion.js';
 import { ask, below, field, text as input, told } from './dialog.js';
 import { copy } from './parts.js';
 import { redrive } from './redrive.js';
-import { retryParts, retryable, revive, sendSignal } from './repair.js';
+import { retryParts, retryable, revive } from './repair.js';
 import { isDelayed, runLabel, runNow } from './retry.js';
 import { may } from './rights.js';
 import { go, link } from './router.js';
+import { sendSignal } from './signal.js';
 import { lacksParts } from './states.js';
 import { keeps } from './subscriptions.js';
 

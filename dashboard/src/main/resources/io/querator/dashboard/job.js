@@ -89,7 +89,7 @@ export class JobReader {
     job.parts = own.parts;
     job.moreCheckpoints = Boolean(own.item?.item.has_checkpoints && keeps(own.info));
     for (let page = 0, pivot = ''; page < this.checkpointPages && job.moreCheckpoints; page++) {
-      const { items = [], next = '' } = await call('queue.checkpoints', { queue_name: source, id, pivot }, signal);
+      const { items = [], next = '' } = await call('queue.checkpoints', { queue_name: source, id, pivot, omit_large: true }, signal);
       job.checkpoints.push(...items);
       job.moreCheckpoints = Boolean(next);
       pivot = next;

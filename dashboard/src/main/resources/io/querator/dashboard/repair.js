@@ -2,11 +2,12 @@
 // The dialogs that get a workflow going again. Each says what it will run.
 import { html, nothing } from './lit-html.js';
 import { call } from './api.js';
-import { ask, field, keep, report, text } from './dialog.js';
+import { ask, report } from './dialog.js';
 import { count, firstLine, number, visible } from './format.js';
 import { MANY } from './forms.js';
 import { explain, mayRead } from './job.js';
 import { causeText } from './parts.js';
+import { recordsOf } from './records.js';
 import { dryRun, movable, prediction, runRedrives } from './redrive.js';
 
 /** @typedef {import('./job.js').Job} Job */
@@ -126,10 +127,10 @@ export async function retryParts(job) {
 }
 
 /** @param {Job} job */
-function finishedSteps({ checkpoints, moreCheckpoints }) {
-  const steps = checkpoints.filter(one => !one.signal);
+function finishedSteps(job) {
+  const steps = recordsOf(job).filter(one => one.type === 'step' || one.finished);
   const names = steps.slice(0, LISTED_MAX).map(one => visible(one.name)).join(', ');
-  return steps.length === 0 ? '' : `: ${names}${steps.length > LISTED_MAX || moreCheckpoints ? ' and others' : ''}`;
+  return steps.length === 0 ? '' : `: ${names}${steps.length > LISTED_MAX || job.moreCheckpoints ? ' and others' : ''}`;
 }
 
 /** @param {Job} job */
@@ -158,25 +159,5 @@ export async function revive(job, request) {
     ready: () => movable([trial]) > 0,
     request: () => ['queue.redrive', request],
     run: () => runRedrives([request]),
-  });
-}
-
-/** @param {Job} job */
-export function sendSignal({ source, item: { origin, until = [] } }) {
-  const values = { name: until[0] ?? '', value: '' };
-  const request = () => ({ queue_name: source, id: origin, ...values });
-  ask({
-    title: 'Send a signal',
-    body: () => html`
-      ${field('name', 'Name', text(values, 'name', { required: true }), until.length > 0 ? `the job waits for ${visible(until.join(' or '))}` : '')}
-      ${field('value', 'Value', html`<textarea id="value" rows="4" spellcheck="false" @input=${keep(values, 'value')}></textarea>`, 'JSON such as true or {"by": "ana"}; the SDKs pass other text as a string')}
-      <p class="all">${until.includes(values.name) ? 'The job continues with this value.' : 'The job is not waiting for this name, so the value is stored until the job asks for it.'} A signal cannot be changed afterwards.</p>`,
-    button: () => 'Send',
-    request: () => ['queue.signal', request()],
-    run: async () => {
-      const { created, timed_out } = await call('queue.signal', request());
-      const why = timed_out ? 'The wait for this signal had already timed out.' : 'The job already has a signal with this name, and keeps its first value.';
-      return created ? 'The signal was sent' : report('The value was not stored', html`<p class="all">${why}</p>`);
-    },
   });
 }

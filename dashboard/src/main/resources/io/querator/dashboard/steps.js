@@ -1,13 +1,15 @@
 // @ts-check
 // A workflow's steps on a time axis: its checkpoints, signals, splits, deaths and redrives.
 import { html, nothing, svg } from './lit-html.js';
-import { clock, count, moment, number, span, visible } from './format.js';
+import { bytes, clock, count, moment, number, span, visible } from './format.js';
 import { time } from './parts.js';
+import { parsed, recordsOf } from './records.js';
 import { stateStyle, stateTitle } from './states.js';
 import { deathText, millis, pastEvents, producedAt } from './timeline.js';
 
 /** @typedef {import('./job.js').Job} Job */
 /** @typedef {import('./parts.js').Content} Content */
+/** @typedef {import('./records.js').JobRecord} JobRecord */
 
 /**
  * @typedef {object} Step times are milliseconds since 1970
@@ -30,13 +32,43 @@ const valueView = value =>
     ? html`<bdi class="mono">${visible(value)}</bdi>`
     : html`<details><summary class="mono"><bdi>${visible(value.slice(0, VALUE_SHOWN / 2).toWellFormed())}</bdi>…</summary><pre class="load">${visible(value)}</pre></details>`;
 
-/** @param {import('./types.js').Checkpoint} checkpoint @param {boolean} hides @returns {Step} */
-const ofCheckpoint = ({ name, value = '', at, signal, rejected, timed_out }, hides) => ({
-  name: html`${signal ? html`<span class="soft">Signal</span> ` : nothing}<b><bdi>${visible(name)}</bdi></b>`,
-  style: signal ? 'scheduled thin' : rejected ? 'dead' : 'waiting',
-  outcome: timed_out ? html`<span class="tag warn">timed out</span>` : html`${rejected ? html`<span class="tag dead">rejected</span> ` : nothing}${hides ? 'hidden' : valueView(value)}`,
-  to: millis(at),
-});
+/** Any worker can write these records, so their fields may have any type. @param {unknown} field */
+const isText = field => typeof field === 'string';
+
+/** @param {string} style @param {string} label @param {Content} [detail] */
+const tagged = (style, label, detail) => html`<span class="tag ${style}">${label}</span> ${detail}`;
+
+/** @param {JobRecord} record @param {boolean} hides @returns {[label: string, style: string, outcome: Content]} */
+function describe({ type, value = '', omitted_bytes, rejected, timed_out, round = 0, finished }, hides) {
+  const shown = (text = value) => (hides ? 'hidden' : omitted_bytes ? html`${bytes(omitted_bytes)} <span class="soft">· read it with querator checkpoints</span>` : valueView(text));
+  const error = type === 'failed' || type === 'attempts' ? parsed(value) : undefined;
+  if (rejected) {
+    return [type === 'loop' ? 'Loop' : '', 'dead', tagged('dead', 'rejected', shown())];
+  }
+  switch (type) {
+    case 'signal':
+      return ['Signal', 'scheduled thin', timed_out ? tagged('warn', 'timed out') : shown()];
+    case 'loop':
+      return ['Loop', 'waiting', tagged('', finished ? `ended after ${count(round - 1, 'round')}` : `in round ${number(round)}`, shown())];
+    case 'pause':
+      return ['Pause', 'scheduled thin', hides ? 'Began' : `Began, until ${clock(new Date(parsed(value)))}`];
+    case 'woken':
+      return ['Pause', 'scheduled thin', value === 'true' ? 'Ended by its signal' : 'Ended without a signal'];
+    case 'failed':
+      return ['', 'dead', tagged('warn', 'caught error', shown([error?.type, error?.message].filter(isText).join(': ') || value))];
+    case 'attempts':
+      return ['', 'dead', tagged('warn', count(Number.isInteger(error?.count) ? error.count : 0, 'failed attempt'), shown(isText(error?.error) ? error.error : value))];
+    default:
+      return ['', 'waiting', shown()];
+  }
+}
+
+/** @param {JobRecord} record @param {boolean} hides @returns {Step} */
+function ofRecord(record, hides) {
+  const [label, style, outcome] = describe(record, hides);
+  const name = html`<span class="soft">${record.loop ? '↳ ' : ''}${label}</span> <b><bdi>${visible(record.name)}</bdi></b>`;
+  return { name, style, outcome, to: millis(record.at) };
+}
 
 /** @param {Job} job @param {number} [step] */
 const stepName = ({ item }, step = 0) => (item.parts || step > 0 ? `Step ${step}` : 'Handler');
@@ -85,7 +117,7 @@ function current(job, earliest, hides) {
 
 /** @param {Job} job @param {boolean} hides */
 function stepsOf(job, hides) {
-  const past = [...job.checkpoints.map(one => ofCheckpoint(one, hides)), ...pastEvents(job.item).map(event => ofEvent(job, event)), ...ofJoin(job)].sort((a, b) => a.to - b.to);
+  const past = [...recordsOf(job).map(one => ofRecord(one, hides)), ...pastEvents(job.item).map(event => ofEvent(job, event)), ...ofJoin(job)].sort((a, b) => a.to - b.to);
   const all = [...past, ...current(job, past.at(-1)?.to ?? 0, hides)];
   const start = Math.min(producedAt(job.item), all[0].to);
   return all.map((step, i) => ({ ...step, from: step.from ?? all[i - 1]?.to ?? start }));

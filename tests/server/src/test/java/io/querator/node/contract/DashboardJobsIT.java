@@ -189,12 +189,19 @@ class DashboardJobsIT extends DashboardWorkflows {
     tab.assertFits("saga");
 
     tab.press("Send signal");
-    tab.fill("value", "true");
+    assertThat(tab.yes().isDisabled()).isTrue();
+    page.locator("#type").selectOption("json");
+    tab.fill("value", "False");
+    tab.awaitText("this is not JSON");
+    assertThat(tab.yes().isDisabled()).isTrue();
+    tab.assertFits("signal");
+    page.locator("#type").selectOption("false");
     tab.confirm();
     job = orders.lease();
-    assertThat(orders.values(job)).endsWith("true");
+    assertThat(orders.values(job)).endsWith("false");
     tab.press("Send signal");
     tab.fill("name", "approval");
+    page.locator("#type").selectOption("true");
     tab.yes().click();
     tab.awaitText("keeps its first value");
     tab.confirm();
@@ -258,6 +265,39 @@ class DashboardJobsIT extends DashboardWorkflows {
     assertThat(orders.lease().item().getOrigin()).isEqualTo(id);
     // A refresh may have asked for the checkpoints just after they were deleted.
     assertThat(tab.takeProblems()).allMatch(problem -> problem.contains("queue.checkpoints"));
+  }
+
+  @Test
+  void showsWhatTheRecordsOfTheSdksMean() throws IOException {
+    CheckpointCalls agents = new CheckpointCalls(calls, keeping("agents"));
+    String id = agents.produce();
+    Leased job = agents.lease();
+    String time = "\"2031-01-01T00:00:00.000Z\"";
+    agents.step(job, "querator:failed:1:card", "{\"type\":\"CardError\",\"message\":\"declined\"}");
+    agents.step(job, "querator:failed:1:withdrawn", "null");
+    agents.step(job, "querator:attempts:bank", "{\"count\":2,\"error\":\"Timeout: no answer\"}");
+    agents.step(job, "bank", "17");
+    agents.step(job, "deadline:budget", time);
+    agents.step(job, "first:budget,stop", "\"budget\"");
+    agents.step(job, "querator:taken:budget", "\"chat/1\"");
+    String loop = "querator:loop:chat";
+    agents.enterRound(job, loop, 1, "[]");
+    agents.enterRound(job, loop, 2, "x".repeat(1 << 20));
+    agents.stepOfRound(job, loop, 2, "querator:round:chat/2/a-day", time);
+    agents.signal(id, "approval", "true");
+    agents.stepOfRound(job, loop, 2, "querator:round:chat/2/querator:woken:a-day", "true");
+    agents.stepOfRound(job, loop, 2, "querator:round:chat/2/ask-model", "\"Book the flight\"");
+    agents.waitFor(job, "72h", "payment");
+
+    open("agents", id);
+
+    assertThat(tab.text(STEPS))
+        .containsSubsequence(
+            "card", "caught error", "CardError: declined", "2 failed attempts", "17")
+        .containsSubsequence("Loop chat", "in round 2", "querator checkpoints", "Pause a-day")
+        .containsSubsequence("Signal approval", "Ended by its signal", "ask-model", "payment")
+        .doesNotContain("querator:", "budget", "withdrawn", "Load more");
+    tab.assertFits("agent");
   }
 
   @Test
