@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,6 +45,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class CheckpointCommand extends NodeCommand {
   private static final int NAME_BYTES_MAX = 256;
+  private static final int JOB_STEPS_MAX = 10_000;
+  private static final int JOB_BYTES_MAX = 16 << 20;
 
   @CommandLine.Spec private @Nullable CommandSpec spec;
 
@@ -85,7 +88,8 @@ public final class CheckpointCommand extends NodeCommand {
               description = "print this if nothing is stored, instead of exiting with status 1")
           @Nullable String fallback,
       @Option(names = "--signal", description = "read the signal of that name") boolean signal) {
-    Optional<Checkpoint> stored = find(step(name), signal).filter(found -> !found.getTimedOut());
+    Optional<Checkpoint> stored =
+        find(checkpoints(step(name)), name, signal).filter(found -> !found.getTimedOut());
     if (stored.isPresent()) {
       print(stored.get());
     } else if (fallback != null) {
@@ -110,8 +114,11 @@ public final class CheckpointCommand extends NodeCommand {
       throws IOException, InterruptedException {
     Arguments.checkProgram(requireNonNull(spec), command, "querator checkpoint once NAME");
     QueueCheckpointRequest.Builder step = step(name);
-    Optional<Checkpoint> stored = find(step, false);
+    List<Checkpoint> written =
+        checkpoints(step).filter(one -> !one.getSignal() || one.getTimedOut()).toList();
+    Optional<Checkpoint> stored = find(written.stream(), name, false);
     if (stored.isEmpty()) {
+      requireRoom(written, name);
       int status = run(command, step);
       if (status != ExitStatus.OK && !step.getRejected()) {
         return status;
@@ -119,6 +126,17 @@ public final class CheckpointCommand extends NodeCommand {
     }
     print(stored.orElseGet(() -> store(step.build())));
     return ExitStatus.OK;
+  }
+
+  private static void requireRoom(List<Checkpoint> written, String name) {
+    long bytes = written.stream().mapToLong(one -> Text.utf8Bytes(one.getValue())).sum();
+    if (written.size() >= JOB_STEPS_MAX || bytes >= JOB_BYTES_MAX) {
+      throw new CommandFailure(
+          ExitStatus.REJECTED,
+          "the step '"
+              + name
+              + "' cannot start, because an item's checkpoints cannot exceed 10,000 or 16 MiB");
+    }
   }
 
   /// Rejects the job if its checkpoints have reached a limit, because a retry would repeat the
@@ -193,11 +211,14 @@ public final class CheckpointCommand extends NodeCommand {
                 name + " is not set; call this command from a program that querator work runs"));
   }
 
-  private Optional<Checkpoint> find(QueueCheckpointRequest.Builder step, boolean signal) {
+  private Stream<Checkpoint> checkpoints(QueueCheckpointRequest.Builder step) {
     return new JobPages(client(), step.getQueueName(), step.getId())
         .checkpoints()
-        .flatMap(List::stream)
-        .filter(stored -> stored.getName().equals(step.getName()) && stored.getSignal() == signal)
+        .flatMap(List::stream);
+  }
+
+  private static Optional<Checkpoint> find(Stream<Checkpoint> all, String name, boolean signal) {
+    return all.filter(stored -> stored.getName().equals(name) && stored.getSignal() == signal)
         .findFirst();
   }
 

@@ -58,6 +58,9 @@ public final class CheckpointsCommand extends NodeCommand {
     if (checkpoint.getSignal()) {
       return checkpoint.getTimedOut() ? "timed_out" : "signal";
     }
+    if (checkpoint.getRound() > 0 && checkpoint.getLoop().isEmpty() && !checkpoint.getRejected()) {
+      return "loop";
+    }
     return checkpoint.getRejected() ? "rejected" : "step";
   }
 }

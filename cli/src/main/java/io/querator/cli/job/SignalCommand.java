@@ -38,7 +38,7 @@ public final class SignalCommand extends NodeCommand {
       paramLabel = "ID NAME VALUE",
       hideParamSyntax = true,
       description =
-          "the job, the signal's name, and JSON or other text; the value - reads stdin, and the default is true")
+          "the job, the signal's name, and JSON such as false or '\"text\"'; the value - reads stdin, and the default is true")
   private List<String> arguments = new ArrayList<>();
 
   @Mixin private final AliasOption alias = new AliasOption();
@@ -50,6 +50,7 @@ public final class SignalCommand extends NodeCommand {
   @Override
   public Integer call() throws IOException {
     QueueSignalRequest request = request();
+    warnUnlessJson(request.getValue());
     Checkpoint stored = client().signal(request);
     String signal = "the signal '" + request.getName() + "'";
     if (stored.getTimedOut()) {
@@ -66,6 +67,19 @@ public final class SignalCommand extends NodeCommand {
                 : signal + " was already sent, with the value " + stored.getValue(),
             Json.of(stored));
     return stored.getValue().equals(request.getValue()) ? ExitStatus.OK : ExitStatus.FAILED;
+  }
+
+  private void warnUnlessJson(String value) {
+    try {
+      if (!value.isBlank()) {
+        Json.parse(value);
+      }
+    } catch (IOException _) {
+      output()
+          .note(
+              "warning: the value is not JSON, so a handler gets it as a string, which counts as true"
+                  + " in a condition; for a boolean, write true or false in lower case");
+    }
   }
 
   private QueueSignalRequest request() throws IOException {
