@@ -46,7 +46,7 @@ public final class CheckpointMemory {
     return inUse;
   }
 
-  /// Whether the partition has a [io.querator.storage.state.LoopFormatMark].
+  /// Whether the partition has [io.querator.storage.state.JobFormatMark#LOOPS].
   public boolean usesLoopFormat() {
     return usesLoopFormat;
   }

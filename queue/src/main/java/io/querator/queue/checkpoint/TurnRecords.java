@@ -6,7 +6,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.PartitionStore;
-import io.querator.storage.state.LoopFormatMark;
+import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
@@ -146,7 +146,7 @@ final class TurnRecords {
     cache.inUse = true;
     if (!cache.usesLoopFormat() && (checkpoint.isLarge() || checkpoint.round().isLoop())) {
       cache.markLoopFormat();
-      moves.changes.putState(new LoopFormatMark().encode());
+      moves.changes.putState(JobFormatMark.LOOPS);
     }
     CheckpointRecord replaced = records.put(key, checkpoint);
     if (checkpoint.isLarge()) {

@@ -19,7 +19,6 @@ import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LeaseRecord;
-import io.querator.storage.state.LoopFormatMark;
 import io.querator.storage.state.ReleaseRecord;
 import io.querator.storage.state.SqsNames;
 import io.querator.storage.state.StateEntry;
@@ -105,10 +104,11 @@ public final class MemoryLoader {
     }
     TransferStart start = null;
     for (StateEntry mark :
-        store.state(opened, Set.of(JobFormatMark.KEY, LoopFormatMark.KEY, TransferStart.KEY))) {
+        store.state(
+            opened, Set.of(JobFormatMark.KEY, JobFormatMark.LOOPS.key(), TransferStart.KEY))) {
       if (mark.key().equals(TransferStart.KEY)) {
         start = TransferStart.decode(mark);
-      } else if (mark.key().equals(LoopFormatMark.KEY)) {
+      } else if (mark.key().equals(JobFormatMark.LOOPS.key())) {
         memory.checkpoints.markLoopFormat();
       } else {
         memory.markJobFormat();

@@ -67,7 +67,7 @@ sealed interface LogRecord {
     /// The format of a partition that has a [io.querator.storage.state.JobFormatMark].
     static final int JOB_FORMAT = 4;
 
-    /// The format of a partition that has a [io.querator.storage.state.LoopFormatMark].
+    /// The format of a partition that has [io.querator.storage.state.JobFormatMark#LOOPS].
     static final int LOOP_FORMAT = 5;
 
     /// The highest format that this version can read.

@@ -21,7 +21,7 @@ public record Fence(
   /// The format of a partition that has a [io.querator.storage.state.JobFormatMark].
   public static final int JOB_FORMAT = 3;
 
-  /// The format of a partition that has a [io.querator.storage.state.LoopFormatMark].
+  /// The format of a partition that has [io.querator.storage.state.JobFormatMark#LOOPS].
   public static final int LOOP_FORMAT = 4;
 
   /// The highest format that this version can open.

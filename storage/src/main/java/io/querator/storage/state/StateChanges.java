@@ -44,7 +44,7 @@ public record StateChanges(List<StateEntry> puts, List<StateKey> deletes) {
 
   /// Returns the format that the partition has at least after these changes.
   public Format format() {
-    if (writes(LoopFormatMark.KEY)) {
+    if (writes(JobFormatMark.LOOPS.key())) {
       return Format.LOOPS;
     }
     return writes(JobFormatMark.KEY) ? Format.JOBS : Format.STATE;

@@ -21,7 +21,7 @@ public enum StateKind implements StoredKind {
   /// How far one subscription has copied this partition's kept items.
   SUBSCRIPTION_CURSOR(6),
 
-  /// See [JobFormatMark] and [LoopFormatMark].
+  /// See [JobFormatMark].
   JOB_FORMAT(7),
 
   /// The totals and the latest ids of one job's checkpoints.

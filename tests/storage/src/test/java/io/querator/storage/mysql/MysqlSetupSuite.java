@@ -28,7 +28,6 @@ import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.state.JobFormatMark;
-import io.querator.storage.state.LoopFormatMark;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -328,7 +327,7 @@ abstract class MysqlSetupSuite {
       store.commit(List.of(batch(withState).state(puts(new JobFormatMark().encode())).build()));
       assertThat(execute(oldest)).isEqualTo("4");
       assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("3");
-      store.commit(List.of(batch(withState).state(puts(new LoopFormatMark().encode())).build()));
+      store.commit(List.of(batch(withState).state(puts(JobFormatMark.LOOPS)).build()));
       assertThat(execute(oldest)).isEqualTo("5");
       assertThat(execute("SELECT format FROM fence WHERE partition_key = 2")).isEqualTo("4");
       store.drop(withState.key());
