@@ -40,7 +40,7 @@ const tagged = (style, label, detail) => html`<span class="tag ${style}">${label
 
 /** @param {JobRecord} record @param {boolean} hides @returns {[label: string, style: string, outcome: Content]} */
 function describe({ type, value = '', omitted_bytes, rejected, timed_out, round = 0, finished }, hides) {
-  const shown = (text = value) => (hides ? 'hidden' : omitted_bytes ? html`${bytes(omitted_bytes)} <span class="soft">· read it with querator checkpoints</span>` : valueView(text));
+  const shown = (text = value) => (hides ? 'hidden' : omitted_bytes ? html`${bytes(omitted_bytes)} <span class="soft">(see querator checkpoints)</span>` : valueView(text));
   const error = type === 'failed' || type === 'attempts' ? parsed(value) : undefined;
   if (rejected) {
     return [type === 'loop' ? 'Loop' : '', 'dead', tagged('dead', 'rejected', shown())];
@@ -49,7 +49,7 @@ function describe({ type, value = '', omitted_bytes, rejected, timed_out, round 
     case 'signal':
       return ['Signal', 'scheduled thin', timed_out ? tagged('warn', 'timed out') : shown()];
     case 'loop':
-      return ['Loop', 'waiting', tagged('', finished ? `ended after ${count(round - 1, 'round')}` : `in round ${number(round)}`, shown())];
+      return ['Loop', 'waiting', tagged('', finished ? `ended after ${count(round - 1, 'round')}` : `in round ${number(round)}`, html`· ${finished ? 'result' : 'state'}: ${shown()}`)];
     case 'pause':
       return ['Pause', 'scheduled thin', hides ? 'Began' : `Began, until ${clock(new Date(parsed(value)))}`];
     case 'woken':
