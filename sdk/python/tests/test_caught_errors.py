@@ -200,12 +200,13 @@ def charge(item, effects, attempts):
 
 
 @pytest.mark.parametrize(("attempts", "runs"), [(2, 2), (5, 3)])
-def test_the_last_attempt_of_the_step_or_of_the_job_is_a_rejection(world, attempts, runs):
+def test_the_last_attempt_of_the_step_or_of_the_job_is_a_rejection(world, request, attempts, runs):
     effects = Effects()
     result = world(lambda item: charge(item, effects, attempts)).result()
-    # A simulated crash does not use one of the job's attempts.
-    assert effects.count("charge") in (runs, attempts)
-    assert result == [True, f"the step 'charge' failed after {len(effects) - 1} attempts: OSError: down"]
+    if request.node.callspec.params["world"] == "crashes":
+        runs = attempts  # A simulated crash does not use one of the job's attempts.
+    assert effects == ["charge"] * runs + ["release"]
+    assert result == [True, f"the step 'charge' failed after {runs} attempts: OSError: down"]
 
 
 def test_the_last_attempt_of_a_task_is_a_rejection():

@@ -124,6 +124,7 @@ async def two_loops(item):
         (lambda item: item.once("a", lambda: item.loop("b", abs, 0)), "inside a step"),
         (lambda item: item.loop("a", lambda _: item.once("b", lambda: Again(1)), 0), "not from a step"),
         (lambda item: item.loop("a", lambda _: Again(object()), 0), "cannot be stored"),
+        (lambda item: item.loop("a", Done, 0), "after the loop"),
         (in_an_older_thread, "copy_context"),
         (two_loops, "nested or concurrent"),
     ],

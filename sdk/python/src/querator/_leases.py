@@ -98,6 +98,8 @@ class LeaseKeeper:
         send_step = self._send_step
         for lease in leases:
             lease.item._attempt.send = functools.partial(send_step, lease)
+            if not lease.cancellable:  # Nodes before version 0.4.0 do not report whether a queue has `keep`.
+                lease.item._attempt.keeps_result = True
             self.hold(lease)
 
     def hold(self, lease: Lease) -> None:

@@ -10,7 +10,7 @@ from typing import Any, get_args, get_origin
 from ._caught_errors import note_next_call, store_errors
 from ._handles import mentions_handle
 from ._journal import LOOP_PREFIX, Json, Round, require_name
-from ._outputs import Again
+from ._outputs import Again, Done, Split
 from ._payload_types import UNIONS
 from ._step_call import StepCall, in_round
 from ._step_values import encode, outcome
@@ -43,6 +43,8 @@ async def loop(call: StepCall, name: str, body: Callable[[Any], object], initial
                 return outcome(call, name, stored, result_type)
             current = call.journal.round = Round(call.journal, name, stored["round"], older_threads)
             returned = await _run_round(call, current, body, outcome(call, name, stored, state_type))
+            if isinstance(returned, Done | Split):
+                call.reject_unstorable(name, "return Done or Split from the handler, after the loop")
             if isinstance(returned, Again):
                 fields: Json = {"value": encode(call, name, returned.state, state_type)}
             else:
