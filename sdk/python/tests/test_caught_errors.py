@@ -124,6 +124,19 @@ def test_one_retry_runs_all_failed_steps_of_a_fan_out(style):
     assert len(effects) == 30
 
 
+def test_an_error_that_the_handler_collects_only_after_a_wait_is_retried():
+    def handle(item):
+        with ThreadPoolExecutor() as pool:
+            mail = pool.submit(item.once, "mail", effects.step("mail", OSError()))
+        item.once("ship", effects.step("ship"))
+        item.pause("nap", 1)
+        mail.result()
+
+    effects = Effects()
+    simulated(handle).result()
+    assert effects == ["mail", "ship", "mail"]
+
+
 def test_a_later_fan_out_that_fails_keeps_the_fallback_of_an_earlier_one():
     async def handle(item):
         card = item.once_async("card", effects.step("card", OSError()))

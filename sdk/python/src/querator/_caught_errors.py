@@ -169,7 +169,8 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
             if all(isinstance(leaf, Reject) for leaf in thrown):
                 return
             call.fail(_failed_on_copy(each, describe(raised)))
-        if each in rethrown and each.record.get("final") and each.successes < journal.successes:
+        is_handled = each.successes < journal.successes and not each.branch.has_raised(each.error)
+        if each in rethrown and each.record.get("final") and is_handled:
             call.reject(
                 f"the step {each.step!r} cannot run again, because the job has handled its error and waited "
                 f"({describe(raised)}); give the step attempts"
