@@ -44,7 +44,7 @@ async function querator(name, workerOptions, sdk = SDK) {
     name,
     pause: () => client.call("queue.pause", { queue_name: queue, lease: true }),
     add: (count, payload) => client.produceAll(queue, Array(count).fill({ payload })),
-    resume: () => client.call("queue.resume", { queue_name: queue, lease: true }),
+    resume: () => client.call("queue.resume", { queue_name: queue }),
     completed: () => worker.counts.completed,
   };
 }

@@ -48,6 +48,8 @@ export class Child {
   hasWorked = false;
   readonly #process: ChildProcess;
   readonly #watchdog: Socket | undefined;
+  /** The ids of the running programs that the process has started. */
+  readonly #programs = new Set<number>();
   #job?: Job;
   #deadline?: NodeJS.Timeout;
   /** The check waits for one more turn of the event loop, which reads the messages that have already arrived. */
@@ -141,6 +143,8 @@ export class Child {
         );
       case "ended":
         return this.#finishJob(message.ending, message.spent);
+      case "program":
+        return void (message.running ? this.#programs.add(message.pid) : this.#programs.delete(message.pid));
       case "exiting":
         this.#evidence.cause ??= unpackError(message.error);
     }
@@ -194,6 +198,7 @@ export class Child {
     clearTimeout(this.#deadline);
     clearTimeout(this.#acceptTimer);
     await atMost(DRAIN_MS, drained);
+    for (const pid of this.#programs) killTree(pid);
     this.#process.stderr?.destroy();
     this.#watchdog?.destroy();
     const job = this.#job;

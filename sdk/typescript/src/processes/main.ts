@@ -1,4 +1,6 @@
 // The entry point of a child process. It runs one job at a time, and reaches the nodes through its worker.
+import type { ChildProcess } from "node:child_process";
+import { subscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Worker as Thread } from "node:worker_threads";
@@ -86,7 +88,14 @@ function fail(error: unknown): void {
   process.exit(1);
 }
 
+/** After a crash of this process, the worker could not otherwise find a program that was started with `detached`. */
+function reportProgram(program: ChildProcess): void {
+  program.once("spawn", () => send({ type: "program", pid: program.pid!, running: true }));
+  program.once("exit", () => send({ type: "program", pid: program.pid!, running: false }));
+}
+
 Reflect.set(globalThis, IS_CHILD, true);
+subscribe("child_process", (event) => reportProgram((event as { process: ChildProcess }).process));
 // Supervisors such as systemd signal every process of a service. The worker decides when its children end.
 for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => {});
 process.on("message", (message: ToChild) => void receive(message).catch(fail));

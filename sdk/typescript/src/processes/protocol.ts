@@ -40,6 +40,8 @@ export type FromChild =
   | { type: "warn"; message: string; values: Record<string, unknown>; error?: PackedError }
   /** `ending.failure.thrown` is packed. `spent` means that the process has reached one of its limits. */
   | { type: "ended"; ending: Ending; spent: boolean }
+  /** The process has started a program, or has seen its end. */
+  | { type: "program"; pid: number; running: boolean }
   | { type: "exiting"; error: PackedError };
 
 /** Tells a child's messages from those that the user's code sends, such as `process.send("ready")`. */

@@ -46,7 +46,7 @@ processTest(
       exit: /exited with status 3\n[^]*faulty-tasks\.js/,
       unhandled: /exited with status 1\nRangeError: not awaited\n.*faulty-tasks\.js/,
     })) {
-      await assert.rejects(perform(action, "plain", { spawns: [{}] }), { error });
+      await assert.rejects(perform(action, "plain", { spawns }), { error });
     }
     assert.equal((await client.status(queue, neighbour)).state, "leased");
   },

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { appendFileSync, existsSync } from "node:fs";
 import { Tasks } from "querator";
 
-const { TEST_FOLDER: folder, TEST_QUEUE: queue, TEST_RUNTIME_MS = 300 } = process.env;
+const { TEST_FOLDER: folder, TEST_QUEUE: queue } = process.env;
 const note = (file, text) => appendFileSync(`${folder}/${file}`, `${text}\n`);
 const never = () => new Promise(() => {});
 const leaked = [];
@@ -22,7 +22,7 @@ const actions = {
   backtrack: () => /(a+)+$/.test(`${"a".repeat(80)}b`),
   native: () => pbkdf2Sync("", "", 2 ** 31 - 1, 64, "sha512"),
   shell: () => execFileSync("sh", ["-c", 'echo $$ >>"$TEST_FOLDER/pids"; exec sleep 600']),
-  obey: ({ signal }) => once(signal, "abort"),
+  obey: ({ signal }) => signal.aborted || once(signal, "abort"),
   segfault() {
     if (existsSync(`${folder}/segfault.node`)) process.dlopen({ exports: {} }, `${folder}/segfault.node`);
     else process.kill(process.pid, "SIGSEGV");
@@ -49,7 +49,11 @@ const actions = {
 };
 
 async function perform({ action, name = action, spawns = [] }, item) {
-  for (const options of spawns) note("grandchildren", spawn("sleep", ["600"], { stdio: "ignore", ...options }).pid);
+  for (const options of spawns) {
+    const program = spawn("sleep", ["600"], { stdio: "ignore", ...options });
+    note("grandchildren", program.pid);
+    await once(program, "spawn");
+  }
   note("starts", name);
   await actions[action](item);
   return { pid: process.pid, attempts: item.attempts };
@@ -59,7 +63,7 @@ const tasks = new Tasks(queue, { strict: true });
 
 export const handlers = [
   tasks.task("plain").handler(perform),
-  tasks.task("limited", { maxRuntimeMs: Number(TEST_RUNTIME_MS) }).handler(perform),
+  tasks.task("limited", { maxRuntimeMs: 300 }).handler(perform),
 ];
 export const middleware = [(item, next) => ((item.layer = "middleware"), next())];
 export const shutdown = () => note("shutdowns", process.pid);
