@@ -103,15 +103,15 @@ async function compare(workload, sides) {
 
 async function compareWithBullmq() {
   const two = await querator("Querator, 2 processes", { processes: WORKLOAD, concurrency: 2 });
-  const prefetching = await querator("Querator, 2 processes, `prefetch: 100`", {
+  const unbatched = await querator("Querator, 2 processes, `prefetch: 0`", {
     processes: WORKLOAD,
     concurrency: 2,
-    prefetch: 100,
+    prefetch: 0,
   });
   const one = await querator("Querator, 1 process", { processes: WORKLOAD, concurrency: 1 });
   const peer = await bullmq(`BullMQ ${require("./package.json").dependencies.bullmq}, 2 sandboxed processors`, 2);
-  await warmUpNode(two);
-  await compare(EMPTY, [two, prefetching, peer]);
+  await Promise.all([two, unbatched].map(warmUpNode));
+  await compare(EMPTY, [two, unbatched, peer]);
   await compare(CPU_BOUND, [two, one, peer]);
 }
 

@@ -34,6 +34,7 @@ export interface WorkerOptions {
   /**
    * How many more items to lease in advance, so that short handlers do not wait for calls: 0 to 1,000. If the process is
    * killed, each of them loses an attempt. Do not use it for a queue with a `rate` or `maxLeased`. Default: 0.
+   * With `processes`, the default is 32 for each process if no queue has such limits and all jobs have three or more attempts.
    */
   prefetch?: number;
   /** How long handlers may continue after a stop. Default: 25,000. */
@@ -80,6 +81,8 @@ const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   logger: true,
 };
 const QUEUES_MAX = 100;
+/** A few processes cannot fill a batch by themselves, and would wait for a commit after every job. */
+const PREFETCH_PER_PROCESS = 32;
 const CANCEL_GRACE_MS_MAX = 86_400_000;
 
 export function planOf(queues: readonly string[], options: WorkerOptions): Plan {
@@ -97,7 +100,8 @@ export function planOf(queues: readonly string[], options: WorkerOptions): Plan 
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > ITEMS_MAX) {
     throw new RangeError(`concurrency must be a whole number from 1 to ${ITEMS_MAX}, not ${concurrency}`);
   }
-  const { prefetch = 0 } = options;
+  const prefetchesByDefault = hasProcesses && options.prefetch === undefined;
+  const { prefetch = hasProcesses ? Math.min(PREFETCH_PER_PROCESS * concurrency, ITEMS_MAX) : 0 } = options;
   if (!Number.isInteger(prefetch) || prefetch < 0 || prefetch > ITEMS_MAX) {
     throw new RangeError(`prefetch must be a whole number from 0 to ${ITEMS_MAX}, not ${prefetch}`);
   }
@@ -114,6 +118,7 @@ export function planOf(queues: readonly string[], options: WorkerOptions): Plan 
     queues: names,
     concurrency,
     prefetch,
+    prefetchesByDefault,
     slotMemory,
     healthMemory: new Health().memory,
     graceMs,

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { LONG_POLL_MS } from "../dist/loop/polling.js";
 import { Prefetch } from "../dist/loop/prefetch.js";
+import { QueueLimits } from "../dist/loop/queue-limits.js";
 import { parseDuration } from "../dist/time.js";
 import { nodeTest, tapped, until } from "./support.js";
 
@@ -28,6 +29,23 @@ test("prefetches as many items as it has recently handled, unless they have a te
     assert.equal(allowedAfter(100), 0);
     clock.now += 60_001;
     assert.deepEqual([0, 100].map(allowedAfter), [0, 100]);
+  }
+});
+
+test("child processes prefetch by default only where it is harmless", async () => {
+  for (const [info, limits, expected] of [
+    [{ max_attempts: 3 }, {}, true],
+    [{ max_attempts: 2 }, {}, false],
+    [{}, { maxAttempts: 1 }, false],
+    [{ flow: { rate: 500 } }, {}, false],
+    [{ flow: { max_leased: 5 } }, {}, false],
+    [undefined, {}, false],
+  ]) {
+    const connection = { send: async () => info ?? assert.fail("forbidden") };
+    const queues = new QueueLimits({ queues: ["q"], routes: [{ kind: "*", limits }] }, connection);
+    assert.equal(queues.allowPrefetch(), false);
+    await nextTurn();
+    assert.equal(queues.allowPrefetch(), expected);
   }
 });
 

@@ -2,11 +2,11 @@ import type { Connection } from "../connection.js";
 import { endsWorker, QueratorError } from "../errors.js";
 import { aboutJob } from "../log.js";
 import type { Counts, Verdict } from "../verdicts.js";
-import { Deaths } from "./deaths.js";
 import { Inbox } from "./inbox.js";
 import { LeaseKeeper, type Lease } from "./leases.js";
 import type { Monitor } from "./monitor.js";
 import type { DeliveryCommand, Plan, Report, Result } from "./protocol.js";
+import type { QueueLimits } from "./queue-limits.js";
 import { RELEASE, Runs } from "./runs.js";
 import { Settler, type Refiller } from "./settling.js";
 import { Slots } from "./slots.js";
@@ -28,6 +28,13 @@ export interface Delivery {
   removed: Promise<boolean>;
 }
 
+interface Dependencies {
+  connection: Connection;
+  refiller: Refiller;
+  monitor: Monitor;
+  limits: QueueLimits;
+}
+
 /** Keeps the leases of items, passes the items to the main thread, and reports the results to the nodes. */
 export class Deliveries {
   readonly #keeper: LeaseKeeper;
@@ -35,21 +42,19 @@ export class Deliveries {
   readonly #slots: Slots;
   readonly #inbox: Inbox;
   readonly #runs: Runs;
-  readonly #deaths: Deaths;
+  readonly #limits: QueueLimits;
   #delivered = 0;
 
   constructor(
     plan: Plan,
-    connection: Connection,
-    refiller: Refiller,
-    monitor: Monitor,
+    { connection, refiller, monitor, limits }: Dependencies,
     private readonly report: (report: Report) => void,
     private readonly fail: (error: unknown) => void,
   ) {
     this.#slots = new Slots(plan.slotMemory);
     this.#inbox = new Inbox(this.#slots);
     this.#runs = new Runs(plan, this.#slots, monitor, report);
-    this.#deaths = new Deaths(connection);
+    this.#limits = limits;
     this.#settler = new Settler(connection, refiller);
     this.#keeper = new LeaseKeeper(connection, (queue, error) => {
       report({ type: "warn", message: "cannot extend leases", values: { queue, error: String(error) } });
@@ -119,7 +124,7 @@ export class Deliveries {
     const [fate, verdict] = await this.#settle(lease, result);
     this.#keeper.drop(lease);
     const hasFailed = (fate === "retried" || fate === "rejected") && lease.cancelMessage === undefined;
-    if (hasFailed) this.report({ type: "settled", key, fate, death: await this.#deaths.after(lease, verdict!) });
+    if (hasFailed) this.report({ type: "settled", key, fate, death: await this.#limits.deathAfter(lease, verdict!) });
     else this.report({ type: "settled", key, fate });
     return lease.confirmed && result?.verdict.action !== "split" && (fate === "completed" || fate === "rejected");
   }

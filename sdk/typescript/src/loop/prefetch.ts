@@ -9,7 +9,7 @@ const SUSPENSION_MS = 60_000;
 
 /**
  * Limits how many handlers run at a time, and decides how many items may be leased beyond those. That is as many as the
- * worker has recently handled in one period. Without the option `prefetch`, no item ever waits here.
+ * worker has recently handled in one period. If `prefetch` is 0, no item ever waits here.
  */
 export class Prefetch {
   readonly #waiting: { until: number; resolve: (mayRun: boolean) => void }[] = [];
@@ -20,7 +20,10 @@ export class Prefetch {
   #handledNow = 0;
   #handledBefore = 0;
 
-  constructor(private readonly plan: Pick<Plan, "concurrency" | "prefetch">) {}
+  constructor(
+    private readonly plan: Pick<Plan, "concurrency" | "prefetch">,
+    private readonly isAllowed = () => true,
+  ) {}
 
   /** How many of the slots for prefetched items must stay empty for now. */
   get withheld(): number {
@@ -32,7 +35,7 @@ export class Prefetch {
       this.#period = period;
     }
     const handled = Math.max(this.#handledBefore, this.#handledNow);
-    const allowed = handled < HANDLED_MIN || now < this.#suspendedUntil ? 0 : handled;
+    const allowed = handled < HANDLED_MIN || now < this.#suspendedUntil || !this.isAllowed() ? 0 : handled;
     return Math.max(this.plan.prefetch - allowed, 0);
   }
 

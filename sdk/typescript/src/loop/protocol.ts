@@ -13,6 +13,8 @@ export interface Plan {
   queues: string[];
   concurrency: number;
   prefetch: number;
+  /** The user has not asked for prefetching, so it applies only where the limits of the queues allow it. */
+  prefetchesByDefault: boolean;
   /** See `Slots`. */
   slotMemory: SharedArrayBuffer;
   /** See `Health`. */

@@ -10,6 +10,7 @@ import { byGroup, leasesOf, type Lease } from "./leases.js";
 import { Monitor } from "./monitor.js";
 import { Prefetch } from "./prefetch.js";
 import type { Command, Failure, Plan, Report, Result } from "./protocol.js";
+import { QueueLimits } from "./queue-limits.js";
 import type { Refiller } from "./settling.js";
 
 const LAST_CALLS_MS = 4000;
@@ -59,8 +60,10 @@ export class WorkLoop {
       if (this.#monitor.blocked) this.#deliveries.revokeUnstarted();
       this.#changed();
     });
-    this.#deliveries = new Deliveries(plan, connection, refiller, this.#monitor, report, (error) => this.#fail(error));
-    this.#prefetch = new Prefetch(plan);
+    const limits = new QueueLimits(plan, connection);
+    const dependencies = { connection, refiller, monitor: this.#monitor, limits };
+    this.#deliveries = new Deliveries(plan, dependencies, report, (error) => this.#fail(error));
+    this.#prefetch = new Prefetch(plan, () => !plan.prefetchesByDefault || limits.allowPrefetch());
     this.#intake = new Intake(plan, connection, this.#prefetch, {
       received: (queue, answer, waitedMs) => this.#accept(queue, answer, waitedMs),
       started: () => this.#deliveries.started(),

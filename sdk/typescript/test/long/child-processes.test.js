@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { Worker } from "querator";
 import { alive, compileSegfault, MODULE, processTest } from "../process-support.js";
-import { probe, root, runNode, until } from "../support.js";
+import { probe, root, runNode, tapped, until } from "../support.js";
 
 const spawns = [{}, { detached: true }];
 
@@ -172,6 +172,19 @@ processTest("a handler's span continues the producer's trace", async ({ client, 
   serve({ processes: `${folder}/traced.cjs`, maxJobsPerProcess: 1, cancelGraceMs: 60_000 });
   await until(() => notes("spans").length > 0);
   assert.deepEqual(notes("spans"), ["a".repeat(32)]);
+});
+
+processTest("a crash costs prefetched jobs no attempt", async ({ client, queue, notes, serve, t }) => {
+  await client.updateQueue(queue, { maxAttempts: 3, retryDelayMs: 3_600_000 });
+  const job = (_, name) => ({ kind: "plain", payload: { name, action: name === 100 ? "exit" : "return" } });
+  await client.produceAll(queue, Array.from({ length: 200 }, job));
+  // With a stopped clock, the worker counts as fast on any machine.
+  const [tap, now] = [tapped(), performance.now()];
+  t.mock.method(performance, "now", () => now);
+  const worker = serve({ client: tap.client });
+  await until(() => worker.counts.completed === 199 && worker.counts.retried === 1);
+  assert.equal(notes("starts").length, 200);
+  assert.ok(tap.calls.some((call) => call.batch_size > 1));
 });
 
 test("bad options are refused", () => {

@@ -13,6 +13,7 @@ enum Sdk {
   PYTHON_ASYNC,
   PYTHON_PROCESSES,
   TYPESCRIPT,
+  TYPESCRIPT_PROCESSES,
   JAVA;
 
   /// What a user of the Java client has on the class path.
@@ -32,7 +33,7 @@ enum Sdk {
   boolean isPresent() {
     return switch (this) {
       case PYTHON, PYTHON_ASYNC, PYTHON_PROCESSES -> Toolchain.PYTHON.isPresent();
-      case TYPESCRIPT -> Toolchain.TYPESCRIPT.isPresent();
+      case TYPESCRIPT, TYPESCRIPT_PROCESSES -> Toolchain.TYPESCRIPT.isPresent();
       case JAVA -> true;
     };
   }
@@ -48,6 +49,9 @@ enum Sdk {
       case PYTHON_PROCESSES ->
           Stream.concat(Stream.of("env", "DRIVER_PROCESSES=1"), PYTHON.driver().stream()).toList();
       case TYPESCRIPT -> List.of("node", Toolchain.TYPESCRIPT.file("test/driver.mjs"));
+      case TYPESCRIPT_PROCESSES ->
+          Stream.concat(Stream.of("env", "DRIVER_PROCESSES=1"), TYPESCRIPT.driver().stream())
+              .toList();
       case JAVA ->
           Stream.concat(
                   Nodes.java().stream(), Stream.of("-cp", classPath(), JavaDriver.class.getName()))
