@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// explanation. The workflows share one worker, because starting it takes most of the time.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
-final class WorkflowScenariosIT {
+class WorkflowScenariosIT {
   private static final int ATTEMPTS = 4;
 
   private final TestQueue queue;
@@ -105,7 +105,7 @@ final class WorkflowScenariosIT {
           .allMatch(id -> id.matches("\"\\w+\""));
     });
     // TypeScript has no types at run time.
-    if (sdk != Sdk.TYPESCRIPT) {
+    if (sdk != Sdk.TYPESCRIPT && sdk != Sdk.TYPESCRIPT_PROCESSES) {
       workflow("misfit", "try:misfit:charge", "once:undo").isRejected("does not fit", "charge");
     }
   }
