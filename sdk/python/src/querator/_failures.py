@@ -12,7 +12,7 @@ from ._errors import QueratorError
 from ._handlers import Handlers, Result
 from ._items import Item
 from ._log import about, log_error, warn_of
-from ._verdicts import Verdict
+from ._verdicts import Reject, Verdict
 
 _LIMIT_AGE_SECONDS_MAX = 60
 _LIMIT_CALL_SECONDS = 2
@@ -55,6 +55,8 @@ def judge(item: Item[Any], verdict: Verdict, handlers: Handlers, stack_traces: b
 def log_if_last(item: Item[Any], result: Result, attempts_max: int | None) -> None:
     """Takes the result as the handler gave it. For a rejected job, `attempts_max` is its own attempt."""
     failure = result.verdict
+    if isinstance(failure.cause, Reject) and failure.cause._logged:
+        return
     if attempts_max is None and failure.delay is None:
         message = "job failed, possibly for the last time"
     elif attempts_max and item.attempts >= attempts_max:

@@ -32,6 +32,7 @@ class Reject(Exception):
     """Raise it to move the item to the dead-letter queue. A queue without one deletes the item."""
 
     _stored = False  # See `stored_rejection`.
+    _logged = False  # Django has already logged the failure as an error.
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)

@@ -77,7 +77,9 @@ class TaskHandler:
                 raise
             self._finished(result(TaskResultStatus.FAILED, finished_at=now()))
             reason = error_text(verdict_of(error))
-            raise (stored_rejection(reason) if has_run else Reject(reason)) from error
+            rejection = stored_rejection(reason) if has_run else Reject(reason)
+            rejection._logged = True
+            raise rejection from error
         self._finished(result(TaskResultStatus.SUCCESSFUL, finished_at=now(), return_value=value))
         return Done(value)
 
