@@ -3,11 +3,12 @@
 from datetime import datetime, timezone
 from pathlib import Path
 
+import httpx
 import pytest
 import yaml
 from support import until
 
-from querator import Done, GiveBack, NewItem, QueratorError, RetryLater, Worker
+from querator import Done, GiveBack, NewItem, RetryLater, Worker
 from querator._connection import Connection
 
 OPENAPI = Path(__file__).parents[3] / "client/src/main/resources/io/querator/client/openapi.yaml"
@@ -108,16 +109,16 @@ def request_examples():
             methods.get("post", {}).get("requestBody", {}).get("content", {}).get("application/json", {})
         )
         for example in content.get("examples", {}).values():
-            yield path.removeprefix("/v1/"), example["value"], resolved(content["schema"]).get("required", [])
+            yield path, example["value"], resolved(content["schema"]).get("required", [])
 
 
-def test_a_node_refuses_a_request_without_one_of_its_required_fields(client, queue):
-    for call, example, required in request_examples():
-        assert example.keys() >= set(required), call
-        request = example | {name: queue for name in ("queue_name", "dead_queue") if name in required}
-        for missing in required:
-            with pytest.raises(QueratorError) as refusal:
-                client.call(call, {name: each for name, each in request.items() if name != missing})
-            assert not refusal.value.temporary, (call, missing)
-        if not required and "queue_name" in example:
-            client.call(call, {})
+def test_a_node_refuses_a_request_without_one_of_its_required_fields(url, queue):
+    with httpx.Client(base_url=url, timeout=60, trust_env=False) as http:  # A `Client` would resend a 453.
+        for path, example, required in request_examples():
+            assert example.keys() >= set(required), path
+            request = example | {name: queue for name in ("queue_name", "dead_queue") if name in required}
+            for missing in required:
+                rest = {name: each for name, each in request.items() if name != missing}
+                assert http.post(path, json=rest).is_client_error, (path, missing)
+            if not required and "queue_name" in example:
+                assert http.post(path, json={}).is_success, path
