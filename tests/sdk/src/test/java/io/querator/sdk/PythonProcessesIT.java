@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the Python SDK's slow tests, most of which kill a worker's child processes.
+///
+/// One of them runs the command in `docs/guides/production.md`.
 @Tag("long")
 final class PythonProcessesIT {
   @Test
