@@ -2,13 +2,13 @@ package io.querator.client.work;
 
 import io.querator.client.Call;
 import io.querator.client.message.QueuesInfoRequest;
-/// Logs a job's last failure as an error, which error trackers report. Owned by the [WorkLoop].
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
+/// Logs a job's last failure as an error, which error trackers report. Owned by the [WorkLoop].
 final class LastFailures {
   private static final Duration LIMIT_KEPT = Duration.ofMinutes(1);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);

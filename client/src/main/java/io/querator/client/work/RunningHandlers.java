@@ -1,15 +1,15 @@
 package io.querator.client.work;
 
 import static java.util.Objects.requireNonNull;
-/// The handlers that have not returned. A handler is *stuck* if it ignores an interrupt for longer
-/// than the cancel timeout. Its job can then be delivered again, and must not take another slot.
-/// Owned by the [WorkLoop].
 
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+/// The handlers that have not returned. A handler is *stuck* if it ignores an interrupt for longer
+/// than the cancel timeout. Its job can then be delivered again, and must not take another slot.
+/// Owned by the [WorkLoop].
 final class RunningHandlers {
   /// How long a refused item is held, so that a queue without a back-off does not spin.
   private static final Duration REFUSAL_DELAY = Duration.ofSeconds(1);

@@ -3,8 +3,6 @@ package io.querator.queue.damage;
 import io.querator.queue.ItemId;
 import io.querator.queue.cron.DueTimes;
 import io.querator.queue.transfer.TransferTarget;
-/// Decides whether stored data can be used, by decoding it as its readers will. The errors of the
-/// decoders are not passed on, because they can quote a user's data.
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
@@ -30,6 +28,8 @@ import io.querator.storage.state.redrive.RefusedResumes;
 import java.time.DateTimeException;
 import org.jspecify.annotations.Nullable;
 
+/// Decides whether stored data can be used, by decoding it as its readers will. The errors of the
+/// decoders are not passed on, because they can quote a user's data.
 final class RowChecks {
   private RowChecks() {}
 

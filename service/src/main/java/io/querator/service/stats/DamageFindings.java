@@ -7,9 +7,9 @@ import io.querator.service.routing.PartitionSlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-/// Names the damaged rows of the partitions that this node owns.
 import java.util.stream.Stream;
 
+/// Names the damaged rows of the partitions that this node owns.
 public record DamageFindings(Queues queues) implements Supplier<List<Finding>> {
   /// The [Finding#kind] of a damaged row in any table.
   public static final String KIND = "damaged_row";
