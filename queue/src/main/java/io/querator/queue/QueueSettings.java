@@ -108,6 +108,11 @@ public record QueueSettings(
     return maxAttempts > 0 && attempts >= maxAttempts;
   }
 
+  /// Whether a retry after this attempt dead-letters the item.
+  public boolean isLastAttempt(int attempt) {
+    return retries.counted() && isExhausted(attempt);
+  }
+
   /// Whether an attempt that follows an expired lease must run without other items.
   ///
   /// An item that crashes its worker makes all leases of that worker expire, and only an isolated

@@ -50,7 +50,7 @@ public record LeaseMessages(InstantSource clock, Predicate<Release> clusterSuppo
         ItemFields.copy(extra, message);
         if (canCheckpoint) {
           message.setHasCheckpoints(extra.chain().hadCheckpoints()).setCanLoop(canLoop);
-          message.setLastAttempt(queue.settings().isExhausted(item.attempts()));
+          message.setLastAttempt(queue.settings().isLastAttempt(item.attempts()));
         }
         message.setLeaseLeft(times.left());
         if (usesSqs || message.getAttributesCount() > 0) {

@@ -164,7 +164,7 @@ final class LeaseCommands {
     moves.chain.failed(head, item.error());
     if (item.dead()) {
       moves.deadLetter(head, DropReason.RETRIED_AS_DEAD, item.error());
-    } else if (moves.settings.retries().counted() && moves.settings.isExhausted(head.attempts())) {
+    } else if (moves.settings.isLastAttempt(head.attempts())) {
       moves.deadLetter(head, DropReason.ATTEMPTS_EXHAUSTED, item.error());
     } else if (item.retryAt() == RetryItem.BY_QUEUE) {
       long delay = moves.settings.drawRetryDelay(head.attempts(), random);
