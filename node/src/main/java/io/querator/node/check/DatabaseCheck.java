@@ -104,7 +104,7 @@ final class DatabaseCheck {
 
   private Duration pause(int unusableRounds) {
     return switch (state.standing()) {
-      case Confirmed _ -> CONFIRMED_PAUSE;
+      case Confirmed _ -> repeated.isDone() ? CONFIRMED_PAUSE : PAUSE;
       case Mismatch _, Standing.Presumed _ -> PAUSE;
       case Standing.Unproven _, Standing.Changed _, Standing.Waiting _ ->
           unusableRounds < URGENT_ROUNDS ? URGENT_PAUSE : PAUSE;
