@@ -36,6 +36,7 @@ final class FailoverIT {
   }
 
   @Test
+  @Tag("long")
   void losesNothingWhenMongoFailsOver() throws Exception {
     assumeTrue(TestMongoServer.program().isPresent(), TestMongoServer.MISSING);
     run(Storage.Own.MONGODB, FaultKind.FAIL_OVER);

@@ -6,6 +6,7 @@ import io.querator.storage.Seeds;
 import io.querator.storage.embedded.TestPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One wave of the overload scenario on a single node. Repeat a run with `-Dseed=N`.
@@ -14,6 +15,7 @@ class OverloadIT {
       Path.of(System.getProperty("querator.jar", "../node/target/querator.jar"));
 
   @Test
+  @Tag("long")
   void staysUpLosesNothingAndServesSmallJobs() throws Exception {
     TestPrograms.provide();
     var settings =

@@ -122,6 +122,7 @@ final class SqsClientsIT {
   }
 
   @Test
+  @Tag("long")
   void springCloudAwsWithAFifoQueue() throws Exception {
     SqsGuide guide = guide("spring");
     Recipe recipe = Recipe.of("Spring Cloud AWS");
@@ -133,6 +134,7 @@ final class SqsClientsIT {
   }
 
   @Test
+  @Tag("long")
   void awsCli() throws Exception {
     SqsGuide guide = guide("cli");
     Recipe recipe = Recipe.of("AWS CLI");

@@ -32,6 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,7 @@ final class ClusterCommandIT {
   }
 
   @Test
+  @Tag("long")
   void showsEveryStateInADemo() throws IOException, InterruptedException {
     Path temporary = directory.resolve("temporary");
     Process demo = start(SHORT_LIVED, "demo", "--port=0", "--directory=" + temporary);

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes as processes that encrypt what they say to each other.
@@ -25,6 +26,7 @@ final class ClusterTlsIT {
 
   /// As the manual says: the new authority beside the old one, then the certificates.
   @Test
+  @Tag("long")
   void losesNothingWhileItsAuthorityIsChanged() throws IOException, InterruptedException {
     TrialCertificates used = TestCertificates.FIRST.copy();
     TrialCertificates next = TestCertificates.SECOND.copy();

@@ -328,6 +328,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version030OpensTheDatabaseUntilAJobFeatureIsUsed() throws IOException, InterruptedException {
     Path released = Release.V0_3_0.jar();
     TestPostgres.Database database = TestPostgres.database();
