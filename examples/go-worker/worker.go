@@ -42,7 +42,7 @@ func (w Worker) Run(stop context.Context) error {
 		}
 		for _, item := range orZero(leased.Items) {
 			if err := w.process(ctx, leased.Partition, item); err != nil {
-				log.Printf("cannot report the outcome of %s, so it may run again: %v", item.Id, err)
+				log.Printf("cannot report the outcome of %s, so it may run again: %v", *item.Id, err)
 			}
 		}
 	}
@@ -55,7 +55,7 @@ func (w Worker) process(ctx context.Context, partition *int32, item api.QueueLea
 	defer interrupt()
 	held, endHeartbeats := context.WithCancel(context.WithoutCancel(ctx))
 	defer endHeartbeats()
-	go w.sendHeartbeats(held, partition, item.Id, interrupt)
+	go w.sendHeartbeats(held, partition, *item.Id, interrupt)
 
 	failure := w.attempt(job, item)
 
@@ -64,17 +64,17 @@ func (w Worker) process(ctx context.Context, partition *int32, item api.QueueLea
 	switch {
 	case failure == nil:
 		_, err = call[api.Reply](report, w.Client.QueueComplete, api.QueueCompleteRequest{
-			QueueName: w.Queue, Partition: partition, Ids: &[]string{item.Id}, Partial: new(true), RequestTimeout: "10s",
+			QueueName: w.Queue, Partition: partition, Ids: &[]string{*item.Id}, Partial: new(true), RequestTimeout: "10s",
 		})
 	case job.Err() != nil:
 		_, err = call[api.Reply](report, w.Client.QueueRelease, api.QueueReleaseRequest{
-			QueueName: w.Queue, Partition: partition, Ids: []string{item.Id},
+			QueueName: w.Queue, Partition: partition, Ids: []string{*item.Id},
 		})
 	default:
 		text := strings.ReplaceAll(fmt.Sprintf("%.2000s", failure), "\x00", " ")
-		log.Printf("job %s failed: %q", item.Id, text)
+		log.Printf("job %s failed: %q", *item.Id, text)
 		_, err = call[api.Reply](report, w.Client.QueueRetry, api.QueueRetryRequest{
-			QueueName: w.Queue, Partition: partition, Items: []api.QueueRetryItem{{Id: item.Id, Error: &text}}, Partial: new(true),
+			QueueName: w.Queue, Partition: partition, Items: []api.QueueRetryItem{{Id: *item.Id, Error: &text}}, Partial: new(true),
 		})
 	}
 	return err

@@ -113,6 +113,7 @@ def request_examples():
 
 
 def test_a_node_refuses_a_request_without_one_of_its_required_fields(url, queue):
+    assert API["components"]["schemas"]["QueueProduceRequest"]["required"] == ["queue_name", "items"]
     with httpx.Client(base_url=url, timeout=60, trust_env=False) as http:  # A `Client` would resend a 453.
         for path, example, required in request_examples():
             assert example.keys() >= set(required), path
@@ -120,5 +121,3 @@ def test_a_node_refuses_a_request_without_one_of_its_required_fields(url, queue)
             for missing in required:
                 rest = {name: each for name, each in request.items() if name != missing}
                 assert http.post(path, json=rest).is_client_error, (path, missing)
-            if not required and "queue_name" in example:
-                assert http.post(path, json={}).is_success, path

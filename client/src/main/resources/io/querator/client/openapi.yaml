@@ -4630,7 +4630,6 @@ components:
       type: object
       x-protobuf-message: querator.ItemAttribute
       additionalProperties: false
-      required: [name, type]
       properties:
         name:
           description: Case-sensitive, and unique within the item.
@@ -4756,7 +4755,6 @@ components:
       type: object
       x-protobuf-message: querator.QueueLeaseItem
       additionalProperties: false
-      required: [id]
       properties:
         encoding:
           type: string
@@ -6227,7 +6225,6 @@ components:
       type: object
       x-protobuf-message: querator.Push
       additionalProperties: false
-      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -7042,7 +7039,6 @@ components:
       type: object
       x-protobuf-message: querator.Schedule
       additionalProperties: false
-      required: [queue_name, name]
       properties:
         queue_name:
           type: string
@@ -7400,7 +7396,6 @@ components:
       type: object
       x-protobuf-message: querator.QueueInfo
       additionalProperties: false
-      required: [queue_name]
       properties:
         queue_name:
           type: string
@@ -9163,7 +9158,6 @@ components:
       type: object
       x-protobuf-message: querator.NamespaceInfo
       additionalProperties: false
-      required: [name]
       properties:
         name:
           description: At most 256 bytes.
@@ -10601,7 +10595,6 @@ components:
       type: object
       x-protobuf-message: querator.Subscription
       additionalProperties: false
-      required: [queue_name, to]
       properties:
         queue_name:
           type: string
