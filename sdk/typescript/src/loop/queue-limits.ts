@@ -6,7 +6,7 @@ import type { Lease } from "./leases.js";
 import type { Death, Plan } from "./protocol.js";
 
 const CACHE_MS = 60_000;
-const CALL_MS = 3000;
+const CALL_MS = 10_000;
 const PREFETCH_ATTEMPTS_MIN = 3;
 
 interface Entry {
