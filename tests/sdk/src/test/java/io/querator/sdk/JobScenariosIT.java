@@ -64,8 +64,9 @@ class JobScenariosIT {
   void blocksTheGroupUntilACancelledHandlerHasReturned(Sdk sdk) throws Exception {
     TestQueue queue = nodes.queue(LEASE, 1).keeping(3);
     queue.groupBatch(10);
-    Submitted job =
-        queue.submit(NewItem.json(Job.of("a", "linger", LEASE.plusSeconds(1))).group("g"));
+    // A child process is killed five seconds after the cancel.
+    Duration cleanUp = sdk.hasProcesses() ? Duration.ofSeconds(2) : LEASE.plusSeconds(1);
+    Submitted job = queue.submit(NewItem.json(Job.of("a", "linger", cleanUp)).group("g"));
     queue.submit(NewItem.json(Job.of("next", "return")).group("g"));
 
     try (Driver worker = queue.with(sdk).worker(10)) {
