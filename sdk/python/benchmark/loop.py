@@ -95,6 +95,8 @@ def main() -> None:
         run(client, "loop", [options.round + WINDOW // 2], [early, late])
     print("| Round | Time without the pause, ms | CPU, ms | Leases per round | Records | Bytes |")
     print("|---:|---:|---:|---:|---:|---:|", early.row(), late.row(), sep="\n")
+    if min(len(early.leases), len(late.leases)) < WINDOW // 2:
+        sys.exit("most pauses were over before the job could wait; use an idle machine")
     if late.milliseconds() > SLOWDOWN_MAX * early.milliseconds() or late.records > early.records:
         sys.exit("the late round costs more than the early one")
 
