@@ -4,14 +4,16 @@ from contextlib import nullcontext
 
 import pytest
 from django.db import transaction
-from django.tasks import task, task_backends
+from django.tasks import TaskResultStatus, task, task_backends
 from support import until
+from webshop import elsewhere
 from webshop.models import Order
 from webshop.settings import BACKEND
 from webshop.tasks import echo
 
 from querator import current_item
 from querator.django import QueratorBackend
+from querator.django._records import Call, History, _read_result, _write_result, task_result
 
 
 @task
@@ -53,3 +55,9 @@ def test_without_strict_mode_it_is_a_warning(queue, caplog):
 def test_a_step_returns_the_result_of_enqueue_in_every_attempt(queue):
     result = run(task_backends["retrying"], queue, delegate)
     assert (result.return_value, result.attempts) == ([7], 2)
+
+
+def test_a_stored_result_keeps_its_task_if_two_tasks_share_a_function_name():
+    for each in (elsewhere.plain, elsewhere.atomic):
+        result = task_result(each, "id", TaskResultStatus.READY, Call([], {}), History())
+        assert _read_result(_write_result(result)).task.func is each.func

@@ -149,7 +149,7 @@ def _write_result(result: TaskResult[..., Any]) -> Json:
         "backend": result.backend,
         "queue_name": task.queue_name,
         "id": result.id,
-        "task": task.module_path,
+        "task": _registry.kind_of(task),
         "call": call,
     }
 
