@@ -1,9 +1,11 @@
 """What a starting worker does to the settings and schedules of an earlier deploy."""
 
+import asyncio
+
 import pytest
 from support import until
 
-from querator import NewItem, Schedule, Tasks
+from querator import NewItem, QueratorError, Schedule, Tasks
 
 LEAP_DAY = "0 0 29 2 *"
 
@@ -55,3 +57,21 @@ def test_a_worker_logs_the_old_and_the_new_value_of_what_it_changes(deploy):
 
     assert [each["utf8"] for each in changed.pop("item")] == ['{"days":7}', '{"days":30}']
     assert changed == {"lease_timeout": ("2m0s", "3m0s"), "cron": (LEAP_DAY, "0 1 29 2 *")}
+
+
+def test_only_a_worker_that_changes_schedules_waits_for_their_partition(caplog):
+    async def call(name, _):
+        if name == "schedules.list":
+            raise QueratorError("partition 0 has no owner", 503)
+        return {"result": "unchanged"}
+
+    def declare(**options):
+        tasks = Tasks("shop")
+        tasks.task(name="purge", **options)(lambda: None)
+        asyncio.run(tasks._declaration.apply(call))
+
+    declare()
+    assert "cannot look for obsolete schedules" in caplog.text
+    for cron in (LEAP_DAY, False):
+        with pytest.raises(QueratorError, match="no owner"):
+            declare(cron=cron)

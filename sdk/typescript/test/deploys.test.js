@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
-import { RetryLater, Tasks, TaskWorker } from "querator";
+import { QueratorError, RetryLater, Tasks, TaskWorker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import * as v from "valibot";
 import { z } from "zod";
@@ -141,6 +141,24 @@ test("a removed cron causes a warning, and only cron: false pauses it", async ()
   await fake.client.pauseSchedule("shop", "tidy");
   for (const options of [{ cron: false }, hourly]) await start(options);
   assert.equal(isPaused(), true);
+});
+
+test("only a worker that changes schedules needs to list them", async (t) => {
+  const fake = new FakeQueue();
+  const call = fake.client.call.bind(fake.client);
+  const errors = [];
+  t.mock.method(fake.client, "call", (name, ...rest) =>
+    name === "schedules.list" && errors.length > 0 ? Promise.reject(errors.shift()) : call(name, ...rest),
+  );
+  const warningsAfter = async (code, options) => {
+    errors.push(new QueratorError("the schedules cannot be listed", { code }));
+    const warnings = [];
+    const logger = { warn: (...parts) => warnings.push(JSON.stringify(parts)) };
+    await fake.run(new TaskWorker([new Tasks("shop").task("tidy", options).handler(() => {})], { logger }));
+    return warnings.join();
+  };
+  for (const code of [503, 400]) assert.match(await warningsAfter(code, {}), /cannot look for obsolete schedules/);
+  assert.match(await warningsAfter(503, { cron: false }), /cannot declare the queues; retrying/);
 });
 
 test("mistakes in a task's options are refused", () => {

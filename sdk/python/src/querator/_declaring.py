@@ -72,7 +72,15 @@ class Declaration:
         _log_changes(message, before, after, queue=self.queue)
 
     async def _declare_schedules(self, call: MakeCall) -> None:
-        listing = await self._read(call, "schedules.list")
+        try:
+            listing = await self._read(call, "schedules.list")
+        except QueratorError as error:
+            if self.schedules or self.paused:
+                raise
+            # One partition stores the schedules. The worker can serve the others while that one is down.
+            message = "cannot look for obsolete schedules; the worker continues"
+            warn(message, queue=self.queue, error=str(error))
+            return
         if listing is None and self.paused:
             warn("cannot list the schedules to pause; the worker continues", queue=self.queue)
         stored = {each["name"]: settings_of(each) for each in (listing or {}).get("items", ())}

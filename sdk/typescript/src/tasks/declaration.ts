@@ -25,9 +25,10 @@ export class Declaration {
   async apply(all: readonly TaskHandler[]): Promise<void> {
     const own = all.filter((each) => each.tasks === this.tasks);
     await this.#declareQueue(own);
-    const before = await this.#schedules();
+    const changesSchedules = own.some((each) => each.schedule !== undefined);
+    const before = await (changesSchedules ? this.#schedules() : this.#schedulesIfAvailable());
     for (const handler of own) await this.#declareSchedule(handler, before);
-    const after = own.some((each) => each.schedule !== undefined) ? await this.#schedules() : before;
+    const after = changesSchedules ? await this.#schedules() : before;
     for (const { kind } of own) {
       const [old, now] = [before?.get(kind), after?.get(kind)];
       if (old && now) this.#logChanges("a schedule", [old, now], SCHEDULE_SETTINGS, { schedule: kind });
@@ -85,6 +86,17 @@ export class Declaration {
     const fields = { queue_name: this.tasks.queue };
     const listing = await this.#ifAllowed(this.client.call<SchedulesListResponse>("schedules.list", fields));
     return listing && new Map(listing.items?.map((each) => [each.name, each]));
+  }
+
+  /** One partition stores the schedules. The worker can serve the others while that one is down. */
+  async #schedulesIfAvailable(): Promise<Map<string, Schedule> | undefined> {
+    try {
+      return await this.#schedules();
+    } catch (error) {
+      if (!(error instanceof QueratorError)) throw error;
+      this.warn("cannot look for obsolete schedules; continuing", { queue: this.tasks.queue, error: error.message });
+      return undefined;
+    }
   }
 
   #logChanges<T>(what: string, [before, after]: [T, T], settings: readonly (keyof T)[], about: object = {}): void {
