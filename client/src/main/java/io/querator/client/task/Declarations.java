@@ -1,5 +1,6 @@
 package io.querator.client.task;
 
+import io.querator.client.Call;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
@@ -30,6 +31,7 @@ record Declarations(QueratorClient client) {
   /// An operator's pause does not have this note, so no worker ends it.
   private static final String PAUSED = "Paused by the task of the same name.";
 
+  private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
   void declare(Collection<QueuesPutRequest> queues, List<Task<?, ?>> tasks) {
@@ -80,8 +82,16 @@ record Declarations(QueratorClient client) {
     String purpose = "list the schedules of the queue '" + queue + "'";
     if (tasks.stream().anyMatch(Task::pausesSchedule)) {
       call(purpose, () -> remember.accept(client.schedules(list)));
-    } else if (mayDeclare) {
+    } else if (mayDeclare && tasks.stream().anyMatch(task -> task.schedule().isPresent())) {
       call(purpose, () -> readIfAllowed(() -> client.schedules(list)).ifPresent(remember));
+    } else if (mayDeclare) {
+      // The list needs partition 0. A worker that only wants to warn must not wait for it.
+      try {
+        readIfAllowed(() -> client.call(Call.SCHEDULES_LIST, list, OPTIONAL_TIMEOUT))
+            .ifPresent(remember);
+      } catch (QueratorException e) {
+        ChangeLog.warn("cannot " + purpose + "; continuing: " + e.getMessage());
+      }
     }
     for (Task<?, ?> task : tasks) {
       Schedule before = stored.remove(task.kind());

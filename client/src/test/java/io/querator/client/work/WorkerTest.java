@@ -13,6 +13,7 @@ import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueStatsResponse;
+import io.querator.client.message.QueuesPutResponse;
 import io.querator.client.message.Reply;
 import io.querator.client.task.Task;
 import io.querator.client.task.TaskQueue;
@@ -597,6 +598,18 @@ final class WorkerTest {
     }
 
     assertThat(built.get().queueNames()).containsExactly("q");
+  }
+
+  @Test
+  void buildsATaskWorkerWithoutSchedulesWhileTheyCannotBeListed() throws Exception {
+    record Nothing() {}
+    Task<Nothing, Void> task = TaskQueue.named("q").task("t", Nothing.class);
+    node.answerAlways(Call.QUEUES_PUT, QueuesPutResponse.getDefaultInstance());
+
+    Worker worker = new Tasks(node.client()).worker().handleVoid(task, _ -> {}).build();
+
+    assertThat(worker.queueNames()).containsExactly("q");
+    assertThat(node.take(Call.SCHEDULES_LIST).request().getQueueName()).isEqualTo("q");
   }
 
   @Test
