@@ -13,7 +13,7 @@ import pytest
 from worlds import Declined, Effects, simulated
 
 from querator import Dead, Done, GiveBack, Reject, RetryLater, Tasks, current_item
-from querator.testing import Simulation
+from querator.testing import Simulation, run_item
 
 
 def pay(item, effects, error=None):
@@ -229,3 +229,48 @@ def test_the_last_attempt_of_a_task_is_a_rejection():
         order.enqueue()
         simulation.run()
     assert effects == ["charge", "charge", "release"]
+
+
+def test_a_queue_that_does_not_count_retries_has_no_last_attempt():
+    effects = Effects()
+    job = simulated(lambda item: item.once("card", effects.step("card", *[OSError()] * 4), attempts=5))
+    job.client.call("queues.update", {"queue_name": job.queue, "count_retries": False})
+    job.result()
+    assert effects == ["card"] * 5
+
+
+def test_a_batch_that_raises_its_first_error_needs_one_more_attempt():
+    def handle(item):
+        errors = []
+        for n in range(40):
+            try:
+                item.once(f"mail-{n}", effects.step(n, *[OSError()] * (n % 2)))
+            except OSError as error:
+                errors.append(error)
+        if errors:
+            raise errors[0]
+        return Done(item.attempts)
+
+    effects = Effects()
+    assert (simulated(handle).result(), len(effects)) == (2, 60)
+
+
+@pytest.mark.parametrize("rethrows", [False, True])
+def test_the_log_warns_if_a_step_will_run_again_after_a_later_step(caplog, rethrows):
+    def handle(item):
+        if (error := pay(item, effects)) and rethrows:
+            raise error
+
+    effects = Effects()
+    simulated(handle).result()
+    assert ("attempts and catch Reject" in caplog.text) == rethrows
+
+
+@pytest.mark.parametrize(("message", "advice"), [(None, "a retry resumes"), ("", "clean up without a step")])
+def test_the_log_advises_a_cleanup_only_after_a_cancel(caplog, message, advice):
+    def handle(item):
+        item.cancel_message, item.cancelled = message, "lease-lost"
+        item.once("next", list)
+
+    run_item(handle, 0)
+    assert advice in caplog.text

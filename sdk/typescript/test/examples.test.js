@@ -20,10 +20,12 @@ nodeTest("guide", async ({ t }) => {
   await program.stops();
 });
 
-test("the guide's workflow", async (t) => {
+test("the guide's workflows", async (t) => {
   const guide = readFileSync(`${root}../../docs/guides/typescript.md`, "utf8");
-  const [, text, output] = /## Checkpoints.*?```js\n(.*?)```\s*```text\n(.*?)```/s.exec(guide);
-  await runNode(t, root, "--input-type=module", "--eval", text).prints(new RegExp(`^${output}$`));
+  for (const heading of ["## Checkpoints", "### Gather"]) {
+    const [, text, output] = /```js\n(.*?)```\s*```text\n(.*?)```/s.exec(guide.slice(guide.indexOf(heading)));
+    await runNode(t, root, "--input-type=module", "--eval", text).prints(new RegExp(`^${output}$`));
+  }
 });
 
 for (const [file, printed] of [

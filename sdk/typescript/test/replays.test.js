@@ -41,7 +41,8 @@ bothTest("a fallback pays once, also if a later step fails", async ({ tasks, ser
   assert.deepEqual(ran, ["card", "bank", "ship", "ship"]);
 });
 
-test("a step is retried if the handler throws after it has caught the error", async () => {
+test("a step is retried if the handler throws after it has caught the error", async (t) => {
+  const warnings = processWarnings(t);
   for (const options of [{}, COMPARE]) {
     for (const thrown of [undefined, new RetryLater(5)]) {
       const { ran, step } = noting();
@@ -50,6 +51,26 @@ test("a step is retried if the handler throws after it has caught the error", as
       assert.deepEqual([state, ran], ["completed", ["card", "alert", "card"]]);
     }
   }
+  await until(() => /later steps have run.*attempts and catch Reject/.test(warnings.join()));
+});
+
+test("a batch with any names needs one more attempt, and keeps a fallback", async () => {
+  const { ran, step } = noting();
+  const { state, attempts } = await simulate(async (item) => {
+    const errors = [];
+    for (const name of "abcdefghijklmnopqrst")
+      await step(item, name, new Error("busy")).catch((error) => errors.push(error));
+    await step(item, "card", new CardError()).catch(() => step(item, "bank"));
+    if (errors.length > 0) throw errors[0];
+  });
+  assert.deepEqual([state, attempts, ran.length], ["completed", 2, 42]);
+});
+
+test("a queue that does not count retries has no last attempt", async () => {
+  const fake = new FakeQueue();
+  await fake.client.call("queues.put", { queue_name: "q", keep: "1h", max_attempts: 2, count_retries: false });
+  const { error } = await simulate((item) => item.once("card", assert.fail, { attempts: 4 }), {}, fake);
+  assert.match(error, /failed after 4 attempts/);
 });
 
 test("a batch that throws at its end retries all its failed steps in one attempt", async () => {
@@ -313,5 +334,5 @@ nodeTest("the log explains steps that an interruption stops", async ({ client, n
   const handler = ({ once, signal }) =>
     once("slow", () => until(() => signal.aborted)).catch(() => once("undo", String));
   start(handler, { queues: queue, maxRuntimeMs: 100 });
-  await until(() => /ran past maxRuntimeMs.*does not run/.test(warnings.join()));
+  await until(() => /ran past maxRuntimeMs.*does not run.*a retry resumes/.test(warnings.join()));
 });

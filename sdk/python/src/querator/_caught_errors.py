@@ -14,12 +14,17 @@ from ._branches import Branch
 from ._error_copies import read_error, write_error
 from ._error_text import cause_of, describe, leaves_of
 from ._journal import Json, Round, prefixed
+from ._log import warn_of
 from ._parts import read_value
 from ._payloads import to_json
 from ._step_call import StepCall
-from ._verdicts import Reject
+from ._verdicts import GiveBack, Reject
 
 _CAUSES_MAX = 100
+_RUNS_AGAIN = (
+    "a retry will run a failed step again, although later steps have run; "
+    "if they undo or replace work, give the step attempts and catch Reject"
+)
 
 
 @dataclass(eq=False)
@@ -45,6 +50,10 @@ class StepError:
     @property
     def is_written(self) -> bool:
         return self.stored or self.write is not None
+
+    @property
+    def is_copy(self) -> bool:
+        return self.stored and not self.write
 
     def may_be_unhandled(self) -> bool:
         return "next" not in self.record and (not self.branch.task or self.branch.ended_with(self.error))
@@ -124,6 +133,8 @@ async def settle_errors(call: StepCall, raised: BaseException | None) -> None:
         note_next_call(call, "")
     elif call.attempt.ending is None and raised is not None:
         await _withdraw(call, errors, raised)
+        if _has_only_replayed(errors, raised):
+            call.fail(GiveBack())
     elif unhandled := _unhandled_beside_wait(errors, raised):
         # The signal that the job would wait for may depend on this step, so the job is retried instead.
         await _withdraw(call, errors, unhandled.error)
@@ -132,6 +143,15 @@ async def settle_errors(call: StepCall, raised: BaseException | None) -> None:
         for each in errors:
             if not each.record.get("final"):
                 await _replace(call, each, each.record | {"final": True})
+
+
+def _has_only_replayed(errors: list[StepError], raised: BaseException) -> bool:
+    """A batch raises only one of its errors in each replay, so such a replay uses no attempt.
+
+    This ends, because the replay stores no error and withdraws one.
+    """
+    is_open = any(each.error is raised and not each.record.get("final") for each in errors)
+    return is_open and all(each.is_copy for each in errors)
 
 
 async def _store_handled(call: StepCall, raised: BaseException | None) -> None:
@@ -178,14 +198,17 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
     causes = (_step_behind(each, by_id) for each in thrown)
     blamed = {by_id.get(id(each)) for each in causes if each is not None}
     blamed.update(_failed_beside(errors, blamed))
+    withdrawn = []
     for each in errors:
         is_permanent = each.record.get("final") or each.waits < journal.waits
         # If another step is to blame, running this one again would add its effect to that of its fallback.
         # A replay may have ended before it reached the fallback of a copy.
-        is_copy = each.stored and not each.write
-        has_fallback = blamed and each not in blamed and (is_copy or each.successes < journal.successes)
+        has_fallback = blamed and each not in blamed and (each.is_copy or each.successes < journal.successes)
         if each.is_written and (each in rethrown or not (is_permanent or has_fallback)):
             await _replace(call, each, None)
+            withdrawn.append(each)
+    if followed := [each for each in withdrawn if each.successes < journal.successes]:
+        warn_of(call.item, _RUNS_AGAIN, step=followed[0].step)
 
 
 async def withdraw_inner_errors(call: StepCall, error: Exception, since: int) -> None:

@@ -80,6 +80,10 @@ class FakeJobs:
     def max_attempts(self, queue: str) -> int:
         return int(self.settings.get(queue, {}).get("max_attempts", 10 if self.dead_queue(queue) else 0))
 
+    def is_last_attempt(self, queue: str, attempt: int) -> bool:
+        counts_retries = bool(self.settings.get(queue, {}).get("count_retries", True))
+        return counts_retries and 0 < self.max_attempts(queue) <= attempt
+
     def find(self, queue: str, request: Json) -> FakeJob | None:
         jobs = (each for each in reversed(self.all) if each.queue == queue)
         if alias := request.get("alias"):
@@ -169,7 +173,7 @@ class FakeJobs:
         job.error, settings = error_text(verdict), self.settings.get(job.queue, {})
         if verdict.action == "reject":
             self._end(job, "dead", "rejected")
-        elif 0 < self.max_attempts(job.queue) <= job.attempts:
+        elif self.is_last_attempt(job.queue, job.attempts):
             self._end(job, "dead", "attempts")
         elif verdict.delay is None:
             delay = parse(settings.get("retry_delay", "1s")) * 2 ** min(job.attempts - 1, 64)

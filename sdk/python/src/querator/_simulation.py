@@ -173,7 +173,7 @@ class Simulation:
     def _item_of(self, job: FakeJob, attempts: int) -> Item[Any]:
         fields = {**job.fields, "id": job.id, "attempts": attempts, "error": job.error}
         if self._jobs.keeps(job.queue):
-            fields |= LEASE_FIELDS | {"last_attempt": attempts == self._jobs.max_attempts(job.queue)}
+            fields |= LEASE_FIELDS | {"last_attempt": self._jobs.is_last_attempt(job.queue, attempts)}
         item = read_item(job.queue, 0, fields)
         item.data = payload_bytes(job.fields)
         item._in_test = True

@@ -37,8 +37,11 @@ async def once(
         raise TypeError(f"a step is a function, such as lambda: charge(order), not {function!r}")
     if attempts is not None and (type(attempts) is not int or attempts < 1):
         raise ValueError(f"attempts must be a whole number from 1, not {attempts!r}")
-    if call.item.cancelled:
-        message = "a step does not run because its job is cancelled or its lease has ended"
+    if call.item.cancelled and call.item.cancel_message is None:
+        message = "a step does not run because its attempt has ended"
+        warn_of(call.item, f"{message}; a retry resumes from the stored steps", step=name)
+    elif call.item.cancelled:
+        message = "a step does not run because its job is cancelled"
         warn_of(call.item, f"{message}; clean up without a step, or in another job", step=name)
     wanted = value_type(call, function, returns)
     with call.attempt.running(call.round, nested=True):

@@ -110,8 +110,12 @@ export class FakeRunner {
 
   #lease(job: FakeJob): QueueLeaseItem {
     if (!this.store.keeps(job.queue)) return leased(job);
-    const last_attempt = job.attempts >= (this.store.settings(job.queue).max_attempts || Infinity);
-    return { ...leased(job), has_checkpoints: true, can_loop: true, last_attempt };
+    return { ...leased(job), has_checkpoints: true, can_loop: true, last_attempt: this.#isLastAttempt(job) };
+  }
+
+  #isLastAttempt(job: FakeJob): boolean {
+    const { max_attempts, count_retries = true } = this.store.settings(job.queue);
+    return count_retries && job.attempts >= (max_attempts || Infinity);
   }
 
   async #review(job: FakeJob, recording: Recording, { item, branches }: Attempt, verdict: Verdict): Promise<void> {
@@ -181,16 +185,11 @@ export class FakeRunner {
 
   #fail(job: FakeJob, { action, error, delayMs }: Verdict): void {
     const { now } = this.store;
-    const {
-      dead_queue: deadQueue,
-      max_attempts,
-      retry_delay = "1s",
-      retry_delay_max = "1h",
-    } = this.store.settings(job.queue);
+    const { dead_queue: deadQueue, retry_delay = "1s", retry_delay_max = "1h" } = this.store.settings(job.queue);
     job.error = error;
     job.failures = [...job.failures.slice(-9), { attempt: job.attempts, at: new Date(now).toISOString(), error }];
     if (action === "reject") return job.end({ reason: "rejected", deadQueue });
-    if (max_attempts && job.attempts >= max_attempts) return job.end({ reason: "attempts", deadQueue });
+    if (this.#isLastAttempt(job)) return job.end({ reason: "attempts", deadQueue });
     const backOffMs = parseDuration(retry_delay) * 2 ** Math.min(job.attempts - 1, 64);
     job.dueAt = now + (delayMs ?? Math.min(backOffMs, parseDuration(retry_delay_max)));
   }

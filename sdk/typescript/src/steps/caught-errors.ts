@@ -39,7 +39,10 @@ export class CaughtErrors {
   #failures: Failure[] = [];
   readonly #rejections = new WeakSet<object>();
 
-  constructor(private readonly records: Records) {}
+  constructor(
+    private readonly records: Records,
+    private readonly warn: (message: string, values: { step: string }) => void,
+  ) {}
 
   /** A failure after which the handler has called nothing. */
   get unstored(): { error: unknown } | undefined {
@@ -52,6 +55,12 @@ export class CaughtErrors {
 
   isCopy(thrown: unknown): boolean {
     return this.#failures.some((failure) => failure.isCopy && failure.error === thrown);
+  }
+
+  /** Whether no step has failed in this attempt, and `thrown` is the copy of an error since the last wait. */
+  hasOnlyReplayed(thrown: unknown): boolean {
+    const isOpen = this.#failures.some(({ error, record }) => error === thrown && !record.final);
+    return isOpen && this.#failures.every((failure) => failure.isCopy);
   }
 
   /** Throws a copy of the error that this call had in an earlier attempt, if there is one. */
@@ -113,6 +122,14 @@ export class CaughtErrors {
     const withdrawn = this.#failures.filter(
       (each) => each.stored && (rethrown.includes(each) || doubted.includes(each)),
     );
+    const followed = withdrawn.find((each) => each.followed);
+    if (followed) {
+      this.warn(
+        "a retry will run a failed step again, although later steps have run; " +
+          "if they undo or replace work, give the step attempts and catch Reject",
+        { step: followed.call.name },
+      );
+    }
     // The latest goes first, so that a crash leaves the beginning of the handler's path.
     for (const failure of withdrawn.reverse()) await this.#write(failure, null);
   }

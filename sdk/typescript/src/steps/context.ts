@@ -30,7 +30,7 @@ export class StepContext {
   ) {
     this.branches = new Branches(abandonHandler);
     this.records = new Records(item, leased, links.call, this.branches);
-    this.caught = new CaughtErrors(this.records);
+    this.caught = new CaughtErrors(this.records, links.warn);
   }
 
   /** Comes before each step or wait. It loads the records, and stores the errors that the handler has caught. */
@@ -52,8 +52,9 @@ export class StepContext {
     if (this.item.signal.aborted && !this.#warnedOfCancel) {
       this.#warnedOfCancel = true;
       this.links.warn(
-        "a step does not run because its job is cancelled or its lease has ended; " +
-          "clean up without a step, or in another job",
+        Reflect.get(this.item, "cancelMessage") === undefined
+          ? "a step does not run because its attempt has ended; a retry resumes from the stored steps"
+          : "a step does not run because its job is cancelled; clean up without a step, or in another job",
         { step },
       );
     }

@@ -1,6 +1,6 @@
 import type { Steps } from "../checkpoints.js";
 import type { NextItem, Split } from "../outputs.js";
-import { Reject } from "../verdicts.js";
+import { GiveBack, Reject } from "../verdicts.js";
 import { warnOnce } from "../warnings.js";
 import type { StepContext } from "./context.js";
 import { Effects } from "./effects.js";
@@ -68,6 +68,9 @@ export class Workflow {
     } catch (error) {
       throw branches.isHalt(error) ? branches.failure! : error;
     }
+    // A batch throws only one of its errors in each replay, so such a replay uses no attempt.
+    // This ends, because the replay stores no failure and withdraws one.
+    if (!item.signal.aborted && !branches.failure && caught.hasOnlyReplayed(thrown.error)) throw new GiveBack();
     throw thrown.error;
   }
 

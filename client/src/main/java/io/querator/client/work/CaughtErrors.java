@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. The lock is held while failures are written, because no thread may start a step
 /// before that has finished.
 final class CaughtErrors {
+  private static final String RUNS_AGAIN =
+      "a retry will run a failed step again, although later steps have run; if they undo or replace work, give the step attempts and catch Reject";
+
   private final Attempt attempt;
   private final Records records;
   private final List<Failure> failures = new ArrayList<>();
@@ -180,16 +183,23 @@ final class CaughtErrors {
     boolean fromStep =
         cause != null || Throwables.causes(thrown).anyMatch(CaughtErrors::isStoredRejection);
     boolean onlyReplayed = failures.stream().allMatch(failure -> failure.replayed);
+    boolean mayBeBatch =
+        cause != null && (!cause.onHandlerThread || (cause.is(thrown) && !cause.isPermanent()));
     // A fallback that has succeeded is kept if the error of another step has ended the attempt.
-    withdraw(failure ->
-        failure.is(thrown)
-            || (!failure.isPermanent()
-                && !failure.waited
-                && (!fromStep || cause == failure || !failure.mayHaveFallback())));
-    // When many steps in a thread pool fail, each replay shows of only one that nobody has caught
-    // it.
-    // Such a replay uses no attempt. This ends, because it stores no failure and withdraws one.
-    if (onlyReplayed && cause != null && !cause.onHandlerThread && !failures.contains(cause)) {
+    Predicate<Failure> runsAgain =
+        failure ->
+            failure.is(thrown)
+                || (!failure.isPermanent()
+                    && !failure.waited
+                    && (!fromStep || cause == failure || !failure.mayHaveFallback()));
+    failures.stream()
+        .filter(runsAgain.and(failure -> failure.stored != null && failure.followed))
+        .findFirst()
+        .ifPresent(failure -> Log.aboutStep(RUNS_AGAIN, attempt, failure.step));
+    withdraw(runsAgain);
+    // A batch throws only one of its errors in each replay, so such a replay uses no attempt.
+    // This ends, because it stores no failure and withdraws one.
+    if (onlyReplayed && mayBeBatch && !failures.contains(cause)) {
       throw attempt.fail(new GiveBack());
     }
   }

@@ -173,7 +173,9 @@ record Steps(Attempt attempt, Records records, CaughtErrors errors) {
   private void checkNotCancelled(Step<?> step) {
     if (attempt.cancelled.isDone()) {
       Log.aboutStep(
-          "a step does not run because its job is cancelled or its lease has ended; clean up without a step, or in another job",
+          attempt.cancelMessage == null
+              ? "a step does not run because its attempt has ended; a retry resumes from the stored steps"
+              : "a step does not run because its job is cancelled; clean up without a step, or in another job",
           attempt,
           step);
       throw Attempt.unwind();

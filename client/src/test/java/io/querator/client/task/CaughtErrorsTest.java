@@ -182,6 +182,27 @@ final class CaughtErrorsTest extends WorkflowFixture {
   }
 
   @Test
+  void retriesABatchThatThrowsItsFirstErrorInOneMoreAttempt() {
+    run(item -> {
+      List<Exception> errors = new ArrayList<>();
+      for (int n = 0; n < 40; n++) {
+        int divisor = item.attempts() == 1 ? n % 2 : 1;
+        try {
+          item.once("upload " + n, Integer.class, () -> 1 / divisor);
+        } catch (ArithmeticException e) {
+          errors.add(e);
+        }
+      }
+      if (!errors.isEmpty()) {
+        throw errors.getFirst();
+      }
+      effects.add(item.attempts());
+    });
+
+    assertCompleted(2);
+  }
+
+  @Test
   void retriesAnUncaughtErrorAfterAnotherThreadHasWaited() {
     run(item -> {
       Future<?> mail =

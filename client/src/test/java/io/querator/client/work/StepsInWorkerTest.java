@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.client.Call;
 import io.querator.client.message.QueueLeaseResponse;
+import io.querator.client.task.Task;
+import io.querator.client.task.TaskQueue;
+import io.querator.client.task.Tasks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +21,8 @@ import org.junit.jupiter.api.Timeout;
 /// Steps in a real worker, whose node answers as Querator 0.4.0 does.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class StepsInWorkerTest {
+  record Account(String name) {}
+
   @AutoClose private final SteppedNode node = new SteppedNode();
 
   StepsInWorkerTest() throws IOException {}
@@ -55,17 +60,55 @@ final class StepsInWorkerTest {
 
   @Test
   void logsThatAStepHasRunTooLong() throws Exception {
+    Handler<String> slow = item -> item.once("slow", () -> item.cancel(Cancellation.MAX_RUNTIME));
+
+    assertThat(logOf(() -> errorOf(slow))).contains("raise maxRuntime", "step=\"slow\"");
+  }
+
+  @Test
+  void advisesNoCleanupUnlessTheJobIsCancelled() throws Exception {
+    Handler<String> late =
+        item -> {
+          item.cancel(Cancellation.MAX_RUNTIME);
+          item.once("next", () -> {});
+        };
+
+    assertThat(logOf(() -> errorOf(late))).contains("a retry resumes").doesNotContain("clean up");
+  }
+
+  @Test
+  void warnsIfAStepWillRunAgainAfterALaterStep() throws Exception {
+    Task<Account, Void> task =
+        TaskQueue.named("q").keep(Duration.ofDays(1)).task("signup", Account.class);
+    Handler<Account> signup =
+        item -> {
+          try {
+            item.once("bill", Integer.class, () -> 1 / (item.attempts() - 1));
+          } catch (ArithmeticException e) {
+            item.once("delete", () -> {});
+            throw e;
+          }
+        };
+    try (FakeNode fake = new FakeNode();
+        Tasks tasks = Tasks.strict(fake.client())) {
+      tasks.enqueue(task, new Account("ada"));
+
+      assertThat(logOf(() -> fake.run(tasks.worker().handleVoid(task, signup).build())))
+          .contains("attempts and catch Reject", "step=\"bill\"");
+    }
+  }
+
+  private static String logOf(Item.Action action) throws Exception {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     StreamHandler capture = new StreamHandler(log, new SimpleFormatter());
     Logger logger = Logger.getLogger(Worker.class.getPackageName());
     logger.addHandler(capture);
     try {
-      errorOf(item -> item.once("slow", () -> item.cancel(Cancellation.MAX_RUNTIME)));
+      action.run();
     } finally {
       logger.removeHandler(capture);
       capture.close();
     }
-
-    assertThat(log.toString(UTF_8)).contains("raise maxRuntime", "step=\"slow\"");
+    return log.toString(UTF_8);
   }
 }
