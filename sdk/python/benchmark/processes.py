@@ -24,7 +24,7 @@ from servers import Servers, processor_seconds, stop
 
 from querator import Client, NewItem
 
-CPU_ITERATIONS = 1_000_000
+CPU_ITERATIONS = 300_000
 FIRST_JOBS = 10
 
 
@@ -50,14 +50,14 @@ def celery(broker: str, multiplier: int) -> Recipe:
     )
 
 
-# A multiplier of 1 holds as many jobs as Querator does by default, and 64 as many as `--prefetch 126`.
+# A multiplier of 1 holds as many jobs as `--prefetch 0`, and 64 about as many as Querator's default.
 EMPTY = [
     celery("RabbitMQ", 64),
     celery("RabbitMQ", 4),
     celery("RabbitMQ", 1),
     celery("Redis", 4),
-    querator("--processes 2 --prefetch 126"),
     querator("--processes 2"),
+    querator("--processes 2 --prefetch 0"),
 ]
 CPU_BOUND = [querator("--processes 1"), querator("--processes 2"), celery("RabbitMQ", 4)]
 

@@ -7,9 +7,11 @@ import pytest
 from support import until
 
 from querator import NewItem, Worker, _prefetch
+from querator._connection import AsyncConnection
 from querator._items import read_item
 from querator._leases import Lease
 from querator._prefetch import Prefetch
+from querator._queue_limits import QueueLimits
 
 
 @pytest.fixture
@@ -26,6 +28,38 @@ def test_the_extra_slots_follow_the_rate_and_only_free_ones_are_taken_back():
         prefetch.end_period(completed)
         changes.append(prefetch.lend(free))
     assert changes == [0, 30, 70, -70, -30]
+
+
+def test_processes_prefetch_at_a_lower_rate_while_that_is_allowed():
+    prefetch = Prefetch(2, 100, has_processes=True)
+    prefetch.end_period(3)
+    assert prefetch.lend(0) == 3
+    prefetch.is_allowed = False
+    prefetch.end_period(1000)
+    assert prefetch.lend(3) == -3
+
+
+@pytest.mark.parametrize(
+    ("settings", "task_attempts", "expected"),
+    [({}, 3, True), ({}, 2, False), ({"max_attempts": 2}, None, False), ({"flow": {"rate": 5}}, 3, False)],
+)
+def test_default_prefetching_needs_spare_attempts_and_no_limits(
+    client, make_tasks, settings, task_attempts, expected
+):
+    tasks = make_tasks()
+    client.call("queues.put", {"queue_name": tasks.queue, "max_attempts": 10} | settings)
+
+    @tasks.task(max_attempts=task_attempts)
+    def work() -> None: ...
+
+    async def is_allowed(plan):
+        connection = AsyncConnection(plan.settings)
+        try:
+            return await QueueLimits(connection).allow_prefetch(plan)
+        finally:
+            await connection.close()
+
+    assert asyncio.run(is_allowed(tasks.worker()._plan)) == expected
 
 
 def test_runs_no_more_handlers_than_its_concurrency(client, queue, busy):

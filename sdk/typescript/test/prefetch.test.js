@@ -32,6 +32,13 @@ test("prefetches as many items as it has recently handled, unless they have a te
   }
 });
 
+test("child processes prefetch at a lower rate", (t) => {
+  stopClock(t);
+  const prefetch = new Prefetch({ concurrency: 1, prefetch: 100, hasProcesses: true });
+  for (let i = 0; i < 3; i++) if (prefetch.tryEnter(false)) prefetch.leave();
+  assert.equal(prefetch.withheld, 97);
+});
+
 test("child processes prefetch by default only where it is harmless", async () => {
   for (const [info, limits, expected] of [
     [{ max_attempts: 3 }, {}, true],

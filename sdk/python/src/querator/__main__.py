@@ -13,7 +13,7 @@ from ._flags import add_flags, apply_flags
 from ._tasks import Tasks
 from ._worker import Worker
 
-_TASK_OPTIONS = ("concurrency", "prefetch", "grace", "max_runtime")
+_TASK_OPTIONS = ("concurrency", "grace", "max_runtime")
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -27,7 +27,6 @@ def _parser() -> argparse.ArgumentParser:
         help="one or more Tasks such as shop:tasks, a Worker, or a function that returns either",
     )
     parser.add_argument("--concurrency", type=int, help="how many tasks run at a time (default: 10)")
-    parser.add_argument("--prefetch", type=int, help="how many jobs to lease in advance (default: 0)")
     parser.add_argument("--grace", type=float, help="seconds that tasks get after a stop (default: 25)")
     parser.add_argument("--max-runtime", type=float, help="seconds until a task is cancelled and retried")
     add_flags(parser)

@@ -1,45 +1,14 @@
 """Logs failed attempts. A job's last failure is an error, so that tools such as Sentry report it."""
 
-import asyncio
-import time
 from contextvars import Context
 from dataclasses import replace
 from typing import Any
 
-from ._connection import Call, Connection
 from ._error_text import with_causes
-from ._errors import QueratorError
 from ._handlers import Handlers, Result
 from ._items import Item
 from ._log import about, log_error, warn_of
 from ._verdicts import Reject, Verdict
-
-_LIMIT_AGE_SECONDS_MAX = 60
-_LIMIT_CALL_SECONDS = 2
-
-
-class AttemptLimits:
-    """Looks up the `max_attempts` of queues, at most once a minute. Owned by the worker's loop."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
-        self._lookups: dict[str, tuple[float, asyncio.Task[int | None]]] = {}
-
-    def of(self, queue: str) -> "asyncio.Future[int | None]":
-        """The result is 0 if retries are not limited, and `None` if the worker cannot find out."""
-        now = time.monotonic()
-        if queue not in self._lookups or now >= self._lookups[queue][0]:
-            self._lookups[queue] = (now + _LIMIT_AGE_SECONDS_MAX, asyncio.create_task(self._look_up(queue)))
-        return asyncio.shield(self._lookups[queue][1])
-
-    async def _look_up(self, queue: str) -> int | None:
-        try:
-            info = await self._connection.send(
-                Call("queues.info", {"queue_name": queue}), _LIMIT_CALL_SECONDS
-            )
-        except QueratorError:
-            return None
-        return int(info.get("max_attempts", 0)) if info.get("count_retries") else 0
 
 
 def judge(item: Item[Any], verdict: Verdict, handlers: Handlers, stack_traces: bool) -> Verdict:

@@ -10,15 +10,17 @@ from typing import Any
 from ._durations import seconds
 from ._gathering import ITEMS_MAX
 from ._health import health_address
-from ._plan import ProcessPlan
+from ._plan import Plan, ProcessPlan
 from ._worker import Worker
 
 _UNITS = {"b": 1, "kb": 10**3, "mb": 10**6, "gb": 10**9, "kib": 2**10, "mib": 2**20, "gib": 2**30}
 _MEMORY_BYTES_MIN = 10**7
+_PREFETCH_PER_PROCESS = 64
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
+    add("--prefetch", type=int, help="jobs to lease in advance (default: 0, or automatic with --processes)")
     add("--processes", type=int, metavar="N", help="run the jobs in N child processes instead of threads")
     add("--max-jobs-per-process", type=int, metavar="N", help="replace a process after N jobs")
     add(
@@ -49,7 +51,18 @@ def apply_flags(worker: Worker, flags: Mapping[str, Any], loader: str, *argument
         plan = replace(plan, concurrency=count, processes=processes)
     elif jobs is not None or memory is not None:
         raise ValueError("--max-jobs-per-process and --max-memory-per-process need --processes")
-    worker._plan = plan
+    worker._plan = _with_prefetch(plan, flags["prefetch"])
+
+
+def _with_prefetch(plan: Plan, prefetch: int | None) -> Plan:
+    if prefetch is not None:
+        if not 0 <= prefetch <= ITEMS_MAX:
+            raise ValueError(f"prefetch must be from 0 to {ITEMS_MAX}, not {prefetch}")
+        return replace(plan, prefetch=prefetch)
+    if plan.prefetch or not plan.processes:
+        return plan
+    automatic = min(_PREFETCH_PER_PROCESS * plan.concurrency, ITEMS_MAX)
+    return replace(plan, prefetch=automatic, prefetches_by_default=True)
 
 
 def _require_valid(count: int, jobs: int | None, concurrency: int | None) -> None:

@@ -32,4 +32,6 @@ class Plan:
     cancel_grace: float
     health: tuple[str, int] | None
     processes: ProcessPlan | None = None
+    prefetches_by_default: bool = False
+    """The user has not asked for prefetching, so it applies only where the queues' limits allow it."""
     declarations: list[Declaration] = field(default_factory=list)

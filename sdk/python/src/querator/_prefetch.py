@@ -10,6 +10,8 @@ from ._leases import Lease
 PERIOD_SECONDS = 0.2
 _COMPLETED_MIN = 20
 """With fewer items in a period, calls are not the bottleneck."""
+_COMPLETED_IN_PROCESSES_MIN = 3
+"""A worker has few processes, and each would be idle during a call."""
 _WAIT_SECONDS_MAX = 1.0
 _SUSPENSION_SECONDS = 60
 _LINGER_SECONDS_MAX = 0.02
@@ -21,7 +23,9 @@ class Prefetch:
     The items in all slots then wait in line for one of the `concurrency` handlers.
     """
 
-    def __init__(self, concurrency: int, slots_max: int) -> None:
+    def __init__(self, concurrency: int, slots_max: int, has_processes: bool = False) -> None:
+        self.is_allowed = True
+        self._completed_min = _COMPLETED_IN_PROCESSES_MIN if has_processes else _COMPLETED_MIN
         self.lent = 0
         self._slots_max = slots_max
         self._wanted = self._completed = self._recent = 0
@@ -44,7 +48,7 @@ class Prefetch:
         """Takes the worker's total of completed items."""
         now, recent, self._completed = time.monotonic(), completed - self._completed, completed
         self._recent = recent
-        is_busy = recent >= _COMPLETED_MIN and now >= self._suspended_until
+        is_busy = self.is_allowed and recent >= self._completed_min and now >= self._suspended_until
         self._wanted = min(recent, self._slots_max) if is_busy else 0
         if self._line and now - self._line[0][0] >= _WAIT_SECONDS_MAX:
             self.dismiss_all()  # Newer items must not overtake the overdue one.

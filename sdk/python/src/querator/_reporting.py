@@ -5,11 +5,12 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
 from ._errors import QueratorError, ends_worker
-from ._failures import AttemptLimits, judge, log_if_last
+from ._failures import judge, log_if_last
 from ._handlers import Handlers, Result
 from ._leases import Lease
 from ._log import warn_of
 from ._processes.messages import JudgedResult
+from ._queue_limits import QueueLimits
 from ._sources import Source
 from ._verdicts import Verdict
 
@@ -20,7 +21,7 @@ class Reporter:
 
     sources: Mapping[str, Source]
     handlers: Handlers
-    limits: AttemptLimits
+    limits: QueueLimits
     stack_traces: bool
     counts: Counter[str]
     stop_worker: Callable[[QueratorError], None]
@@ -73,7 +74,7 @@ class Reporter:
     async def _report_failure(self, lease: Lease, result: Result) -> str | None:
         item = lease.item
         verdict = judge(item, result.verdict, self.handlers, self.stack_traces)
-        attempts_max = item.attempts if verdict.action == "reject" else await self.limits.of(item.queue)
+        attempts_max = item.attempts if verdict.action == "reject" else await self.limits.attempts(item.queue)
         if not await self.sources[item.queue].settler.settle(lease, Result(verdict, result.trace)):
             return None
         if not lease.cancelled:

@@ -9,7 +9,7 @@ from typing import Any
 
 from ._connection import ATTEMPT_SECONDS, AsyncConnection, Call, Json, backoff
 from ._errors import QueratorError
-from ._failures import AttemptLimits, free_variables
+from ._failures import free_variables
 from ._gathering import ITEMS_MAX
 from ._handlers import Handlers, Result
 from ._health import HealthServer
@@ -17,6 +17,7 @@ from ._leases import Lease, by_group
 from ._log import warn, warn_of
 from ._plan import Plan
 from ._prefetch import PERIOD_SECONDS, Prefetch
+from ._queue_limits import QueueLimits
 from ._reporting import Reporter
 from ._run import CHECK_SECONDS, Run, Runner
 from ._sources import Ask, Source, next_asks
@@ -47,7 +48,7 @@ class WorkLoop:
         """When each began."""
         self._items: set[asyncio.Task[None]] = set()
         self._free = plan.concurrency
-        self._prefetch = Prefetch(plan.concurrency, plan.prefetch)
+        self._prefetch = Prefetch(plan.concurrency, plan.prefetch, bool(plan.processes))
         self._waiting: deque[deque[Lease]] = deque()
         """Items without a slot: at most one for each queue, or those that replace just completed items."""
         self._changed = asyncio.Event()
@@ -56,7 +57,7 @@ class WorkLoop:
         self._stopping = False
         self._declared = False
         self._failure: BaseException | None = None
-        limits = AttemptLimits(self._connection)
+        self._limits = limits = QueueLimits(self._connection)
         self._runner = threads
         if plan.processes:
             from ._processes.pool import ProcessPool  # Windows cannot import it.
@@ -124,6 +125,8 @@ class WorkLoop:
     async def _adapt_prefetch(self) -> None:
         while True:
             await asyncio.sleep(PERIOD_SECONDS)
+            if self._plan.prefetches_by_default and self._counts["complete"]:
+                self._prefetch.is_allowed = await self._limits.allow_prefetch(self._plan)
             self._prefetch.end_period(self._counts["complete"])
             self._changed.set()
 

@@ -4,6 +4,8 @@ import type { Plan } from "./protocol.js";
 const PERIOD_MS = 200;
 /** With fewer items in a period, calls are not the bottleneck. */
 const HANDLED_MIN = 20;
+/** A worker has few processes, and each would be idle during a call. */
+const HANDLED_IN_PROCESSES_MIN = 3;
 const WAIT_MS_MAX = 1000;
 const SUSPENSION_MS = 60_000;
 
@@ -21,7 +23,7 @@ export class Prefetch {
   #handledBefore = 0;
 
   constructor(
-    private readonly plan: Pick<Plan, "concurrency" | "prefetch">,
+    private readonly plan: Pick<Plan, "concurrency" | "prefetch" | "hasProcesses">,
     private readonly isAllowed = () => true,
   ) {}
 
@@ -35,7 +37,8 @@ export class Prefetch {
       this.#period = period;
     }
     const handled = Math.max(this.#handledBefore, this.#handledNow);
-    const allowed = handled < HANDLED_MIN || now < this.#suspendedUntil || !this.isAllowed() ? 0 : handled;
+    const handledMin = this.plan.hasProcesses ? HANDLED_IN_PROCESSES_MIN : HANDLED_MIN;
+    const allowed = handled < handledMin || now < this.#suspendedUntil || !this.isAllowed() ? 0 : handled;
     return Math.max(this.plan.prefetch - allowed, 0);
   }
 

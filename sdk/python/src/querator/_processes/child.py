@@ -8,11 +8,11 @@ from concurrent.futures import Future
 from functools import partial
 from typing import Any
 
-from .._failures import AttemptLimits
 from .._handlers import Result
 from .._items import Cancelled
 from .._log import about, log_error, warn_of
 from .._plan import Plan
+from .._queue_limits import QueueLimits
 from .._run import Run
 from .._verdicts import Verdict
 from .messages import read_result, write_error
@@ -25,7 +25,7 @@ EXIT_SECONDS = 5.0
 class Child:
     """The `on_` methods receive the child's messages. Owned by the worker's loop."""
 
-    def __init__(self, plan: Plan, limits: AttemptLimits, on_idle: Callable[["Child"], None]) -> None:
+    def __init__(self, plan: Plan, limits: QueueLimits, on_idle: Callable[["Child"], None]) -> None:
         assert plan.processes
         self.run: Run | None = None
         self.has_started = False
@@ -115,7 +115,7 @@ class Child:
             raise Cancelled("lease-lost")
         item = self.run.item
         if kind == "limit":
-            return self._limits.of(item.queue)
+            return asyncio.create_task(self._limits.attempts(item.queue))
         call: Any = item._attempt.send if kind == "step" else item.parts._fetch
         answer: Future[Any] = call(*arguments)
         return answer

@@ -6,10 +6,10 @@ from collections.abc import Callable, Coroutine
 from typing import Any
 
 from .._connection import backoff
-from .._failures import AttemptLimits
 from .._items import CancelReason
 from .._log import log_error, warn
 from .._plan import Plan
+from .._queue_limits import QueueLimits
 from .._run import START_SECONDS_MAX, Run
 from .child import EXIT_SECONDS, Child
 
@@ -23,7 +23,7 @@ class ProcessPool:
     def __init__(
         self,
         plan: Plan,
-        limits: AttemptLimits,
+        limits: QueueLimits,
         spawn: Callable[[Coroutine[Any, Any, None]], "asyncio.Task[None]"],
         on_ready: Callable[[], None],
     ) -> None:
