@@ -122,7 +122,7 @@ def handle(item: Item[Job]):
             time.sleep(job.ms / 1000)
             say(f"lingered {job.name}")
         raise
-    return Done(job.ms) if job.do == "result" else None
+    return output_of(job)
 
 
 async def handle_async(item: Item[Job]):
@@ -138,6 +138,12 @@ async def handle_async(item: Item[Job]):
             await asyncio.sleep(job.ms / 1000)
             say(f"lingered {job.name}")
         raise
+    return output_of(job)
+
+
+def output_of(job):
+    if job.do == "oversized":
+        return Done("x" * 70_000)
     return Done(job.ms) if job.do == "result" else None
 
 
@@ -246,6 +252,8 @@ def run_operation(item, verb, step="", argument="", signal=""):
         case "large":
             text = item.once(step, lambda: step_body(item, verb, step) and "x" * int(argument))
             got(item, step, len(text))
+        case "slow":
+            item.once(step, lambda: item.sleep(FOR_EVER))
         case "save":
             item.save(step, "x" * int(argument))
         case "child" | "result":
@@ -343,6 +351,8 @@ async def run_operation_async(item, verb, step="", argument="", signal=""):
         case "large":
             text = await item.once_async(step, lambda: step_body(item, verb, step) and "x" * int(argument))
             got(item, step, len(text))
+        case "slow":
+            await item.once_async(step, lambda: asyncio.sleep(FOR_EVER))
         case "save":
             await item.save_async(step, "x" * int(argument))
         case "child" | "result":

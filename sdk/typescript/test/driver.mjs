@@ -96,6 +96,8 @@ async function perform(item, operation, step, argument, signal) {
       return got(await item.waitFor(step, { schema: (await import("valibot")).boolean() }));
     case "large":
       return got((await run(step, () => "x".repeat(Number(argument)))).length);
+    case "slow":
+      return item.once(step, () => sleepUnlessCancelled(item, FOREVER_MS));
     case "save":
       return item.save(step, "x".repeat(Number(argument)));
     case "child":
@@ -153,6 +155,9 @@ async function handle(item) {
     case "result":
       say(`done ${job.name}`);
       return new Done(job.ms);
+    case "oversized":
+      say(`done ${job.name}`);
+      return new Done("x".repeat(70_000));
     case "block":
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, job.ms);
       break;

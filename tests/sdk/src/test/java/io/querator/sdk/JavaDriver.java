@@ -129,6 +129,7 @@ final class JavaDriver {
     switch (job.action()) {
       case "return" -> {}
       case "result" -> item.setResult(job.ms());
+      case "oversized" -> item.setResult("x".repeat(70_000));
       case "sleep" -> sleep(item, Duration.ofMillis(job.ms()));
       case "block" -> block(job);
       case "linger" -> {

@@ -66,6 +66,7 @@ record ScriptedHandler(Tasks tasks, Item<Job> item, int deliveries) {
       case "flag" -> got(step, item.waitFor(step, Boolean.class));
       case "misfit" -> misfit(step);
       case "large" -> got(step, step(step, String.class, () -> letters(argument)).length());
+      case "slow" -> slow(step);
       case "save" -> item.save(step, letters(argument));
       case "child" -> child(step);
       case "result" -> child(step).result(Job.FOR_EVER);
@@ -132,6 +133,16 @@ record ScriptedHandler(Tasks tasks, Item<Job> item, int deliveries) {
               body.run();
               return Map.of("step", step);
             }));
+  }
+
+  private void slow(String step) throws Exception {
+    item.once(
+        step,
+        Boolean.class,
+        () -> {
+          JavaDriver.sleep(item, Job.FOR_EVER);
+          return true;
+        });
   }
 
   private void ignoreErrors(String operation) {

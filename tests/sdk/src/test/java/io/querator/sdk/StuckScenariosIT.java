@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Handlers that ignore their cancellation, in workers without child processes.
+/// Handlers that ignore their cancellation or exceed a limit, in workers without child processes.
 @Order(2)
 @ExtendWith(Nodes.Shared.class)
 final class StuckScenariosIT {
@@ -46,6 +46,21 @@ final class StuckScenariosIT {
       await().until(() -> liveness(port) == 503);
       awaitLog(worker, "all handlers are stuck");
       assertThat(worker.names("start")).containsExactly("stuck", "healthy", "another");
+    }
+  }
+
+  @Scenario
+  void explainsAResultOrAStepThatIsNotStored(Sdk sdk) throws Exception {
+    try (Driver worker = queue.with(sdk).limitedWorker(2, ChildNode.freePort())) {
+      queue.produce(Job.of("unread", "oversized").always());
+      awaitLog(worker, "is dropped");
+      queue.awaitEmpty();
+
+      Submitted slow = queue.keeping(100).submit(Job.scripted("slow", "slow:render"));
+
+      awaitLog(worker, "a step ran past max");
+      awaitLog(worker, "or divide the step");
+      assertThat(slow.checkpointNames()).isEmpty();
     }
   }
 

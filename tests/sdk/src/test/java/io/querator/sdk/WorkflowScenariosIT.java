@@ -34,6 +34,7 @@ class WorkflowScenariosIT {
     loops();
     concurrentWaits();
     values(sdk);
+    limits();
 
     try (Driver worker = queue.with(sdk).worker(10)) {
       assertAll(checks.stream().map(check -> () -> check.accept(worker)));
@@ -108,6 +109,18 @@ class WorkflowScenariosIT {
     if (sdk != Sdk.TYPESCRIPT && sdk != Sdk.TYPESCRIPT_PROCESSES) {
       workflow("misfit", "try:misfit:charge", "once:undo").isRejected("does not fit", "charge");
     }
+  }
+
+  private void limits() {
+    new Workflow("result", queue.submit(Job.of("result", "oversized").always()))
+        .isRejected("cannot be stored");
+
+    // With their quotes, these signals have 16 MiB, which is as much as a job's steps may have.
+    Workflow flooded = workflow("flooded", "once:x", "once:y");
+    for (int n = 0; n < 256; n++) {
+      flooded.signal("noise" + n, "x".repeat(65_534));
+    }
+    flooded.completes("x", "y");
   }
 
   private void cancels() {
