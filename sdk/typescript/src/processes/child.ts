@@ -1,4 +1,5 @@
 import { fork, type ChildProcess } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import { NOT_STARTED, type Ending, type WorkerLinks } from "../execution.js";
@@ -11,7 +12,7 @@ import { atMost, deferred } from "../time.js";
 import { describe, withStackTrace } from "../verdicts.js";
 import { packError, unpackError, WATCHDOG_FD } from "./protocol.js";
 import type { ChildSettings, Envelope, FromChild, PackedError, ToChild } from "./protocol.js";
-import { killTree } from "./tree.js";
+import { killTree, MARK_VARIABLE } from "./tree.js";
 
 const START_MS = 600_000;
 const ACCEPT_MS = 30_000;
@@ -47,6 +48,7 @@ export class Child {
   routes?: RouteInfo[];
   hasWorked = false;
   readonly #process: ChildProcess;
+  readonly #mark = randomUUID();
   readonly #watchdog: Socket | undefined;
   /** The ids of the running programs that the process has started. */
   readonly #programs = new Set<number>();
@@ -67,6 +69,7 @@ export class Child {
   ) {
     this.#process = fork(fileURLToPath(new URL("./main.js", import.meta.url)), process.argv.slice(2), {
       detached: true, // The child leads a new process group, which its own children join.
+      env: { ...process.env, [MARK_VARIABLE]: this.#mark },
       execArgv: inheritedFlags(),
       stdio: ["ignore", "inherit", "pipe", "ipc", "pipe"],
     });
@@ -185,7 +188,7 @@ export class Child {
   }
 
   #kill(): void {
-    if (this.#process.pid !== undefined && !this.#exited) killTree(this.#process.pid);
+    if (this.#process.pid !== undefined && !this.#exited) killTree(this.#process.pid, this.#mark);
   }
 
   async #awaitEnd(): Promise<Error | undefined> {

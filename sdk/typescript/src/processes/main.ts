@@ -9,8 +9,9 @@ import type { Start } from "../loop/protocol.js";
 import { importHandlers, routerOf, type HandlerModule } from "./handler-module.js";
 import { IS_CHILD, packError, unpackError, WATCHDOG_FD } from "./protocol.js";
 import type { ChildSettings, Envelope, FromChild, ToChild } from "./protocol.js";
-import { killOtherGroups, killTree } from "./tree.js";
+import { killOtherGroups, killTree, MARK_VARIABLE } from "./tree.js";
 
+const mark = process.env[MARK_VARIABLE];
 const calls = new Map<number, { resolve(value: unknown): void; reject(error: unknown): void }>();
 let loaded: { settings: ChildSettings; exported: HandlerModule; executor: LocalExecutor } | undefined;
 let execution: Execution | undefined;
@@ -52,8 +53,8 @@ async function receive(message: ToChild): Promise<void> {
 }
 
 async function load(settings: ChildSettings): Promise<void> {
-  // Without the environment, the thread does not load the modules that NODE_OPTIONS names.
-  const options = { workerData: WATCHDOG_FD, execArgv: [], env: {} };
+  // Without the rest of the environment, the thread does not load the modules that NODE_OPTIONS names.
+  const options = { workerData: WATCHDOG_FD, execArgv: [], env: { [MARK_VARIABLE]: mark } };
   const watching = once(new Thread(new URL("./watchdog.js", import.meta.url), options), "message");
   const [exported] = await Promise.all([importHandlers(settings.module), watching]);
   const router = routerOf(exported, settings);
@@ -100,9 +101,9 @@ subscribe("child_process", (event) => reportProgram((event as { process: ChildPr
 for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => {});
 process.on("message", (message: ToChild) => void receive(message).catch(fail));
 // Sending fails only if the worker has died.
-for (const event of ["disconnect", "error"]) process.on(event, () => killTree(process.pid));
+for (const event of ["disconnect", "error"]) process.on(event, () => killTree(process.pid, mark));
 process.on("uncaughtExceptionMonitor", (error) => send({ type: "exiting", error: packError(error) }));
 process.on("exit", () => {
   send({ type: "exiting", error: packError(new Error("process.exit() was called")) });
-  killOtherGroups(process.pid);
+  killOtherGroups(process.pid, mark);
 });

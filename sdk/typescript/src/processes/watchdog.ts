@@ -3,9 +3,9 @@
 import { Socket } from "node:net";
 import { parentPort, workerData } from "node:worker_threads";
 import { mainThreadStack } from "../main-stack.js";
-import { killTree } from "./tree.js";
+import { killTree, MARK_VARIABLE } from "./tree.js";
 
 const socket = new Socket({ fd: workerData as number });
 socket.on("data", () => void mainThreadStack().then((stack) => socket.write(`${stack}\n`)));
-for (const event of ["end", "error"]) socket.on(event, () => killTree(process.pid));
+for (const event of ["end", "error"]) socket.on(event, () => killTree(process.pid, process.env[MARK_VARIABLE]));
 parentPort?.postMessage("watching");

@@ -73,6 +73,19 @@ processTest("children and their programs end when the worker is killed", async (
   program.kill();
 });
 
+if (process.platform === "linux") {
+  processTest("a daemon ends with the child that started it, and with no other", async ({ notes, add, perform, t }) => {
+    const program = runWorker(t);
+    await add({ action: "native", daemon: true });
+    await until(() => notes("starts").length === 1);
+    await assert.rejects(perform("sigkill", "plain", { daemon: true }), /SIGKILL/);
+    const [neighbours, own] = notes("grandchildren");
+    await until(() => alive([own]).length === 0);
+    assert.equal(alive([neighbours]).length, 1);
+    program.kill();
+  });
+}
+
 processTest("a stop kills a hung job and releases it", async ({ client, queue, notes, add, t }) => {
   const [program, id] = [runWorker(t), await add({ action: "shell" })];
   await until(() => notes("pids").length === 3);

@@ -48,7 +48,9 @@ const actions = {
   },
 };
 
-async function perform({ action, name = action, spawns = [] }, item) {
+async function perform({ action, name = action, spawns = [], daemon }, item) {
+  if (daemon)
+    execFileSync("setsid", ["sh", "-c", 'sleep 600 & echo $! >>"$TEST_FOLDER/grandchildren"'], { stdio: "ignore" });
   for (const options of spawns) {
     const program = spawn("sleep", ["600"], { stdio: "ignore", ...options });
     note("grandchildren", program.pid);
