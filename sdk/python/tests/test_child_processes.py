@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import pytest
-from support import error_of, probes, stored, until
+from support import error_of, expire_leases, probes, stored, until
 
 from querator import NewItem, Tasks, Worker
 from querator.__main__ import load_worker
@@ -142,6 +142,27 @@ def test_an_interrupted_job_is_killed_and_the_worker_continues(app, client, caus
             client.call("queue.release", fields | {"delay": "1h"})
         app.enqueue("healthy").result(60)
         assert not set(app.records("grandchildren")) & set(app.processes())
+
+
+@pytest.mark.long
+def test_a_job_that_returns_after_a_lost_lease_keeps_its_attempt(app, client, make_tasks):
+    make_tasks(max_attempts=2)
+    job = app.enqueue("outlive_lease")
+    with app.worker("--processes 2 --cancel-grace 600"):
+        until(lambda: app.records("ran"))
+        expire_leases(client, app.tasks.queue)
+        until(lambda: app.records("waiting"))
+
+        def releases():
+            assert "job refused" not in app.log()
+            found = client.call("storage/items.list", {"queue_name": app.tasks.queue, "limit": 1})
+            return sum(each.get("releases", 0) for each in found.get("items", ()))
+
+        before = releases()
+        until(lambda: releases() > before + 1)
+        (app.folder / "proceed").touch()
+        job.result(60)
+    assert app.records("ran") == [1, 2]
 
 
 @pytest.mark.long

@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from querator import Done, NewItem, Tasks, current_item
+from querator._run import Run
 
 tasks = Tasks(os.environ["QUEUE"])
 leaked = []
@@ -29,6 +30,16 @@ def start_grandchildren():
     subprocess.run("sleep 600 & echo $! >>grandchildren", shell=True, start_new_session=True)
 
 
+def clock_file(item):
+    return Path(f"clock-{item.origin}-{item.attempts}")
+
+
+def seconds_once_ready(run, seconds=Run.seconds):
+    """Suspends `max_runtime` until the job is ready to hang, which can take long on a busy machine."""
+    is_preparing = run.item.kind in ("hang", "survivors") and not clock_file(run.item).exists()
+    return 0 if is_preparing else seconds(run)
+
+
 def hold_the_gil():
     while True:
         ctypes.PyDLL(None).sleep(600)
@@ -43,6 +54,7 @@ def healthy(number: int = 0, padding: str = "") -> int:
 @tasks.task(max_runtime=1)
 def hang() -> None:
     start_grandchildren()
+    clock_file(current_item()).touch()
     hold_the_gil()
 
 
@@ -82,6 +94,7 @@ async def survivors(cooperates: bool) -> list[str]:
     if current_item().attempts == 1:
         record("grandchildren", os.getpid())
         start_grandchildren()
+        clock_file(current_item()).touch()
         await asyncio.sleep(600) if cooperates else hold_the_gil()
     return [pid for pid in Path("grandchildren").read_text().split() if Path("/proc", pid).exists()]
 
@@ -93,6 +106,15 @@ def wait_for_file() -> None:
     record("waiting", os.getpid())
     while not Path("proceed").exists():
         time.sleep(0.01)
+
+
+@tasks.task
+def outlive_lease() -> None:
+    item = current_item()
+    record("ran", item.attempts)
+    while not (item.cancelled or Path("proceed").exists()):
+        time.sleep(0.01)
+    wait_for_file()
 
 
 @tasks.task
@@ -135,6 +157,7 @@ def monitored():
     return tasks.worker(middleware=[tag])
 
 
+Run.seconds = seconds_once_ready
 resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
 if Path("broken").exists() and Path("imported").exists():
     raise ImportError("the deploy is incomplete")

@@ -60,7 +60,8 @@ class Watcher:
     async def refusal(self, item: Item[Any], earlier: Run) -> Result:
         """Returns what to report for an item that conflicts with an earlier run."""
         await asyncio.sleep(_REFUSAL_SECONDS)  # The node may deliver the item again at once.
-        if interruption := self._interrupted.get(earlier):
+        # A child process is about to be killed, so its job need not lose an attempt.
+        if not self._plan.processes and (interruption := self._interrupted.get(earlier)):
             if earlier.item.origin == item.origin:
                 warn_of(item, "job refused", error=_STILL_RUNNING)
                 return Result(Verdict("retry", error=_STILL_RUNNING))
