@@ -1,6 +1,7 @@
 """The types and sizes of what a workflow stores."""
 
 from contextlib import suppress
+from dataclasses import dataclass
 from decimal import Decimal
 
 import pytest
@@ -78,6 +79,37 @@ def test_a_step_returns_the_handles_of_jobs():
         assert job.awaited_signals() == ["approval"]
         assert [each.result() for each in handles] == [Decimal("1.10")] * 2
         assert len(simulation.fake.items("orders")) == 3
+
+
+@dataclass
+class Receipt:
+    total: Decimal
+    signature: bytes
+    mail: Job[str] | None
+
+
+def test_a_step_returns_a_handle_inside_a_dataclass():
+    tasks = Tasks("orders", keep=600, strict=True)
+    mail = tasks.task(name="mail")(lambda: "sent")
+
+    def bill() -> Receipt:
+        return Receipt(Decimal("1.10"), b"\xff", mail.enqueue())
+
+    @tasks.task
+    def order():
+        once = current_item().once
+        values[:] = once("a", lambda: bill()), once("b", bill), once("c", lambda: bill(), returns=Receipt)
+
+    values = []
+    with Simulation(tasks, crash_after_steps=True) as simulation:
+        job = order.enqueue()
+        simulation.run()
+        job.result()
+        plain, *typed = values
+        assert plain["mail"].result() == "sent"
+        for each in typed:
+            assert (each.total, each.signature, each.mail.result()) == (Decimal("1.10"), b"\xff", "sent")
+        assert len(simulation.fake.items("orders")) == 4
 
 
 def test_a_step_and_a_gather_can_have_a_mebibyte(world):

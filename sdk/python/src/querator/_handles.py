@@ -18,21 +18,13 @@ HANDLE_KINDS: dict[str, HandleKind] = {}
 """By a field that only this kind writes. Modules add to it when they are imported."""
 
 
-def mentions_handle(wanted: Any) -> bool:
+def is_handle(wanted: Any) -> bool:
     base = get_origin(wanted) or wanted
-    is_handle = any(base is each.handle_class for each in HANDLE_KINDS.values())
-    return is_handle or any(map(mentions_handle, get_args(wanted)))
+    return any(base is each.handle_class for each in HANDLE_KINDS.values())
 
 
-def write_handles(value: object) -> object:
-    if isinstance(value, list | tuple):
-        return [write_handles(each) for each in value]
-    if isinstance(value, dict):
-        return {name: write_handles(each) for name, each in value.items()}
-    for kind in HANDLE_KINDS.values():
-        if isinstance(value, kind.handle_class):
-            return {HANDLE_KEY: kind.write(value)}
-    return value
+def mentions_handle(wanted: Any) -> bool:
+    return is_handle(wanted) or any(map(mentions_handle, get_args(wanted)))
 
 
 def read_handle(value: Json) -> object:

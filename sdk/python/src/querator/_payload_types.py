@@ -22,6 +22,7 @@ from typing import (
 )
 from uuid import UUID
 
+from ._handles import is_handle
 from ._pydantic import is_model, types_of_field, written_fields
 from ._text_types import FROM_TEXT
 
@@ -159,13 +160,15 @@ def _resolved(hint: Any, module: str) -> Any:
 
 
 def _parts(wanted: Any, within: tuple[object, ...] = ()) -> Iterator[Any]:
-    """The type and all types inside it, except those inside pydantic models."""
+    """The type and all types inside it, except those inside pydantic models and the handles of jobs."""
     if wanted is not ... and wanted not in within:
         yield wanted
         base = base_of(wanted)
         inner: Iterable[Any]
         if underlying(wanted) is not wanted:
             inner = [underlying(wanted)]
+        elif is_handle(base):
+            inner = ()
         elif is_record(base) or is_named_tuple(base):
             inner = field_types(wanted).values()
         else:
@@ -191,6 +194,10 @@ def is_basic(wanted: Any) -> bool:
     return all(map(_is_basic_part, _parts(wanted)))
 
 
+def has_handle(wanted: Any) -> bool:
+    return any(map(is_handle, _parts(wanted)))
+
+
 def _is_basic_part(part: Any) -> bool:
     base = base_of(part)
     return (
@@ -210,12 +217,15 @@ def require_decodable(wanted: Any) -> None:
     require_json_type(wanted)
 
 
-def require_json_type(wanted: Any) -> None:
-    """Refuses a type that JSON cannot be decoded as."""
+def require_json_type(wanted: Any, handles: bool = False) -> None:
+    """Refuses a type that JSON cannot be decoded as. Only the values of steps can have `handles`."""
     for part in map(underlying, _parts(wanted)):
         base = base_of(part)
         if base in UNIONS:
             _require_distinct(options_of(part))
+        elif is_handle(base):
+            if not handles:
+                raise TypeError(f"JSON cannot be decoded as {part!r}; use the job's id")
         elif not (
             _is_basic_part(part)
             or base in (tuple, *FROM_TEXT, *LISTS)

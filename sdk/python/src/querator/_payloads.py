@@ -12,6 +12,7 @@ from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
 from . import _pydantic
+from ._handles import HANDLE_KEY, HANDLE_KINDS, is_handle
 from ._payload_types import (
     LISTS,
     MAPS,
@@ -96,6 +97,20 @@ def _writable(value: object, options: Options) -> object:
             for key, each in value.items()
         }
     return declared_text(value, options)
+
+
+def write_handles(value: object) -> object:
+    """Replaces the handles of jobs in a step's value with their stored form."""
+    if isinstance(value, list | tuple):
+        return [write_handles(each) for each in value]
+    if isinstance(value, dict):
+        return {name: write_handles(each) for name, each in value.items()}
+    for kind in HANDLE_KINDS.values():
+        if isinstance(value, kind.handle_class):
+            return {HANDLE_KEY: kind.write(value)}
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return write_handles(_fields_of(value))
+    return value
 
 
 def _writable_key(key: object, options: Options) -> object:
@@ -192,6 +207,8 @@ def _convert(value: Any, wanted: Any, path: str) -> Any:
         return _record(value, wanted, path)
     value = _with_floats(value)
     if wanted in (Any, object, type(value)) or (base is Literal and value in arguments):
+        return value
+    if is_handle(base) and isinstance(value, base):
         return value
     if _pydantic.is_model(base):
         return _pydantic.load(base, json.dumps(value))

@@ -5,9 +5,11 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from ._handles import HANDLE_KEY, mentions_handle, read_handle, write_handles
+from ._handles import HANDLE_KEY, mentions_handle, read_handle
 from ._journal import Json
 from ._outputs import Again
+from ._payload_types import has_handle
+from ._payloads import convert, write_handles
 from ._step_call import StepCall
 from ._values import annotation_of, argument_type, read_typed, require_json_type, return_type, write_value
 from ._verdicts import stored_rejection
@@ -22,7 +24,7 @@ def value_type(call: StepCall, function: Callable[..., object], returns: Any = N
             return Any
     if not returns:
         return _annotated(call, return_type, function)
-    require_json_type(returns)
+    require_json_type(returns, handles=True)
     return returns
 
 
@@ -61,8 +63,8 @@ def outcome(call: StepCall, name: str, stored: Json, wanted: Any) -> Any:
     if stored.get("rejected"):
         raise stored_rejection(text)
     try:
-        if wanted is Any and f'"{HANDLE_KEY}":' in text:
-            return json.loads(text, object_hook=read_handle)
+        if f'"{HANDLE_KEY}":' in text and (wanted is Any or has_handle(wanted)):
+            return convert(json.loads(text, object_hook=read_handle), wanted)
         return read_typed(text, wanted)
     except Exception as error:
         call.reject(

@@ -92,7 +92,7 @@ def _applied_annotation(function: Callable[..., object], name: str, strict: bool
     try:
         if (wanted := annotation_of(function, name)) is Any:
             return Any
-        require_json_type(wanted)
+        require_json_type(wanted, handles=name == "return")
     except (NameError, TypeError) as error:
         problem = f"{_describe(function, name)} cannot be applied: {error}"
         refuse_or_warn(strict, TypeError(f"{problem}; change it, or wrap the function in a lambda"))
