@@ -5,7 +5,7 @@ import json
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from decimal import Decimal
 
 import pydantic
@@ -187,6 +187,29 @@ def test_an_incomplete_copy_rejects_the_job_only_if_the_handler_needs_the_rest()
     with pytest.raises(Dead, match="incomplete copy of the error of the step 'card'"):
         simulated(lambda item: handle(item, True)).result()
     assert effects == ["card", "bank"]
+
+
+@pytest.mark.parametrize("needs_code", [False, True])
+def test_a_batch_may_raise_an_incomplete_copy_unless_it_has_skipped_a_fallback(needs_code):
+    def handle(item):
+        errors = []
+        for name in ("a", "b", "c", "card"):
+            try:
+                item.once(name, effects.step(name, Declined(code=Decimal(402))))
+            except Declined as error:
+                errors.append(error)
+        declined = errors.pop()
+        item.once("log", effects.step("log"))
+        if needs_code and not isinstance(declined.code, Decimal):
+            raise declined
+        item.once("bank", effects.step("bank"))
+        if errors:
+            raise errors[0]
+
+    effects = Effects()
+    with pytest.raises(Dead, match="incomplete copy") if needs_code else nullcontext():
+        simulated(handle).result()
+    assert " ".join(effects) == "a b c card log bank " + ("a" if needs_code else "a b c")
 
 
 def test_a_copy_of_another_class_cannot_run_another_branch():

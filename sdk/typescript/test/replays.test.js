@@ -66,6 +66,46 @@ test("a batch with any names needs one more attempt, and keeps a fallback", asyn
   assert.deepEqual([state, attempts, ran.length], ["completed", 2, 42]);
 });
 
+test("a numbered fallback in a batch pays once", async () => {
+  const { ran, step } = noting();
+  const { state } = await simulate(async (item) => {
+    const errors = [];
+    await step(item, "pay-1-1", new CardError()).catch((error) => errors.push(error));
+    await step(item, "pay-2-1", new CardError()).catch(() => step(item, "pay-2-2"));
+    if (errors.length > 0) throw errors[0];
+  });
+  assert.deepEqual([state, ran], ["completed", ["pay-1-1", "pay-2-1", "pay-2-2", "pay-1-1"]]);
+});
+
+test("an uncaught error beside a step and a wait is retried", async () => {
+  const { ran, step } = noting();
+  const { state } = await simulate(async (item) => {
+    const mail = step(item, "mail", new Error("busy"));
+    const ship = step(item, "ship").then(() => item.pause("rest", 1));
+    for (const { reason } of await Promise.allSettled([ship, mail])) if (reason) throw reason;
+  });
+  assert.deepEqual([state, ran], ["completed", ["mail", "ship", "mail"]]);
+});
+
+test("a batch may rethrow an incomplete copy, unless it has skipped a fallback", async () => {
+  const failure = () => Object.assign(new CardError(), { headers: new Map() });
+  for (const needsHeaders of [false, true]) {
+    const { ran, step } = noting();
+    const { state, error } = await simulate(async (item) => {
+      const errors = [];
+      for (const name of "abc") await step(item, name, failure()).catch((error) => errors.push(error));
+      await step(item, "card", failure()).catch(async (error) => {
+        await step(item, "log");
+        if (needsHeaders && !error.headers) throw error;
+        await step(item, "bank");
+      });
+      if (errors.length > 0) throw errors[0];
+    });
+    assert.equal(ran.join(" "), `a b c card log bank ${needsHeaders ? "a" : "a b c"}`);
+    assert.match(state === "dead" ? error : state, needsHeaders ? /incomplete copy/ : /^completed$/);
+  }
+});
+
 test("a queue that does not count retries has no last attempt", async () => {
   const fake = new FakeQueue();
   await fake.client.call("queues.put", { queue_name: "q", keep: "1h", max_attempts: 2, count_retries: false });

@@ -184,11 +184,13 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
         # Only a later step has failed, so the errors outside its fan-out are kept.
         await _store_handled(call, raised)
         errors = list(rethrown.union(_failed_beside(errors, {*rethrown})))
+    suspects = [each for each in errors if each in rethrown or each.waits == journal.waits]
+    if incomplete := [each for each in suspects if each.incomplete]:
+        if all(isinstance(leaf, Reject) for leaf in thrown):
+            return
+        if own or not _has_retraced(call, incomplete):
+            call.fail(_failed_on_copy(incomplete[0], describe(raised)))
     for each in errors:
-        if each.incomplete and (each in rethrown or each.waits == journal.waits):
-            if all(isinstance(leaf, Reject) for leaf in thrown):
-                return
-            call.fail(_failed_on_copy(each, describe(raised)))
         is_handled = each.successes < journal.successes and not each.branch.has_raised(each.error)
         if each in rethrown and each.record.get("final") and is_handled:
             call.reject(
@@ -209,6 +211,20 @@ async def _withdraw(call: StepCall, errors: list[StepError], raised: BaseExcepti
             withdrawn.append(each)
     if followed := [each for each in withdrawn if each.successes < journal.successes]:
         warn_of(call.item, _RUNS_AGAIN, step=followed[0].step)
+
+
+def _has_retraced(call: StepCall, copies: list[StepError]) -> bool:
+    """Whether the replay has made the calls of the earlier attempts, and has then got further.
+
+    Otherwise, what a copy lacks may have made the handler skip a fallback that has already run.
+    """
+    journal = call.journal
+    following = (call.within(each.round).stored_name(each.record.get("next", "")) for each in copies)
+    return (
+        journal.has_run_step
+        and all(map(journal.has_called, following))
+        and journal.has_called_all_stored_steps()
+    )
 
 
 async def withdraw_inner_errors(call: StepCall, error: Exception, since: int) -> None:

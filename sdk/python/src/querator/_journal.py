@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from threading import Thread
@@ -21,6 +22,7 @@ RECORDS_MAX = 10_000
 BYTES_MAX = 16 << 20
 LOOP_PREFIX = "querator:loop:"
 ROUND_PREFIX = "querator:round:"
+_AUXILIARY = re.compile(r"(querator:round:.*?/\d+/)?(querator:(?!round:)|deadline:|first:)")
 
 
 def prefixed(prefix: str, name: str) -> str:
@@ -88,6 +90,7 @@ class Journal:
         self.waits = 0
         """How many waits have ended."""
         self.unstored_steps = 0
+        self.has_run_step = False
         self._written_count = 0
         self._written_bytes = 0
         self._by_round: dict[tuple[str, int], set[Key]] = {}
@@ -106,6 +109,12 @@ class Journal:
             self.names.pop(key, None)
             if not key[1]:
                 self.errors.pop(key[0], None)
+
+    def has_called(self, stored_name: str) -> bool:
+        return (stored_name, False) in self.names or stored_name in self.errors
+
+    def has_called_all_stored_steps(self) -> bool:
+        return all(signal or self.has_called(name) or _AUXILIARY.match(name) for name, signal in self.records)
 
     def is_full(self, with_signals: bool) -> bool:
         """Before version 0.5.0, a node counts steps and signals together."""

@@ -128,6 +128,7 @@ async def _execute(
     call: StepCall, name: str, function: Callable[[], object], wanted: Any, attempts: int | None
 ) -> Json:
     """Runs the function, and returns the fields of the step's record."""
+    call.journal.has_run_step = True
     errors_before = call.journal.error_count
     try:
         value = await _call_as_step(call, name, function)

@@ -1,21 +1,22 @@
 import { describe, Reject, withCauses } from "../verdicts.js";
 import { copyError, isCompleteCopy, storeError, type StoredError } from "./error-copies.js";
 import type { Records } from "./records.js";
-import { PREFIX, prefixed, type Scope } from "./scope.js";
+import { isAuxiliary, PREFIX, prefixed, type Scope } from "./scope.js";
 
 /** One call of a step. `number` counts the calls of that name in an attempt, from 1. */
 export interface StepCall {
   scope: Scope;
   name: string;
   number: number;
-  work?: () => unknown;
 }
 
-/** `final` means that the job has waited since. */
-type FailureRecord = StoredError & { final?: boolean };
+/** `final` means that the job has waited since. `next` is the name of the call that came after the error. */
+type FailureRecord = StoredError & { final?: boolean; next?: string };
 
 interface Failure {
   call: StepCall;
+  /** How many errors the attempt had before this one. */
+  position: number;
   /** What the handler got: the original, or a copy in a replay. */
   error: unknown;
   record: FailureRecord;
@@ -23,8 +24,8 @@ interface Failure {
   stored?: Promise<unknown>;
   /** A step, gather or loop has returned since. */
   followed?: boolean;
-  /** A step that is not its sibling, and so may be its fallback, has returned since. */
-  mayHaveFallback?: boolean;
+  /** Such a call began after the error, so it may be its fallback. */
+  handled?: boolean;
   /** A wait or gather has returned since. */
   waited?: boolean;
 }
@@ -37,12 +38,20 @@ interface Failure {
  */
 export class CaughtErrors {
   #failures: Failure[] = [];
+  #count = 0;
+  #hasRunStep = false;
   readonly #rejections = new WeakSet<object>();
 
   constructor(
     private readonly records: Records,
+    private readonly outside: Scope,
     private readonly warn: (message: string, values: { step: string }) => void,
   ) {}
+
+  /** How many errors steps have thrown in this attempt. */
+  get count(): number {
+    return this.#count;
+  }
 
   /** A failure after which the handler has called nothing. */
   get unstored(): { error: unknown } | undefined {
@@ -68,12 +77,12 @@ export class CaughtErrors {
     const record = this.records.value<FailureRecord | null>(addressOf(call).name);
     if (!record) return;
     const error = copyError(structuredClone(record));
-    this.#failures.push({ call, error, record, isCopy: true, stored: Promise.resolve() });
+    this.#failures.push({ call, position: this.#count++, error, record, isCopy: true, stored: Promise.resolve() });
     throw error;
   }
 
   note(call: StepCall, error: unknown): void {
-    this.#failures.push({ call, error, record: { ...storeError(error), final: false } });
+    this.#failures.push({ call, position: this.#count++, error, record: { ...storeError(error), final: false } });
   }
 
   /** Notes a `Reject` that a step or wait has thrown. */
@@ -81,19 +90,25 @@ export class CaughtErrors {
     this.#rejections.add(rejection);
   }
 
-  noteProgress(progress: Pick<Failure, "followed" | "waited">): void {
+  noteProgress(progress: Pick<Failure, "followed" | "handled" | "waited">): void {
     for (const failure of this.#failures) Object.assign(failure, progress);
   }
 
-  noteValue(call: StepCall): void {
+  noteRun(): void {
+    this.#hasRunStep = true;
+  }
+
+  /** Notes that a step has returned. `errorsBefore` is the `count` at the time of its call. */
+  noteValue(errorsBefore: number): void {
     for (const failure of this.#failures) {
       failure.followed = true;
-      failure.mayHaveFallback ||= !areSiblings(failure.call, call);
+      failure.handled ||= failure.position < errorsBefore;
     }
   }
 
   /** Call it when the handler continues. */
-  async store(): Promise<void> {
+  async store(next: string): Promise<void> {
+    for (const { record, stored } of this.#failures) if (!stored) record.next = next;
     await Promise.all(this.#failures.map((failure) => (failure.stored ??= this.#write(failure, failure.record))));
   }
 
@@ -139,30 +154,41 @@ export class CaughtErrors {
     const open = this.#failures.filter((each) => !each.record.final && !each.waited);
     const cause = chain.map((error) => open.findLast((each) => each.error === error)).find(Boolean);
     if (!chain.some((error) => this.includes(error) || this.#rejections.has(error as object))) return open;
-    // A batch that throws only its first error needs to retry the later ones too.
-    const later = cause ? open.slice(open.indexOf(cause)).filter((each) => areSiblings(each.call, cause.call)) : [];
     // A replay can end before it reaches the fallback of a copy.
-    const isUnhandled = (each: Failure) =>
-      !each.isCopy && !(later.includes(each) ? each.mayHaveFallback : each.followed);
-    return open.filter((each) => each === cause || isUnhandled(each));
+    return open.filter((each) => each === cause || !(each.isCopy || each.followed));
   }
 
   #checkRetry(thrown: unknown, rethrown: Failure[]): void {
     const suspects = this.#failures.filter((each) => each.isCopy && (rethrown.includes(each) || !each.waited));
-    const incomplete = suspects.find(({ error, record }) => !isCompleteCopy(error, record));
-    if (incomplete) {
+    const incomplete = suspects.filter(({ error, record }) => !isCompleteCopy(error, record));
+    const onlyRethrows = this.includes(thrown) || incomplete.every((each) => rethrown.includes(each));
+    if (incomplete[0] && !(onlyRethrows && this.#hasRetraced(incomplete))) {
       throw new Reject(
-        `the handler failed on an incomplete copy of the error of the step '${incomplete.call.name}'; ` +
+        `the handler failed on an incomplete copy of the error of the step '${incomplete[0].call.name}'; ` +
           `catch the error inside the step, or give the step attempts and catch Reject (${describe(thrown)})`,
       );
     }
-    const handled = rethrown.find((each) => each.record.final && each.followed);
+    const handled = rethrown.find((each) => each.record.final && each.handled);
     if (handled) {
       throw new Reject(
         `the step '${handled.call.name}' cannot run again, because the job has handled its error and waited; ` +
           `give the step attempts (${describe(thrown)})`,
       );
     }
+  }
+
+  /**
+   * Whether the replay has made the calls of the earlier attempts, and has then got further. Otherwise, what a copy lacks
+   * may have made the handler skip a fallback that has already run.
+   */
+  #hasRetraced(copies: Failure[]): boolean {
+    const scopes = new Set([this.outside, ...copies.map(({ call }) => call.scope)]);
+    const called = new Set([...scopes].flatMap((scope) => scope.calledNames()));
+    return (
+      this.#hasRunStep &&
+      copies.every(({ call, record }) => record.next && called.has(call.scope.storedName(record.next))) &&
+      [...this.records.steps.keys()].every((name) => called.has(name) || isAuxiliary(name))
+    );
   }
 
   #write({ call }: Failure, record: FailureRecord | null): Promise<unknown> {
@@ -172,10 +198,4 @@ export class CaughtErrors {
 
 function addressOf({ scope, name, number }: StepCall) {
   return scope.address(prefixed(`${PREFIX.failed}${number}:`, name));
-}
-
-/** Whether two calls run the same code under names that differ only in their numbers, such as `mail-1` and `mail-2`. */
-function areSiblings(one: StepCall, other: StepCall): boolean {
-  const pattern = ({ name }: StepCall) => name.replace(/\d+/g, "0");
-  return pattern(one) === pattern(other) && String(one.work) === String(other.work);
 }

@@ -30,13 +30,13 @@ export class StepContext {
   ) {
     this.branches = new Branches(abandonHandler);
     this.records = new Records(item, leased, links.call, this.branches);
-    this.caught = new CaughtErrors(this.records, links.warn);
+    this.caught = new CaughtErrors(this.records, this.branches.outside, links.warn);
   }
 
   /** Comes before each step or wait. It loads the records, and stores the errors that the handler has caught. */
   async prepare(step: string): Promise<void> {
     this.#checkNotCancelled(step);
-    await Promise.all([this.records.load(), this.branches.insideStep ? undefined : this.caught.store()]);
+    await Promise.all([this.records.load(), this.branches.insideStep ? undefined : this.caught.store(step)]);
     this.#checkNotCancelled(step);
   }
 

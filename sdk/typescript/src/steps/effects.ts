@@ -25,16 +25,17 @@ export class Effects {
     if (attempts !== undefined && !(Number.isInteger(attempts) && attempts >= 1)) {
       throw new RangeError(`attempts must be a whole number of 1 or more, not ${attempts}`);
     }
-    return this.step(name, (call) => this.execute(call, work, attempts), work);
+    return this.step(name, (call) => this.execute(call, work, attempts));
   }
 
   /** Replays the outcome of a step. If there is none, `run` must store one. */
-  async step(name: string, run: (call: StepCall) => Promise<Checkpoint>, work?: Work): Promise<unknown> {
+  async step(name: string, run: (call: StepCall) => Promise<Checkpoint>): Promise<unknown> {
     const { branches, records, caught } = this.context;
     const { scope } = branches;
     branches.claim(name);
-    const call = { scope, name, work, number: (scope.calls.get(name) ?? 0) + 1 };
+    const call = { scope, name, number: (scope.calls.get(name) ?? 0) + 1 };
     scope.calls.set(name, call.number);
+    const errorsBefore = caught.count;
     await this.context.prepare(name);
     let stored: Checkpoint;
     try {
@@ -45,12 +46,13 @@ export class Effects {
       throw error;
     }
     if (stored.rejected) throw new Reject(stored.value);
-    caught.noteValue(call);
+    caught.noteValue(errorsBefore);
     return records.decode(stored);
   }
 
   async execute(call: StepCall, work: Work, attempts?: number): Promise<Checkpoint> {
     this.checkRoom(call.name);
+    this.context.caught.noteRun();
     this.#executing++;
     try {
       const outcome = await this.#outcome(call, work, attempts);

@@ -7,7 +7,7 @@ import { PREFIX, Scope } from "./scope.js";
 
 const NAME_BYTES_MAX = 128;
 /** A replay cannot see whether a finished round had steps or waits, so it counts as both. */
-const FINISHED_ROUND = { followed: true, waited: true };
+const FINISHED_ROUND = { followed: true, handled: true, waited: true };
 
 type Body = (state: never) => unknown;
 

@@ -22,6 +22,11 @@ export function prefixed(prefix: string, name: string): string {
   return prefix + createHash("sha256").update(whole).digest("hex");
 }
 
+/** Whether a stored name belongs to one of the SDK's own records, and not to a step of the handler. */
+export function isAuxiliary(name: string): boolean {
+  return /^(querator:round:.*?\/\d+\/)?(querator:(?!round:)|deadline:|first:)/.test(name);
+}
+
 /** Where the names of steps are unique: one round of a loop, or the handler outside its loops. */
 export class Scope {
   readonly used = new Set<string>();
@@ -41,6 +46,11 @@ export class Scope {
 
   storedName(name: string): string {
     return this.round ? prefixed(`${PREFIX.round}${this.label}/`, name) : name;
+  }
+
+  /** The stored names of the calls so far, including those that have thrown. */
+  calledNames(): string[] {
+    return [...this.used, ...this.calls.keys()].map((name) => this.storedName(name));
   }
 
   /** The fields of a write that belongs to this scope. */
