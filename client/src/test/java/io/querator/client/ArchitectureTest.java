@@ -44,6 +44,7 @@ class ArchitectureTest {
               "io.opentelemetry.context..",
               "org.jspecify.annotations..",
               "java..",
+              "com.sun.net.httpserver",
               "sun.misc");
 
   @ArchTest
