@@ -1,6 +1,6 @@
 """Measures whether a late round of a loop costs more than round 100, and whether its job's storage grows.
 
-One job runs all rounds. Each round has a step and a pause, after which the job is leased again.
+One job runs all rounds. Each round has a step and a pause. In the measured rounds, the job is leased again.
 The exit status is 1 if the time of a round grows by more than half, or if the job's records grow.
 """
 
@@ -19,7 +19,8 @@ from servers import Servers, processor_seconds
 
 from querator import Again, Client, Item, Worker
 
-PAUSE_SECONDS = 0.005
+PAUSE_SECONDS = 0.1
+"""The pause of the warm-up, the measured rounds, and one in `WINDOW` others. The rest end at once."""
 WINDOW = 100
 """This many rounds are measured, around the round of interest."""
 WARM_UP_JOBS = 20
@@ -69,7 +70,9 @@ def run(client: Client, queue: str, lengths: list[int], windows: list[Window]) -
     def handle(item: Item[int]) -> None:
         def poll(number: int) -> Again[int] | None:
             item.once("fetch", lambda: PAYLOAD)
-            item.pause("interval", PAUSE_SECONDS)
+            is_measured = any(abs(number - each.middle) <= WINDOW // 2 for each in windows)
+            waits = is_measured or not windows or number % WINDOW == 0
+            item.pause("interval", PAUSE_SECONDS if waits else 0)
             for window in windows:
                 window.note(number, item)
             return Again(number + 1) if number < item.payload else None

@@ -159,15 +159,18 @@ def main() -> None:
     parser.add_argument(
         "--against", metavar="COMMIT", help="instead, compare workers without processes with that commit's"
     )
+    parser.add_argument("--cpu-only", action="store_true", help="leave out the empty jobs")
     options = parser.parse_args()
     if options.rounds < 1 or not options.seconds > 0:
         parser.error("--rounds and --seconds must be more than 0")
     with started_servers() as servers:
         if options.against:
             compare_with_commit(options, servers)
-        else:
+            return
+        if not options.cpu_only:
             compare("Empty jobs", [Side(each, 0, servers) for each in EMPTY], options, options.warm_up)
-            compare("CPU-bound jobs", [Side(each, CPU_ITERATIONS, servers) for each in CPU_BOUND], options)
+        sides = [Side(each, CPU_ITERATIONS, servers) for each in CPU_BOUND]
+        compare("CPU-bound jobs", sides, options, options.warm_up if options.cpu_only else 0)
 
 
 if __name__ == "__main__":

@@ -21,7 +21,13 @@ const ROUND_MS_MAX = 120_000;
 
 const text = (value) => ({ type: "string", default: value });
 const { values: options } = parseArgs({
-  options: { rounds: text("5"), jobs: text("3000"), "warm-up": text("45"), baseline: text("") },
+  options: {
+    rounds: text("5"),
+    jobs: text("3000"),
+    "warm-up": text("45"),
+    baseline: text(""),
+    "cpu-only": { type: "boolean" },
+  },
 });
 const [rounds, jobs, warmUp] = ["rounds", "jobs", "warm-up"].map((name) => Number(options[name]));
 if (!(rounds >= 1 && Number.isInteger(jobs) && jobs >= 1 && warmUp >= 0)) {
@@ -111,8 +117,8 @@ async function compareWithBullmq() {
   const one = await querator("Querator, 1 process", { processes: WORKLOAD, concurrency: 1 });
   const peer = await bullmq(`BullMQ ${require("./package.json").dependencies.bullmq}, 2 sandboxed processors`, 2);
   await Promise.all([two, unbatched].map(warmUpNode));
-  await compare(EMPTY, [two, unbatched, peer]);
-  await compare(CPU_BOUND, [two, one, peer]);
+  if (!options["cpu-only"]) await compare(EMPTY, [two, unbatched, peer]);
+  await compare(CPU_BOUND, [two, one, await bullmq("BullMQ, 1 sandboxed processor", 1), peer]);
 }
 
 async function compareWithCommit(commit) {
