@@ -60,14 +60,16 @@ final class SteadyStateTest {
   }
 
   @Test
-  void expiresABusyQueueInSmallStepsWithoutReadingContents() {
+  void expiresABusyQueueInSmallStepsWithoutReadingPayloads() {
     IntStream.range(0, 40).forEach(_ -> keep(100, TICK));
     calls.clear();
 
     IntStream.range(0, 80).forEach(_ -> harness.advance(TICK));
 
     assertThat(harness.storedRows()).isEmpty();
-    assertThat(calls).extracting(StoreCall::method).containsOnly("heads", "commit");
+    assertThat(calls).extracting(StoreCall::method).containsOnly("heads", "extras", "commit");
+    // Each step checks its rows for damage with one read.
+    assertThat(argumentsOf("extras")).hasSameSizeAs(argumentsOf("commit"));
     assertThat(argumentsOf("commit"))
         .hasSizeLessThan(20)
         .extracting(arguments -> (Batch) ((List<?>) arguments.getFirst()).getFirst())
