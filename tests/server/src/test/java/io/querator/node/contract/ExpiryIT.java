@@ -196,16 +196,13 @@ class ExpiryIT {
     TestQueue queue = server.queue(info -> info.setLeaseTimeout("10ms").setExpireTimeout("50ms"));
     for (int i = 0; i < 20; i++) {
       queue.produce("a", "b", "c");
+      // The items were created before the response, so all of them have expired by this time.
+      Instant expired = Instant.now().plusMillis(55);
+      await().pollInterval(Duration.ofMillis(1)).until(() -> Instant.now().isAfter(expired));
+
       Answer answer = server.api().send(Call.QUEUE_LEASE, queue.leaseRequest(1, "100ms"));
 
-      if (answer.ok()) {
-        QueueLeaseItem item = answer.as(QueueLeaseResponse.getDefaultInstance()).getItems(0);
-        Instant leasedAt = Times.instant(item.getLeaseDeadline()).minusMillis(10);
-        assertThat(queue.items())
-            .filteredOn(listed -> listed.getId().equals(item.getId()))
-            .allSatisfy(
-                listed -> assertThat(Times.instant(listed.getExpireDeadline())).isAfter(leasedAt));
-      }
+      assertThat(answer.status()).isEqualTo(454);
       await().until(() -> queue.total() == 0);
     }
   }
