@@ -35,6 +35,7 @@ test("prefetches as many items as it has recently handled, unless they have a te
 test("child processes prefetch at a lower rate", (t) => {
   stopClock(t);
   const prefetch = new Prefetch({ concurrency: 1, prefetch: 100, hasProcesses: true });
+  assert.equal(prefetch.withheld, 100);
   for (let i = 0; i < 3; i++) if (prefetch.tryEnter(false)) prefetch.leave();
   assert.equal(prefetch.withheld, 97);
 });
