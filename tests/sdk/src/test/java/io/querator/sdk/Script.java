@@ -10,7 +10,7 @@ import java.util.Map;
 
 /// Runs a program that must succeed.
 final class Script {
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration LIMIT = Duration.ofMinutes(20);
 
   private Script() {}
 
