@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.bson.Document;
+import org.bson.conversions.Bson;
 import org.bson.types.ObjectId;
 
 /// An application's database in MongoDB.
@@ -143,13 +144,16 @@ final class MongoTestOutbox implements TestOutbox {
         .into(new ArrayList<>());
   }
 
+  /// Outside a transaction, `updateMany` changes the documents one by one and in any order, and the
+  /// node would enqueue them in that order.
   @Override
   public void fix(String queue, String options) {
-    rows()
-        .updateMany(
-            Filters.and(Filters.eq("queue", queue), Filters.ne("error", null)),
-            Updates.combine(
-                Updates.set("options", Document.parse(options)), Updates.unset("error")));
+    Bson refused = Filters.and(Filters.eq("queue", queue), Filters.ne("error", null));
+    Bson fixed =
+        Updates.combine(Updates.set("options", Document.parse(options)), Updates.unset("error"));
+    try (ClientSession session = client.startSession()) {
+      var _ = session.withTransaction(() -> rows().updateMany(session, refused, fixed));
+    }
   }
 
   @Override
