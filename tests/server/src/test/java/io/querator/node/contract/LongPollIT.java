@@ -40,7 +40,9 @@ class LongPollIT {
 
   @BeforeAll
   static void start() throws IOException {
-    node = NodeProcess.start(NodeProcess.directoryWithDatabase()).awaitReady();
+    // The health check commits, which can take more than its default two seconds on a busy disk.
+    String timeout = "--health.timeout=" + PATIENCE.toSeconds() + "s";
+    node = NodeProcess.start(NodeProcess.directoryWithDatabase(), timeout).awaitReady();
     api = new ApiClient(node::uri);
   }
 
@@ -167,7 +169,8 @@ class LongPollIT {
 
   private static void assertHealthy() {
     Instant start = Instant.now();
-    assertThat(api.get("/health").status()).isEqualTo(200);
+    var health = api.get("/health");
+    assertThat(health.status()).as(health.text()).isEqualTo(200);
     assertThat(Duration.between(start, Instant.now())).isLessThan(PATIENCE);
   }
 
