@@ -1,14 +1,14 @@
 // 16 tasks add one job at a time, and a worker in its own process runs 50 at a time. A round lasts until the last job
 // has been handled. The sides take turns. Processor time is read from /proc, so this needs Linux.
 import { fork } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
+import { processorTime } from "./processor-time.js";
 import { Servers } from "./servers.js";
 import { SIDES } from "./sides.js";
-import { format, median, spread } from "./statistics.js";
+import { format, median, spread, sum } from "./statistics.js";
 
-const TICK_MICROSECONDS = 10_000;
 const WARM_UP_STEP_SECONDS = 10;
 // The JVM needs longest, so --warm-up applies in full only to the first Querator side. Kept jobs run other code in it.
 const OTHER_CODE_WARM_UP_SECONDS = 30;
@@ -27,22 +27,6 @@ if (!(rounds >= 1 && seconds > 0 && warmUp > 0) || names.some((name) => !(name i
     `--rounds, --seconds and --warm-up take positive numbers, and --sides takes some of ${defaults.sides}`,
   );
 }
-
-/** The processor time of these processes and their children, in microseconds. */
-function processorTime(pids) {
-  let ticks = 0;
-  for (const pid of readdirSync("/proc").filter(Number)) {
-    try {
-      const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1).split(" ").map(Number);
-      if (pids.includes(Number(pid)) || pids.includes(fields[1])) ticks += sum(fields.slice(11, 15));
-    } catch (error) {
-      if (!["ENOENT", "ESRCH"].includes(error.code)) throw error; // Those two mean that the process has just ended.
-    }
-  }
-  return ticks * TICK_MICROSECONDS;
-}
-
-const sum = (numbers) => numbers.reduce((total, each) => total + each, 0);
 
 const servers = new Servers();
 const children = [];

@@ -1,4 +1,5 @@
 // Summarises the rounds of a benchmark.
+export const sum = (numbers) => numbers.reduce((total, each) => total + each, 0);
 export const median = (numbers) => {
   const sorted = numbers.toSorted((a, b) => a - b);
   return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;

@@ -10,8 +10,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import * as bull from "bullmq";
+import { processorTime } from "./processor-time.js";
 import { Servers } from "./servers.js";
-import { spread } from "./statistics.js";
+import { format, median, spread } from "./statistics.js";
 
 const require = createRequire(import.meta.url);
 const SDK = fileURLToPath(new URL("..", import.meta.url));
@@ -48,6 +49,7 @@ async function querator(name, workerOptions, sdk = SDK) {
   cleanUps.push(() => worker.stop(0));
   return {
     name,
+    serverPids: servers.pids.querator,
     pause: () => client.call("queue.pause", { queue_name: queue, lease: true }),
     add: (count, payload) => client.produceAll(queue, Array(count).fill({ payload })),
     resume: () => client.call("queue.resume", { queue_name: queue }),
@@ -67,6 +69,7 @@ async function bullmq(name, concurrency) {
   await worker.waitUntilReady();
   return {
     name,
+    serverPids: servers.pids.bullmq,
     pause: () => queue.pause(),
     add: (count, data) => queue.addBulk(Array(count).fill({ name: "job", data })),
     resume: () => queue.resume(),
@@ -74,18 +77,25 @@ async function bullmq(name, concurrency) {
   };
 }
 
-/** Returns jobs per second. */
+/** The microseconds that the side's servers have used, and this process, which has the workers but not their children. */
+function usage({ serverPids }) {
+  const { user, system } = process.cpuUsage();
+  return [processorTime(serverPids), user + system];
+}
+
+/** Returns jobs per second, and the `usage` per job. */
 async function measure(side, { count, payload }) {
   const goal = side.completed() + count;
   await side.pause();
   for (let left = count; left > 0; left -= BATCH) await side.add(Math.min(left, BATCH), payload);
-  const began = performance.now();
+  const [before, began] = [usage(side), performance.now()];
   await side.resume();
   while (side.completed() < goal) {
     if (performance.now() - began > ROUND_MS_MAX) throw new Error(`${side.name} does not complete its jobs`);
     await sleep(5);
   }
-  return (1000 * count) / (performance.now() - began);
+  const rate = (1000 * count) / (performance.now() - began);
+  return { rate, costs: usage(side).map((used, index) => (used - before[index]) / count) };
 }
 
 async function warmUpNode(side) {
@@ -94,16 +104,19 @@ async function warmUpNode(side) {
 
 /** Prints a table. The ratios refer to the last side, and are computed within each round. */
 async function compare(workload, sides) {
-  const rates = new Map(sides.map((side) => [side, []]));
+  const results = new Map(sides.map((side) => [side, []]));
   for (const side of sides) await measure(side, workload);
   for (let round = 0; round < rounds; round++) {
-    for (const side of round % 2 ? sides.toReversed() : sides) rates.get(side).push(await measure(side, workload));
+    for (const side of round % 2 ? sides.toReversed() : sides) results.get(side).push(await measure(side, workload));
   }
-  console.log(`\n| ${workload.title}, ${workload.count} in a round | Jobs per second | Ratio to the last row |`);
-  console.log("|---|---:|---:|");
-  for (const [{ name }, own] of rates) {
-    const ratios = rates.get(sides.at(-1)).map((rate, round) => own[round] / rate);
-    console.log(`| ${name} | ${spread(own, 1)} | ${spread(ratios, 2)} |`);
+  const title = `${workload.title}, ${workload.count} in a round`;
+  console.log(`\n| ${title} | Jobs per second | Ratio to the last row | Servers, µs per job | Worker, µs per job |`);
+  console.log("|---|---:|---:|---:|---:|");
+  for (const [{ name }, own] of results) {
+    const rates = own.map(({ rate }) => rate);
+    const ratios = results.get(sides.at(-1)).map(({ rate }, round) => rates[round] / rate);
+    const costs = [0, 1].map((index) => format(median(own.map((each) => each.costs[index]))));
+    console.log(`| ${[name, spread(rates, 1), spread(ratios, 2), ...costs].join(" | ")} |`);
   }
 }
 
