@@ -40,6 +40,27 @@ test("child processes prefetch at a lower rate", (t) => {
   assert.equal(prefetch.withheld, 97);
 });
 
+test("the results of child processes wait for half of the waiting items, but not for long", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const hasEnded = (wait) => Promise.race([wait.then(() => true), nextTurn(false)]);
+  const withWaiting = (count, hasProcesses = true) => {
+    const prefetch = new Prefetch({ concurrency: 2, prefetch: 100, hasProcesses });
+    while (prefetch.tryEnter(false));
+    for (let i = 0; i < count; i++) void prefetch.wait();
+    return prefetch;
+  };
+  assert.equal(withWaiting(2).halfStarted(), undefined);
+  assert.equal(withWaiting(8, false).halfStarted(), undefined);
+  for (const end of [(each) => each.leave(), (each) => each.releaseAll(), () => t.mock.timers.tick(100)]) {
+    const prefetch = withWaiting(8);
+    const wait = prefetch.halfStarted();
+    for (let i = 0; i < 3; i++) prefetch.leave();
+    assert.equal(await hasEnded(wait), false);
+    end(prefetch);
+    assert.equal(await hasEnded(wait), true);
+  }
+});
+
 test("child processes prefetch by default only where it is harmless", async () => {
   for (const [info, limits, expected] of [
     [{ max_attempts: 3 }, {}, true],

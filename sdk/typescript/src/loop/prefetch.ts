@@ -1,4 +1,5 @@
 import type { QueueLeaseItem } from "../messages.js";
+import { atMost, deferred } from "../time.js";
 import type { Plan } from "./protocol.js";
 
 const PERIOD_MS = 200;
@@ -7,6 +8,7 @@ const HANDLED_MIN = 20;
 /** A worker has few processes, and each would be idle during a call. */
 const HANDLED_IN_PROCESSES_MIN = 3;
 const WAIT_MS_MAX = 1000;
+const GATHER_MS_MAX = PERIOD_MS / 2;
 const SUSPENSION_MS = 60_000;
 
 /**
@@ -16,6 +18,8 @@ const SUSPENSION_MS = 60_000;
 export class Prefetch {
   readonly #waiting: { until: number; resolve: (mayRun: boolean) => void }[] = [];
   #timer?: NodeJS.Timeout;
+  /** Resolves when no more than `level` items wait. */
+  #low?: { level: number; promise: Promise<void>; resolve: () => void };
   #running = 0;
   #suspendedUntil = 0;
   #period = 0;
@@ -62,17 +66,34 @@ export class Prefetch {
     return new Promise((resolve) => this.#waiting.push({ until: performance.now() + WAIT_MS_MAX, resolve }));
   }
 
+  /**
+   * Resolves when half of the waiting items have started, or after half a period. The results of child processes wait for
+   * this, because a call for each result would take processor time from the handlers. Returns nothing if too few items wait.
+   */
+  halfStarted(): Promise<unknown> | undefined {
+    const level = Math.max(this.plan.concurrency, Math.floor(this.#waiting.length / 2));
+    if (!this.plan.hasProcesses || this.#waiting.length <= level) return undefined;
+    const low = (this.#low ??= { level, ...deferred() });
+    return atMost(GATHER_MS_MAX, low.promise);
+  }
+
   /** Passes the place of a handler that has ended to the item that has waited longest. */
   leave(): void {
     this.#handledNow++;
     const next = this.#running > this.plan.concurrency ? undefined : this.#waiting.shift();
     if (next) next.resolve(true);
     else this.#running--;
+    this.#checkLevel();
   }
 
   releaseAll(): void {
     this.#timer = void clearTimeout(this.#timer);
     for (const { resolve } of this.#waiting.splice(0)) resolve(false);
+    this.#checkLevel();
+  }
+
+  #checkLevel(): void {
+    if (this.#low && this.#waiting.length <= this.#low.level) this.#low = void this.#low.resolve();
   }
 
   /** All items are released once the oldest is overdue, so that newer ones do not overtake it. */

@@ -53,7 +53,11 @@ export class WorkLoop {
     setMaxListeners(Infinity, this.#closed.signal);
     const connection = new Connection(plan.settings, this.#closed.signal);
     const refiller: Refiller = {
-      gather: () => nextTurn().then(() => this.#intake.lingering),
+      gather: async () => {
+        await nextTurn();
+        await this.#prefetch.halfStarted();
+        await this.#intake.lingering;
+      },
       refill: (completion) => (this.#mayStart ? this.#intake.refill(completion) : undefined),
     };
     this.#monitor = new Monitor(plan, report, () => {
