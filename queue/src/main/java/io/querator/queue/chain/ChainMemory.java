@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// What a partition remembers about its [ChainRows]. Its size does not depend on the number of kept
 /// items or joins. Owned by the partition loop.
-
 public final class ChainMemory {
   private static final long PARKED_CHECK_MICROS = 60_000_000;
 
@@ -55,6 +54,9 @@ public final class ChainMemory {
   private boolean inUse;
   private @Nullable ChainSummary stored;
 
+  /// The stored summary if it is damaged, until the next turn replaces it.
+  private @Nullable StateEntry damaged;
+
   public ChainMemory(PartitionMemory memory) {
     this.memory = memory;
     suspended = new SuspendedItems(memory);
@@ -66,29 +68,33 @@ public final class ChainMemory {
     if (!memory.backlogs.hasSubqueues()) {
       return;
     }
-    for (StateEntry entry : store.state(opened, StateKind.CHAIN_SUMMARY, "", 1)) {
-      ChainSummary summary = ChainSummary.decode(entry);
-      stored = summary;
-      inUse = true;
-      kept = summary.kept();
-      keptFrom = summary.keptFrom();
-      lastKept = summary.lastKept();
-      outgoing = summary.outgoing();
-      lastJoin = summary.lastJoin();
-      finishedJoins = summary.finishedJoins();
-      definedAt = summary.definedAt();
-      nestedQueues = summary.nestedQueues();
-      locations.load(summary.locatedFrom());
-      cleared.subqueues = summary.clearedSubqueues();
-      cleared.notQueued = summary.clearedNotQueued();
-      if (outgoing > 0) {
-        memory.lanes.load(store, opened);
-      }
-      subscriptions.load(store, opened);
-      hasParkedJobs = memory.usesJobFormat() && ParkedJobs.mayExist(store, opened);
-      if (lastJoin > 0 || memory.usesJobFormat()) {
-        suspended.load(store);
-      }
+    // Asking for a second record makes the store find and report the copies of damaged summaries.
+    List<StateEntry> found = store.state(opened, StateKind.CHAIN_SUMMARY, "", 2);
+    if (found.isEmpty() && !memory.damage.hasRebuiltSummary()) {
+      return;
+    }
+    stored = found.stream().findFirst().flatMap(ChainSummary::decode).orElse(null);
+    damaged = stored == null && !found.isEmpty() ? found.getFirst() : null;
+    ChainSummary summary = stored == null ? SummaryRebuild.of(store, memory) : stored;
+    inUse = true;
+    kept = summary.kept();
+    keptFrom = summary.keptFrom();
+    lastKept = summary.lastKept();
+    outgoing = summary.outgoing();
+    lastJoin = summary.lastJoin();
+    finishedJoins = summary.finishedJoins();
+    definedAt = summary.definedAt();
+    nestedQueues = summary.nestedQueues();
+    locations.load(summary.locatedFrom());
+    cleared.subqueues = summary.clearedSubqueues();
+    cleared.notQueued = summary.clearedNotQueued();
+    if (outgoing > 0) {
+      memory.lanes.load(store, opened);
+    }
+    subscriptions.load(store, opened);
+    hasParkedJobs = memory.usesJobFormat() && ParkedJobs.mayExist(store, opened);
+    if (lastJoin > 0 || memory.usesJobFormat()) {
+      suspended.load(store);
     }
   }
 
@@ -114,6 +120,10 @@ public final class ChainMemory {
   }
 
   void writeSummary(TurnChanges changes) {
+    if (damaged != null) {
+      changes.putState(ChainSummary.damagedCopy(damaged, memory.nextLease()));
+      damaged = null;
+    }
     ChainSummary summary =
         new ChainSummary(
             kept,
@@ -135,9 +145,10 @@ public final class ChainMemory {
   }
 
   /// Whether an earlier owner knew a newer definition of the queue. Acting on the older one could
-  /// delete kept items too early, or restart a subscription.
+  /// delete kept items too early, or restart a subscription. A damaged summary cannot rule that
+  /// out. Once it has been replaced, [Damage#holdsKeptItems] applies instead.
   boolean isOutdated(QueueSettings settings) {
-    return settings.scope().version() < definedAt;
+    return damaged != null || settings.scope().version() < definedAt;
   }
 
   /// See [ChainSummary#nestedQueues].
@@ -165,6 +176,9 @@ public final class ChainMemory {
   public long nextStep(QueueSettings settings) {
     if (!inUse) {
       return settings.keeping().keeps() ? Long.MIN_VALUE : Long.MAX_VALUE;
+    }
+    if (damaged != null) {
+      return Long.MIN_VALUE;
     }
     if (settings.keeping().topic() && !settings.paused() && memory.ready() > 0) {
       return Long.MIN_VALUE;

@@ -226,7 +226,9 @@ final class Subscriptions {
     if (subscriptions.isEmpty() && cursors.isEmpty()) {
       return;
     }
-    removeOthers(subscriptions, moves.changes);
+    if (!moves.memory.damage.hasRebuiltSummary()) {
+      removeOthers(subscriptions, moves.changes);
+    }
     Set<Long> duePages = duePages(moves);
     KeptPages pages = new KeptPages(moves, reader);
     for (Subscription subscription : subscriptions) {

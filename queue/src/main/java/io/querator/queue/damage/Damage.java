@@ -154,9 +154,16 @@ public final class Damage {
     return kinds.contains(StateKind.CANCEL_MARK);
   }
 
-  /// Whether all kept items must stay, because a subscription may not have copied them.
+  /// Whether the copy of a damaged summary is stored. The rebuilt summary does not say which
+  /// definition of the queue the earlier owners knew.
+  public boolean hasRebuiltSummary() {
+    return kinds.contains(StateKind.CHAIN_SUMMARY);
+  }
+
+  /// Whether all kept items must stay, because a subscription may not have copied them, or because
+  /// a newer definition of the queue may keep them for longer.
   public boolean holdsKeptItems() {
-    return kinds.contains(StateKind.SUBSCRIPTION_CURSOR);
+    return kinds.contains(StateKind.SUBSCRIPTION_CURSOR) || hasRebuiltSummary();
   }
 
   /// Whether the subscription must wait, because its cursor is damaged.

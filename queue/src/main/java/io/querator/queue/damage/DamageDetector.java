@@ -1,6 +1,7 @@
 package io.querator.queue.damage;
 
 import io.querator.queue.ItemId;
+import io.querator.storage.Batch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
@@ -8,9 +9,9 @@ import io.querator.storage.StorageException;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.state.ChainSummary;
 import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKey;
-import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import java.util.Arrays;
@@ -66,22 +67,18 @@ final class DamageDetector {
   }
 
   /// Returns whether the record can be used, and records it otherwise.
-  ///
-  /// @throws StorageException.Corrupt if the partition cannot be served without it
   boolean accepts(Opened opened, StateEntry entry) {
     if (RowChecks.isValid(entry)) {
       return !damage.has(entry.key());
     }
     DamageReport report = DamageReport.ofRecord(opened.key(), entry.key());
-    // Any turn may change the summary's counters, which cannot be computed from the rows.
-    if (entry.key().kind() == StateKind.CHAIN_SUMMARY) {
-      throw report.exception();
-    }
     update(known -> known.withRecords(plus(known.records, entry.key(), report, report)));
     return false;
   }
 
   /// Like [#accepts(Opened, StateEntry)], for a row of the `lease` table.
+  ///
+  /// @throws StorageException.Corrupt if the partition cannot be served without it
   boolean accepts(Opened opened, StoredLease lease) {
     if (!lease.isUnreadable()) {
       return true;
@@ -169,8 +166,17 @@ final class DamageDetector {
         .mapToLong(origin -> ItemId.parse(origin).position());
   }
 
-  void deleted(long[] positions) {
-    update(known -> known.withRows(minus(known.rows, Arrays.stream(positions).boxed().toList())));
+  /// Forgets the damaged rows that `batch` has deleted, and reports the copies that it has stored.
+  void committed(Batch batch) {
+    if (!damage.isEmpty()) {
+      List<Long> removed = Arrays.stream(batch.removed()).boxed().toList();
+      update(known -> known.withRows(minus(known.rows, removed)));
+    }
+    for (StateEntry entry : batch.state().puts()) {
+      if (ChainSummary.isDamagedCopy(entry.key())) {
+        boolean _ = accepts(batch.partition(), entry);
+      }
+    }
   }
 
   private synchronized void update(UnaryOperator<Damage> change) {

@@ -97,8 +97,8 @@ public final class DamageFilter extends ForwardingStore {
           "this needs a stored record that is damaged; run querator doctor");
     }
     CommitResult result = store.commit(List.of(batch)).getFirst();
-    if (result instanceof CommitResult.Committed && !known.isEmpty()) {
-      detector.deleted(batch.removed());
+    if (result instanceof CommitResult.Committed) {
+      detector.committed(batch);
     }
     return result;
   }

@@ -6,15 +6,18 @@ import io.querator.storage.PartitionKey;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.StateKey;
+import io.querator.storage.state.StateKind;
 import io.querator.storage.state.StoredLease;
 
 /// Describes a damaged row to an operator, in whole sentences and without the row's content.
 ///
 /// @param cause the table and key of the row, what is wrong with it, and which work waits for it
-
 public record DamageReport(String cause, String remedy) {
   private static final String RESTORE = "Repair the row or restore it from a backup";
+  private static final String DELETE = "Delete the row in the database";
   private static final String RELOAD = ", and call queue.reload.";
+  private static final String READ_FIRST =
+      " Before you delete it instead, read \"Damaged rows\" in the manual.";
 
   static DamageReport ofRow(PartitionKey stored, ItemId id, ItemHead row, String problem) {
     String effect =
@@ -49,12 +52,15 @@ public record DamageReport(String cause, String remedy) {
           case REFUSED_RESUMES -> "Redrives do not count the jobs that they cannot resume.";
           case CANCEL_MARK ->
               "The partition only accepts new items, because any leased job may be cancelled.";
-          case CHAIN_SUMMARY, JOB_FORMAT -> "The partition cannot be served without it.";
+          case CHAIN_SUMMARY ->
+              "It is a copy of the damaged record, which the node has rebuilt. Until the copy is"
+                  + " deleted, kept items do not expire, and the partition is not dropped.";
+          case JOB_FORMAT -> "The partition cannot be served without it.";
         };
     return new DamageReport(
         "The row with partition %d, %s in table state (MongoDB: q_%s) has a damaged value. %s"
             .formatted(stored.bits(), key.describe(), stored, effect),
-        RESTORE + RELOAD + " Before you delete it instead, read \"Damaged rows\" in the manual.");
+        key.kind() == StateKind.CHAIN_SUMMARY ? DELETE + RELOAD : RESTORE + RELOAD + READ_FIRST);
   }
 
   /// @param ofWorker whether the row is known to be a worker's lease
@@ -67,7 +73,7 @@ public record DamageReport(String cause, String remedy) {
             row
                 + "Its items are unknown, so deliveries wait for its deadline, %s."
                     .formatted(Micros.instant(lease.deadline())),
-            "Delete the row in the database" + RELOAD)
+            DELETE + RELOAD)
         : new DamageReport(row + "The partition cannot be served without it.", RESTORE + ".");
   }
 

@@ -106,7 +106,8 @@ final class RowChecks {
         case TRANSFER_RECEIPT -> TransferReceipt.decode(entry) != null;
         case TRANSFER_START -> TransferStart.decode(entry) != null;
         case OUTBOX_RECEIPT -> OutboxReceipt.decode(entry) != null;
-        case CHAIN_SUMMARY -> ChainSummary.decode(entry) != null;
+        // The partition loop replaces a damaged summary, and keeps a copy for the operator.
+        case CHAIN_SUMMARY -> !ChainSummary.isDamagedCopy(entry.key());
         case SUBSCRIPTION_CURSOR -> SubscriptionCursor.decode(entry).key().equals(entry.key());
         case JOB_FORMAT -> true;
         case CHECKPOINT_INDEX, CHECKPOINT_IDS -> CheckpointIndex.isComplete(entry);

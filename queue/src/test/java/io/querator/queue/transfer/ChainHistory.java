@@ -16,8 +16,10 @@ import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.transfer.ChainLedger.Effect;
 import io.querator.storage.Batch;
+import io.querator.storage.BatchBuilder;
 import io.querator.storage.CommitResult;
 import io.querator.storage.Micros;
+import io.querator.storage.TurnToken;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
@@ -37,6 +39,7 @@ import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LocationRecord;
 import io.querator.storage.state.StateChanges;
+import io.querator.storage.state.StateEntry;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
 import java.time.Duration;
@@ -106,6 +109,7 @@ final class ChainHistory {
   private final Set<String> selected = new HashSet<>();
 
   private int names;
+  private boolean damages;
 
   ChainHistory(long seed, Defect defect) {
     this.defect = defect;
@@ -219,9 +223,18 @@ final class ChainHistory {
     return choices.get(random.nextInt(choices.size()));
   }
 
+  /// Makes the history damage stored summaries too.
+  ChainHistory withDamage() {
+    damages = true;
+    return this;
+  }
+
   void run(int steps) {
     for (int step = 0; step < steps; step++) {
       act();
+      if (damages && random.nextInt(15) == 0) {
+        damageSummary(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
+      }
       cluster.stepSome(cluster.partitions(KEEPING, PLAIN, TOPIC));
       ledger.check();
       checkCounts(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
@@ -261,6 +274,26 @@ final class ChainHistory {
       case 4 -> network.paused.add(pick(List.of(KEEPING, PLAIN, COPIES)));
       default -> network.paused.clear();
     }
+  }
+
+  /// The next owner must rebuild the summary from the rows.
+  private void damageSummary(SimulatedPartition partition) {
+    if (!partition.state(StateKind.CHAIN_SUMMARY).isEmpty()) {
+      StateEntry damaged = new StateEntry(ChainSummary.KEY, "{".getBytes(UTF_8));
+      StateChanges changes = new StateChanges(List.of(damaged), List.of());
+      cluster.truth.commit(
+          List.of(new BatchBuilder(partition.open(), new TurnToken(1)).state(changes).build()));
+      cluster.replaceOwner(partition);
+      // Some of the new owner's commits fail.
+      for (int step = 0; step < 100 && hasDamagedSummary(partition); step++) {
+        clock.advance(Duration.ofMillis(100));
+        partition.owner().loop.step();
+      }
+    }
+  }
+
+  private static boolean hasDamagedSummary(SimulatedPartition partition) {
+    return ChainSummary.decode(partition.state(StateKind.CHAIN_SUMMARY).getFirst()).isEmpty();
   }
 
   private void deleteItem(SimulatedPartition partition) {
@@ -419,8 +452,8 @@ final class ChainHistory {
     List<ItemHead> rows = partition.rows().stream().map(StoredItem::head).toList();
     ChainSummary summary =
         partition.state(StateKind.CHAIN_SUMMARY).stream()
-            .map(ChainSummary::decode)
-            .findAny()
+            .findFirst()
+            .map(entry -> ChainSummary.decode(entry).orElseThrow())
             .orElse(new ChainSummary(0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), 0));
     assertThat(rows.stream().filter(ItemHead::isKept).count())
         .as("the count of kept rows")

@@ -24,6 +24,13 @@ final class ChainModelTest {
   }
 
   @Test
+  void keepsAllInvariantsWhenSummariesAreDamaged() {
+    Seeds.run(
+        Integer.getInteger("querator.chain.histories", 10),
+        seed -> new ChainHistory(seed, ChainHistory.Defect.NONE).withDamage().run(STEPS));
+  }
+
+  @Test
   void reportsAPartThatExpiresWhileItemsAreAssigned() {
     run(-5892219607423844046L, ChainHistory.Defect.NONE);
   }

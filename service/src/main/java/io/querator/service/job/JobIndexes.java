@@ -102,7 +102,8 @@ record JobIndexes(PartitionStore store, Opened opened) {
   /// Returns the highest position number at which an unfinished job may lack a location.
   long lastUnindexed() {
     return store.state(opened, Set.of(ChainSummary.KEY)).stream()
-        .mapToLong(entry -> ChainSummary.decode(entry).locatedFrom() - 1)
+        .flatMap(entry -> ChainSummary.decode(entry).stream())
+        .mapToLong(summary -> summary.locatedFrom() - 1)
         .filter(number -> number >= 0)
         .findFirst()
         .orElse(Long.MAX_VALUE);

@@ -60,6 +60,11 @@ public final class ChainRows {
     return (int) (row.dueAt() & (1 << PART_BITS) - 1);
   }
 
+  /// Returns the number of the join to which the result `row` belongs.
+  public static long joinOf(ItemHead row) {
+    return (row.dueAt() & NUMBER_MASK) >> PART_BITS;
+  }
+
   /// Returns the range of a join's results, starting at the part `from`.
   public static DueRange partResults(long join, int from) {
     return new DueRange(

@@ -2,6 +2,7 @@ package io.querator.storage.state;
 
 import io.querator.storage.encoding.StoredJson;
 import java.util.List;
+import java.util.Optional;
 
 /// The totals of a partition's [io.querator.storage.item.ChainRows]. The record exists from the
 /// first use of such rows, and is written with each change, so that the rows are never counted.
@@ -15,7 +16,6 @@ import java.util.List;
 /// @param clearedSubqueues the position number below which all cleared rows of subqueues are
 ///   deleted
 /// @param clearedNotQueued likewise for the other cleared rows that are not ready
-
 /// @param locatedFrom the position number from which every unfinished item that has moved has a
 ///   [LocationRecord], or 0 if the queue has no `keep`
 /// @param nestedQueues the queues to which parts in this partition have sent parts of their own
@@ -37,7 +37,25 @@ public record ChainSummary(
     return new StateEntry(KEY, StoredJson.write(this));
   }
 
-  public static ChainSummary decode(StateEntry entry) {
-    return StoredJson.read(entry.value(), ChainSummary.class);
+  /// Returns nothing if the value is damaged.
+  public static Optional<ChainSummary> decode(StateEntry entry) {
+    try {
+      return Optional.ofNullable(StoredJson.read(entry.value(), ChainSummary.class));
+    } catch (RuntimeException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /// Returns the record that preserves a damaged summary when a rebuilt one replaces it. Its name
+  /// sorts after that of [#KEY], because older versions read only the first record of the kind.
+  ///
+  /// @param number unique within the partition
+  public static StateEntry damagedCopy(StateEntry damaged, long number) {
+    String name = KEY.name() + ".damaged." + Long.toHexString(number);
+    return new StateEntry(new StateKey(KEY.kind(), name), damaged.value());
+  }
+
+  public static boolean isDamagedCopy(StateKey key) {
+    return key.kind() == KEY.kind() && !key.equals(KEY);
   }
 }

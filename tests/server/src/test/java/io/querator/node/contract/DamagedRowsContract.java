@@ -435,20 +435,34 @@ abstract class DamagedRowsContract {
   }
 
   @Test
-  void stopsAPartitionWithADamagedSummaryUntilThatIsRepaired() {
+  void rebuildsADamagedSummaryAndKeepsACopyOfIt() {
     String queue = calls.keeping();
-    Cell summary = state(calls.produce(queue, "item"), StateKind.CHAIN_SUMMARY);
-    byte[] original = damage(summary);
+    String parts = calls.queue();
+    String kept = calls.produce(queue, "kept");
+    calls.complete(calls.lease(queue), "result");
+    String parent = calls.produce(queue, "parent");
+    calls.split(calls.lease(queue), "1h", ChainCalls.to(parts, "part"));
+    Leased part = calls.lease(parts);
+    patiently().until(() -> calls.figures(queue).getOutgoing() == 0);
+    var _ = damage(state(kept, StateKind.CHAIN_SUMMARY));
 
-    assertThat(
-            server
-                .api()
-                .send(Call.QUEUE_RELOAD, QueueReloadRequest.newBuilder().setQueueName(queue))
-                .status())
-        .isEqualTo(454);
-    awaitFinding(queue, "CHAIN_SUMMARY");
-    database.write(summary, original);
-    process(queue, "item");
+    reload(queue);
+
+    assertThat(awaitFinding(queue, "CHAIN_SUMMARY").getRemedy()).startsWith("Delete the row");
+    assertThat(calls.state(queue, kept).getResult()).isEqualTo("result");
+    calls.complete(part, "done");
+    Leased continued = calls.lease(queue);
+    assertThat(calls.parts(queue, continued.item().getId()))
+        .extracting(QueuePart::getResult)
+        .containsExactly("done");
+    calls.complete(continued, "joined");
+    assertThat(calls.state(queue, parent).getResult()).isEqualTo("joined");
+    patiently().until(() -> calls.figures(queue).getKept() == 2);
+    Cell copy = new Cell(partition(kept), "state", "value", BROKEN, "value");
+    patiently().until(() -> database.read(copy).size() == 1);
+    database.delete(copy);
+    reload(queue);
+    awaitNoFindings(queue);
   }
 
   private static QueueProduceItem.Builder item(String payload) {

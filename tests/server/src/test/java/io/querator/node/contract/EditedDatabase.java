@@ -170,7 +170,8 @@ interface EditedDatabase extends AutoCloseable {
     }
 
     private static Bson filter(Cell cell) {
-      return Filters.eq(cell.table().equals("state") ? "state_kind" : cell.where(), cell.is());
+      boolean byStateKind = cell.table().equals("state") && cell.where().equals("kind");
+      return Filters.eq(byStateKind ? "state_kind" : cell.where(), cell.is());
     }
 
     @Override
