@@ -11,6 +11,7 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
 import io.querator.api.item.ItemSearches;
+import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
@@ -32,6 +33,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -103,7 +105,10 @@ public record CancelHandler(NodeService service)
       try {
         cancel(ids);
       } catch (ReplyException e) {
-        throw hasSent && e.code() == ReplyCode.RETRY_REQUEST ? withUnknownOutcome(e) : e;
+        // A dropped partition reports a deleted queue at first, which becomes a 454 later.
+        boolean mayBeRetried =
+            e.code() == ReplyCode.RETRY_REQUEST || e.why().equals(Optional.of(RefusalCode.DELETED));
+        throw hasSent && mayBeRetried ? withUnknownOutcome(e) : e;
       }
       QueueCancelResponse.Builder response = QueueCancelResponse.newBuilder();
       ids.forEach(id ->

@@ -1,0 +1,52 @@
+package io.querator.api;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.querator.client.Call;
+import io.querator.client.Outcome;
+import io.querator.client.RefusalCode;
+import io.querator.service.NodeService;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Lets a call report that its queue was deleted only if the catalogue confirms that.
+///
+/// A drained partition ends in the same way as the partitions of a deleted queue, and its owner
+/// knows of that before the other nodes do. A call that meets such a partition can be repeated.
+///
+/// @param outer the filter that is applied around this one
+record DeletionCheck(NodeService service, CallFilter outer) implements CallFilter {
+  private static final Duration CATALOGUE = Duration.ofSeconds(2);
+
+  @Override
+  public <Q extends Message, A extends Message> CallHandler<Q, A> around(
+      Call<Q, A> call, CallHandler<Q, A> handler) {
+    return outer.around(
+        call,
+        (request, context) -> {
+          try {
+            return handler.handle(request, context);
+          } catch (ReplyException e) {
+            boolean saysDeleted = e.why().equals(Optional.of(RefusalCode.DELETED));
+            throw saysDeleted && mayExist(queueName(request)) ? partitionDropped(e) : e;
+          }
+        });
+  }
+
+  private static String queueName(Message request) {
+    FieldDescriptor field = request.getDescriptorForType().findFieldByName("queueName");
+    return field == null ? "" : (String) request.getField(field);
+  }
+
+  private boolean mayExist(String queue) {
+    return service.queues().find(queue) != null
+        && (!service.catchUp(CATALOGUE) || service.queues().find(queue) != null);
+  }
+
+  private static ReplyException partitionDropped(ReplyException cause) {
+    return ReplyException.retry(
+        RefusalCode.MOVED,
+        "partition not found; a partition of the queue has just been dropped, retry again",
+        cause.mayHaveRun() ? Outcome.UNKNOWN : Outcome.NOT_EXECUTED);
+  }
+}
