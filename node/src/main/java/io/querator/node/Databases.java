@@ -41,6 +41,7 @@ final class Databases implements AutoCloseable {
   static final String EMBEDDED = "postgres";
 
   private final NodeSettings settings;
+  private final DatabaseOpener opener;
   private final MeterRegistry meters;
   private final StopRequest stop;
   private final List<LateDatabase> databases = new CopyOnWriteArrayList<>();
@@ -48,8 +49,9 @@ final class Databases implements AutoCloseable {
 
   /// @param meters receives the metrics of the connection pools
   /// @param stop aborts the wait for storages to open
-  Databases(NodeSettings settings, MeterRegistry meters, StopRequest stop) {
+  Databases(NodeSettings settings, DatabaseOpener opener, MeterRegistry meters, StopRequest stop) {
     this.settings = settings;
+    this.opener = opener;
     this.meters = meters;
     this.stop = stop;
   }
@@ -64,7 +66,7 @@ final class Databases implements AutoCloseable {
     for (StorageSettings storage : settings.storages()) {
       DatabaseSettings how = storage.url().isEmbedded() ? embedded(storage) : external(storage);
       tellPassedOver(how);
-      databases.add(new LateDatabase(storage, how, meters).start());
+      databases.add(new LateDatabase(storage, () -> opener.open(how, meters)).start());
     }
     LateDatabase first = databases.getFirst();
     if (!await(first, deadlineNanos)) {

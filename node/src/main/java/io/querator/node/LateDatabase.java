@@ -1,11 +1,9 @@
 package io.querator.node;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.querator.node.check.ClusterChecks;
 import io.querator.node.config.StorageSettings;
 import io.querator.storage.StorageException;
 import io.querator.storage.database.Database;
-import io.querator.storage.database.DatabaseSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -27,8 +25,7 @@ final class LateDatabase implements AutoCloseable {
   private static final Duration TOLD_EVERY = Duration.ofSeconds(10);
 
   private final StorageSettings settings;
-  private final DatabaseSettings how;
-  private final MeterRegistry meters;
+  private final Supplier<Database> opener;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
   private volatile @Nullable StorageException refusal;
@@ -38,10 +35,9 @@ final class LateDatabase implements AutoCloseable {
   /// Completes exceptionally if this object is closed before the database has been opened.
   private final CompletableFuture<Database> database = new CompletableFuture<>();
 
-  LateDatabase(StorageSettings settings, DatabaseSettings how, MeterRegistry meters) {
+  LateDatabase(StorageSettings settings, Supplier<Database> opener) {
     this.settings = settings;
-    this.how = how;
-    this.meters = meters;
+    this.opener = opener;
   }
 
   LateDatabase start() {
@@ -102,7 +98,7 @@ final class LateDatabase implements AutoCloseable {
     long toldAt = 0;
     while (closing.getCount() > 0) {
       try {
-        opened(Database.open(how, meters));
+        opened(opener.get());
         return;
       } catch (StorageException e) {
         problem = e;

@@ -43,6 +43,7 @@ import io.querator.service.Queues;
 import io.querator.service.stats.DamageFindings;
 import io.querator.service.stats.Finding;
 import io.querator.service.stats.Findings;
+import io.querator.storage.database.Database;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Deque;
@@ -76,6 +77,7 @@ public final class Node implements AutoCloseable {
   private static final int OK = 200;
 
   private final NodeSettings settings;
+  private final DatabaseOpener opener;
   private final NodeClock clock = WallClock.nodeClock();
   private final NodeState state = new NodeState();
   private final NodeMetrics metrics = new NodeMetrics(NodeVersion.text());
@@ -109,7 +111,12 @@ public final class Node implements AutoCloseable {
   private final List<MemoryPool> pools = new CopyOnWriteArrayList<>();
 
   public Node(NodeSettings settings) {
+    this(settings, Database::open);
+  }
+
+  public Node(NodeSettings settings, DatabaseOpener opener) {
     this.settings = settings;
+    this.opener = opener;
     keys =
         new KeyAuthenticator(
             () -> access, AccessStart.rules(settings.access(), clock), clock.calendar());
@@ -190,7 +197,7 @@ public final class Node implements AutoCloseable {
   }
 
   private Databases openDatabases(long deadlineNanos) {
-    Databases databases = new Databases(settings, metrics.registry(), stop);
+    Databases databases = new Databases(settings, opener, metrics.registry(), stop);
     resources.push(databases::close);
     health.explain(databases::openErrors);
     databases.open(deadlineNanos);
