@@ -15,6 +15,8 @@ import io.querator.chaos.job.SagaWorkload;
 import io.querator.chaos.network.Host;
 import io.querator.chaos.network.Namespace;
 import io.querator.chaos.outbox.OrderWorkload;
+import io.querator.chaos.process.LocalProcesses;
+import io.querator.chaos.process.Processes;
 import io.querator.chaos.push.WebhookWorkload;
 import io.querator.chaos.report.Report;
 import io.querator.chaos.sqs.SqsWorkload;
@@ -49,12 +51,21 @@ public final class ChaosRun {
   private static final int FLOW_CONTROL_LEVEL = 5;
 
   private final Options options;
+  private final Processes processes;
   private final Consumer<String> progress;
   private final Path historyFile;
   private final Outages outages = new Outages();
 
-  private ChaosRun(Options options, Consumer<String> progress) throws IOException {
+  /// What a caller does with the cluster after the faults and all clients have ended.
+  @FunctionalInterface
+  public interface Epilogue {
+    void run(Cluster cluster) throws IOException, InterruptedException;
+  }
+
+  private ChaosRun(Options options, Processes processes, Consumer<String> progress)
+      throws IOException {
     this.options = options;
+    this.processes = processes;
     this.progress = progress;
     historyFile = Files.createDirectories(options.report()).resolve("history.jsonl");
   }
@@ -65,21 +76,28 @@ public final class ChaosRun {
   /// @throws IllegalStateException if a client fails, or nodes do not come back
   public static Report of(Options options, Consumer<String> progress)
       throws IOException, InterruptedException {
-    ChaosRun run = new ChaosRun(options, progress);
-    run.record();
+    Path directory = Files.createTempDirectory("querator-chaos-");
+    return of(options, new LocalProcesses(directory), progress, _ -> {});
+  }
+
+  /// Like [#of(Options, Consumer)], with other processes, which the run closes.
+  public static Report of(
+      Options options, Processes processes, Consumer<String> progress, Epilogue epilogue)
+      throws IOException, InterruptedException {
+    ChaosRun run = new ChaosRun(options, processes, progress);
+    run.record(epilogue);
     progress.accept("judging");
     return Report.of(run.historyFile);
   }
 
-  private void record() throws IOException, InterruptedException {
+  private void record(Epilogue epilogue) throws IOException, InterruptedException {
     progress.accept(
         "starting %d nodes on %s, seed %d"
             .formatted(options.nodes(), options.storages(), options.seed()));
-    Path directory = Files.createTempDirectory("querator-chaos-");
     try (Cluster cluster =
             new Cluster(
                 options.jars(),
-                directory,
+                processes,
                 options.report().resolve("nodes"),
                 options.storage(),
                 options.second(),
@@ -88,6 +106,7 @@ public final class ChaosRun {
                 options.namespaces() ? Namespace::new : () -> Host.SHARED);
         History history = new History(historyFile, outages::take)) {
       work(cluster, history);
+      epilogue.run(cluster);
     }
   }
 
@@ -134,6 +153,7 @@ public final class ChaosRun {
                 ? null
                 : new WorkflowWorkload(
                     cluster.balancer().uri(),
+                    processes,
                     options.report().resolve("workers"),
                     history,
                     startNanos);
@@ -146,6 +166,7 @@ public final class ChaosRun {
                 ? null
                 : new SagaWorkload(
                     cluster.balancer().uri(),
+                    processes,
                     options.report().resolve("workers"),
                     history,
                     startNanos);
@@ -180,7 +201,7 @@ public final class ChaosRun {
       FutureTask<Boolean> watching = new FutureTask<>(() -> watch(watcher, workload, end), true);
       Thread.ofVirtual().name("watch").start(watching);
       // Older versions do not report the causes of outages.
-      if (!options.jars().isMixed()) {
+      if (!options.jars().isMixed() && processes.allowsCommands()) {
         examining.start(() -> examiner.watch(outages, end));
       }
       try {

@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.querator.chaos.network.Balancer;
 import io.querator.chaos.network.Host;
+import io.querator.chaos.network.HttpGet;
 import io.querator.chaos.network.Link;
+import io.querator.chaos.process.NodeChild;
+import io.querator.chaos.process.Processes;
 import io.querator.cli.process.ChildNode;
-import io.querator.cli.process.CleanUp;
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.ReplyCode;
@@ -17,13 +19,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,22 +58,16 @@ public final class Cluster implements AutoCloseable {
   private static final Duration STOP = Duration.ofSeconds(60);
   private static final Duration ASK = Duration.ofSeconds(1);
   private static final int SECRET_BYTES = 16;
-  private static final String CLOCK = "clock";
   private static final String FIRST = "first";
   private static final String SECOND = "second";
   private static final String FENCED = "queue_commits_fenced_total";
   private static final String HISTORY_LOST = "storage_history_lost";
-  private static final int OK = 200;
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  private static final List<String> JVM =
-      List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private final Jars jars;
   private final Set<NodeFeature> features;
-  private final Path directory;
+  private final Processes processes;
   private final Path logDirectory;
-  private final CleanUp cleanUp;
   private final Database database;
   private final @Nullable Database second;
   private final @Nullable Database pgpool;
@@ -82,7 +75,6 @@ public final class Cluster implements AutoCloseable {
   private final Balancer balancer;
   private final QueratorClient operator;
   private final String secret = secret();
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(ASK).build();
 
   /// The ports where nodes reach each other.
   private final Map<String, Integer> peerPorts = new TreeMap<>();
@@ -91,7 +83,7 @@ public final class Cluster implements AutoCloseable {
   private final HostSource hostSource;
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
   private final Map<String, NodeLog> logs = new TreeMap<>();
-  private final Map<String, ChildNode> nodes = new ConcurrentSkipListMap<>();
+  private final Map<String, NodeChild> nodes = new ConcurrentSkipListMap<>();
   private final Map<String, Link> clientLinks = new ConcurrentHashMap<>();
   private final Map<String, Link> databaseLinks = new ConcurrentHashMap<>();
   private final Map<String, Link> secondLinks = new ConcurrentHashMap<>();
@@ -113,7 +105,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Starts a database and nodes `n1`, `n2` and so on, and waits until they serve.
   ///
-  /// @param directory for it alone; removed in the end
+  /// @param processes starts the nodes, and is closed with the cluster
   /// @param logDirectory for what each node prints, as `n1.log` and so on, which stays; those of an
   ///   earlier run are removed
   /// @param storage which database
@@ -123,7 +115,7 @@ public final class Cluster implements AutoCloseable {
   /// @param hostSource makes what each runs on
   public Cluster(
       Jars jars,
-      Path directory,
+      Processes processes,
       Path logDirectory,
       Storage storage,
       @Nullable Storage other,
@@ -134,10 +126,10 @@ public final class Cluster implements AutoCloseable {
     this.jars = jars;
     this.features = Set.copyOf(features);
     this.hostSource = hostSource;
-    this.directory = Files.createDirectories(directory);
+    this.processes = processes;
+    Path directory = processes.directory();
     this.logDirectory = Files.createDirectories(logDirectory);
     removeEarlierLogs();
-    cleanUp = new CleanUp(directory);
     pgpool = features.contains(NodeFeature.PGPOOL_OUTBOX) ? new PgpoolDatabase() : null;
     database = storage.start(directory.resolve("postgres"));
     second = other == null ? null : other.start(directory.resolve("second"));
@@ -241,7 +233,7 @@ public final class Cluster implements AutoCloseable {
     return isSeed(to) ? from + " " + to : to;
   }
 
-  public ChildNode node(String name) {
+  public NodeChild node(String name) {
     return Objects.requireNonNull(nodes.get(name), name);
   }
 
@@ -266,7 +258,7 @@ public final class Cluster implements AutoCloseable {
   /// Starts a seed node on a new port, which only its own list of seeds has. Its next start uses
   /// the usual port again.
   public void beginAtNewAddress(String name) throws IOException, InterruptedException {
-    int usual = Objects.requireNonNull(peerPorts.put(name, ChildNode.freePort()), name);
+    int usual = Objects.requireNonNull(peerPorts.put(name, processes.freePort()), name);
     begin(name);
     peerPorts.put(name, usual);
   }
@@ -303,7 +295,7 @@ public final class Cluster implements AutoCloseable {
     }
     settings.put(ChildNode.variable("name"), name);
     settings.put(ChildNode.variable("listen"), address + 0);
-    settings.put(ChildNode.variable("data"), home(name).toString());
+    settings.put(ChildNode.variable("data"), processes.home(name).toString());
     settings.put(ChildNode.variable("cluster.secret"), secret);
     settings.put(ChildNode.variable("cluster.seeds"), seeds(name));
     settings.put(ChildNode.variable("cluster.listen"), address + own);
@@ -312,29 +304,18 @@ public final class Cluster implements AutoCloseable {
           link(peerLinks, name, "nodes to " + name, host(name).gateway(), () -> peerAddress(name));
       settings.put(ChildNode.variable("cluster.address"), toThis.entry());
     }
-    Path home = Files.createDirectories(home(name));
-    Path clock = home.resolve(CLOCK);
-    if (!Files.exists(clock)) {
-      moveClock(name, 0);
-    }
-    List<String> jvm = new ArrayList<>(JVM);
-    jvm.add("-Dquerator.clock-offset-file=" + clock);
     NodeLog log = log(name);
-    ChildNode started =
-        ChildNode.start(
-            home,
-            host(name).prefix(),
-            List.of("-jar", jar.toString()),
-            jvm,
-            settings,
-            line -> {
-              log.add(line);
-              if (line.contains(HISTORY_LOST)) {
-                lossLines.add(new LossLine(name, line));
-              }
-            });
-    cleanUp.watch(started.pid());
-    nodes.put(name, started);
+    Consumer<String> output =
+        line -> {
+          log.add(line);
+          if (line.contains(HISTORY_LOST)) {
+            lossLines.add(new LossLine(name, line));
+          }
+        };
+    nodes.put(
+        name,
+        processes.startNode(
+            new Processes.NodeLaunch(name, jar, host(name).prefix(), settings, output)));
   }
 
   private void removeEarlierLogs() throws IOException {
@@ -381,7 +362,7 @@ public final class Cluster implements AutoCloseable {
 
   private void prepare(String name) throws IOException, InterruptedException {
     hosts.put(name, hostSource.make());
-    peerPorts.put(name, ChildNode.freePort());
+    peerPorts.put(name, processes.freePort());
   }
 
   private InetSocketAddress peerAddress(String name) {
@@ -392,13 +373,7 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @param millis negative: behind
   public void moveClock(String name, int millis) throws IOException {
-    // as a whole, since the node may read it at any moment
-    Path next = Files.writeString(home(name).resolve(CLOCK + ".next"), Integer.toString(millis));
-    Files.move(next, home(name).resolve(CLOCK), StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private Path home(String name) {
-    return directory.resolve(name);
+    processes.moveClock(name, millis);
   }
 
   /// The seeds as this node reaches them: each by a link of its own.
@@ -457,13 +432,11 @@ public final class Cluster implements AutoCloseable {
   /// Ends a node as `kill -9` does.
   public void kill(String name) throws IOException, InterruptedException {
     node(name).kill();
-    cleanUp.forget(node(name).pid());
   }
 
   /// Stops a node as SIGTERM does.
-  public void stop(String name) throws IOException {
+  public void stop(String name) throws IOException, InterruptedException {
     node(name).stop(STOP);
-    cleanUp.forget(node(name).pid());
   }
 
   /// Has the other nodes take the partitions of a node.
@@ -506,7 +479,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Has a node, which must not run, lose its part of the table of who owns what.
   public void wipe(String name) throws IOException {
-    Path raft = home(name).resolve("raft");
+    Path raft = processes.home(name).resolve("raft");
     if (!Files.exists(raft)) {
       return;
     }
@@ -565,7 +538,7 @@ public final class Cluster implements AutoCloseable {
   /// The URL that reaches a node without the load balancer and the links. It is empty unless the
   /// node is running and has become ready.
   public Optional<URI> uri(String name) {
-    ChildNode node = nodes.get(name);
+    NodeChild node = nodes.get(name);
     Optional<InetSocketAddress> api =
         node == null || !node.isAlive() ? Optional.empty() : apiAddress(name);
     return api.map(
@@ -573,18 +546,11 @@ public final class Cluster implements AutoCloseable {
   }
 
   private Optional<String> get(String name, String path) throws InterruptedException {
-    Optional<URI> api = uri(name);
-    if (api.isEmpty()) {
-      return Optional.empty();
+    Optional<HttpGet> response = uri(name).flatMap(api -> HttpGet.of(api.resolve(path), ASK));
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
     }
-    try {
-      HttpRequest request = HttpRequest.newBuilder(api.get().resolve(path)).timeout(ASK).build();
-      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-      return response.statusCode() == OK ? Optional.of(response.body()) : Optional.empty();
-    } catch (IOException e) {
-      // it is broken just now
-      return Optional.empty();
-    }
+    return response.filter(HttpGet::isOk).map(HttpGet::body);
   }
 
   /// What the first node tells that answers.
@@ -600,14 +566,13 @@ public final class Cluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (cleanUp;
+    try (processes;
         pgpool;
         second;
         database;
         balancer;
         operator) {
-      http.shutdownNow();
-      for (ChildNode node : nodes.values()) {
+      for (NodeChild node : nodes.values()) {
         node.kill();
       }
       hosts.values().forEach(Host::close);

@@ -10,6 +10,7 @@ import io.querator.storage.mongo.TestMongoServer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.opentest4j.TestAbortedException;
 
@@ -165,6 +166,29 @@ public sealed interface Storage {
       } catch (TestAbortedException e) {
         throw new UsageException(String.valueOf(e.getMessage()));
       }
+    }
+  }
+
+  /// A database of the simulation.
+  record Simulated(Supplier<Database> starter) implements Storage {
+    @Override
+    public String text() {
+      return "a simulated database";
+    }
+
+    @Override
+    public boolean isStoppable() {
+      return true;
+    }
+
+    @Override
+    public boolean isBehindLinks() {
+      return true;
+    }
+
+    @Override
+    public Database start(Path directory) {
+      return starter.get();
     }
   }
 

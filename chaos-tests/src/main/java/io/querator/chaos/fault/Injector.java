@@ -228,8 +228,8 @@ public final class Injector {
         onNode(
             step,
             node,
-            () -> limitFiles(node, Integer.toString(TINY_FILE_BYTES)),
-            () -> limitFiles(node, "unlimited"));
+            () -> cluster.node(node).limitFiles(Integer.toString(TINY_FILE_BYTES)),
+            () -> cluster.node(node).limitFiles("unlimited"));
       }
     }
   }
@@ -521,21 +521,6 @@ public final class Injector {
       cluster.kill(node);
       cluster.start(node);
       record(FaultKind.MOVE_CLOCK.text(), node, since, clock.getAsLong(), false);
-    }
-  }
-
-  /// What `ulimit -f` sets, of a process that runs.
-  private void limitFiles(String node, String bytes) throws IOException, InterruptedException {
-    int status =
-        new ProcessBuilder(
-                "prlimit",
-                "--pid",
-                Long.toString(cluster.node(node).pid()),
-                "--fsize=" + bytes + ":")
-            .start()
-            .waitFor();
-    if (status != 0) {
-      throw new IOException("prlimit ended with " + status);
     }
   }
 }

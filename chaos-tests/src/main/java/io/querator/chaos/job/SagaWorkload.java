@@ -6,6 +6,7 @@ import io.querator.chaos.history.JobEntry;
 import io.querator.chaos.history.SagaEntry;
 import io.querator.chaos.history.WorkerKill;
 import io.querator.chaos.job.SagaPlan.Trouble;
+import io.querator.chaos.process.Processes;
 import io.querator.chaos.workload.Operator;
 import io.querator.chaos.workload.SetUp;
 import io.querator.chaos.workload.Tasks;
@@ -71,7 +72,8 @@ public final class SagaWorkload implements AutoCloseable {
 
   /// @param directory for the logs of the worker processes. It is created if necessary
   /// @param startNanos the [System#nanoTime] at which the run began
-  public SagaWorkload(URI nodes, Path directory, History history, long startNanos)
+  public SagaWorkload(
+      URI nodes, Processes launcher, Path directory, History history, long startNanos)
       throws IOException {
     this.directory = Files.createDirectories(directory);
     calls = JobCalls.to(nodes, history, startNanos);
@@ -80,7 +82,7 @@ public final class SagaWorkload implements AutoCloseable {
     processes =
         new WorkerProcesses(
             new WorkerProcesses.Program(
-                SagaWorkerMain.class, WorkerKill.SAGA_PREFIX, nodes, directory),
+                launcher, SagaWorkerMain.class, WorkerKill.SAGA_PREFIX, nodes, directory),
             history,
             startNanos);
   }
@@ -264,7 +266,7 @@ public final class SagaWorkload implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     end.countDown();
     List.of(untilEnd, sagas, redriver).forEach(Tasks::close);
     processes.close();

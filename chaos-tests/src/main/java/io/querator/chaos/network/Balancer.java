@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +22,10 @@ public final class Balancer implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration TIMEOUT = Duration.ofMillis(700);
   private static final int FALL = 2;
-  private static final int OK = 200;
 
   private final Link link;
   private final List<Server> servers = new CopyOnWriteArrayList<>();
   private final AtomicInteger turn = new AtomicInteger();
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
   private final ScheduledExecutorService checks =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("balancer").factory());
@@ -91,33 +86,27 @@ public final class Balancer implements AutoCloseable {
     for (Server server : servers) {
       if (!server.asked) {
         server.asked = true;
-        HttpRequest request =
-            HttpRequest.newBuilder(
-                    URI.create("http://127.0.0.1:" + server.address.getPort() + "/health/ready"))
-                .timeout(TIMEOUT)
-                .build();
-        http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-            .handle((response, failure) -> mark(server, failure == null, response))
-            .whenComplete((_, _) -> server.asked = false);
+        Thread.ofVirtual().start(() -> check(server));
       }
     }
   }
 
-  private Void mark(Server server, boolean answered, HttpResponse<?> response) {
-    if (answered) {
+  private void check(Server server) {
+    URI uri = URI.create("http://127.0.0.1:" + server.address.getPort() + "/health/ready");
+    Optional<HttpGet> response = HttpGet.of(uri, TIMEOUT);
+    if (response.isPresent()) {
       server.failures = 0;
-      server.ready = response.statusCode() == OK;
+      server.ready = response.get().isOk();
     } else if (++server.failures == FALL) {
       server.ready = false;
       link.reset(server.address);
     }
-    return null;
+    server.asked = false;
   }
 
   @Override
   public void close() throws IOException {
     checks.shutdownNow();
-    http.shutdownNow();
     link.close();
   }
 }

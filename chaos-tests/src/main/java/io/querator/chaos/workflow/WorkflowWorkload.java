@@ -2,6 +2,7 @@ package io.querator.chaos.workflow;
 
 import io.querator.chaos.history.History;
 import io.querator.chaos.history.WorkflowStart;
+import io.querator.chaos.process.Processes;
 import io.querator.chaos.workload.SetUp;
 import io.querator.chaos.workload.Tasks;
 import io.querator.chaos.workload.WorkerProcesses;
@@ -54,13 +55,14 @@ public final class WorkflowWorkload implements AutoCloseable {
 
   /// @param directory for the logs of the worker processes; created
   /// @param startNanos the [System#nanoTime] at which the run began
-  public WorkflowWorkload(URI nodes, Path directory, History history, long startNanos)
+  public WorkflowWorkload(
+      URI nodes, Processes launcher, Path directory, History history, long startNanos)
       throws IOException {
     this.history = history;
     processes =
         new WorkerProcesses(
             new WorkerProcesses.Program(
-                WorkerMain.class, "w", nodes, Files.createDirectories(directory)),
+                launcher, WorkerMain.class, "w", nodes, Files.createDirectories(directory)),
             history,
             startNanos);
     client =
@@ -162,7 +164,7 @@ public final class WorkflowWorkload implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     end.countDown();
     List.of(drivers, lateWorkers, attempts, waiters).forEach(Tasks::close);
     processes.close();

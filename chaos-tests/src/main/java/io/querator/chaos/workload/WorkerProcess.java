@@ -2,8 +2,8 @@ package io.querator.chaos.workload;
 
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.History;
+import io.querator.chaos.process.Child;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,30 +11,15 @@ import java.util.List;
 /// One of the [WorkerProcesses].
 ///
 /// @param attempts the file in which it records its attempts
-record WorkerProcess(String name, Process process, Path attempts) {
-  /// @param directory gets the file of the attempts, and the worker's log
+record WorkerProcess(String name, Child process, Path attempts) {
   /// @param startNanos the [System#nanoTime] at which the run began
-  static WorkerProcess start(Class<?> main, URI nodes, String name, Path directory, long startNanos)
+  static WorkerProcess start(WorkerProcesses.Program program, String name, long startNanos)
       throws IOException {
-    Path attempts = Files.writeString(directory.resolve(name + ".jsonl"), "");
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-Dlogback.configurationFile=logback-chaos.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                nodes.toString(),
-                name,
-                attempts.toString(),
-                Long.toString(startNanos))
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(name + ".log").toFile())
-            .start();
+    Path attempts = Files.writeString(program.directory().resolve(name + ".jsonl"), "");
+    List<String> arguments =
+        List.of(program.nodes().toString(), name, attempts.toString(), Long.toString(startNanos));
+    Path log = program.directory().resolve(name + ".log");
+    Child process = program.processes().startWorker(program.main(), arguments, log);
     return new WorkerProcess(name, process, attempts);
   }
 
@@ -51,7 +36,7 @@ record WorkerProcess(String name, Process process, Path attempts) {
       throw new IllegalStateException(
           "worker " + name + " has ended by itself; see its log in " + attempts.getParent());
     }
-    process.destroyForcibly().waitFor();
+    process.kill();
     // The kill may have cut the last line short. That attempt has made no call.
     String lines = Files.readString(attempts);
     Files.writeString(attempts, lines.substring(0, lines.lastIndexOf('\n') + 1));

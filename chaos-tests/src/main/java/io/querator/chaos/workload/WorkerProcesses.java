@@ -3,6 +3,7 @@ package io.querator.chaos.workload;
 import io.querator.chaos.history.History;
 import io.querator.chaos.history.Span;
 import io.querator.chaos.history.WorkerKill;
+import io.querator.chaos.process.Processes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,7 +32,8 @@ public final class WorkerProcesses implements AutoCloseable {
 
   /// @param prefix the beginning of the processes' names
   /// @param directory an existing directory for their logs
-  public record Program(Class<?> main, String prefix, URI nodes, Path directory) {}
+  public record Program(
+      Processes processes, Class<?> main, String prefix, URI nodes, Path directory) {}
 
   public WorkerProcesses(Program program, History history, long startNanos) {
     this.program = program;
@@ -46,13 +48,7 @@ public final class WorkerProcesses implements AutoCloseable {
   }
 
   private void start(int number) throws IOException {
-    processes.add(
-        WorkerProcess.start(
-            program.main(),
-            program.nodes(),
-            program.prefix() + number,
-            program.directory(),
-            startNanos));
+    processes.add(WorkerProcess.start(program, program.prefix() + number, startNanos));
   }
 
   /// Replaces the older process again and again, until `end` is open.
@@ -81,7 +77,14 @@ public final class WorkerProcesses implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    processes.forEach(worker -> worker.process().destroyForcibly());
+  public void close() throws IOException {
+    try {
+      for (WorkerProcess worker : processes) {
+        worker.process().kill();
+      }
+    } catch (InterruptedException e) {
+      // The other workers end with this JVM.
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.querator.chaos.cluster.Cluster;
 import io.querator.chaos.cluster.Jars;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.network.Host;
+import io.querator.chaos.process.LocalProcesses;
 import io.querator.cli.process.ChildNode;
 import io.querator.client.QueratorClient;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class Nodes implements AutoCloseable {
     cluster =
         new Cluster(
             new Jars(JAR, JAR),
-            directory,
+            new LocalProcesses(directory),
             logs().resolve("nodes"),
             Storage.Own.POSTGRES,
             Storage.Own.POSTGRES,

@@ -7,6 +7,7 @@ import io.querator.chaos.cluster.Cluster;
 import io.querator.chaos.cluster.Jars;
 import io.querator.chaos.cluster.Storage;
 import io.querator.chaos.network.Host;
+import io.querator.chaos.process.LocalProcesses;
 import io.querator.sdk.SqsGuide.Recipe;
 import java.io.IOException;
 import java.net.URI;
@@ -80,7 +81,7 @@ final class SqsFailoverIT {
     }
     return new Cluster(
         new Jars(Nodes.JAR, Nodes.JAR),
-        directory,
+        new LocalProcesses(directory),
         Nodes.logs().resolve("sqs-nodes"),
         Storage.Own.POSTGRES,
         null,
