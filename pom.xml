@@ -31,6 +31,7 @@
     <module>node</module>
     <module>tests/server</module>
     <module>chaos-tests</module>
+    <module>tests/simulation</module>
     <module>deploy/packaging</module>
     <module>tests/sdk</module>
     <module>benchmarks</module>

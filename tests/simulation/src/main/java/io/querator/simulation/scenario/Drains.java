@@ -1,0 +1,63 @@
+package io.querator.simulation.scenario;
+
+import io.querator.chaos.cluster.Cluster;
+import io.querator.client.Limits;
+import io.querator.client.QueratorClient;
+import io.querator.client.message.PartitionPlace;
+import io.querator.client.message.PartitionsListRequest;
+import io.querator.client.message.QueueInfo;
+import io.querator.client.message.QueuePartitionStats;
+import io.querator.client.message.QueueStatsRequest;
+import io.querator.client.message.QueuesListRequest;
+import io.querator.simulation.world.Journal;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Checks that a cluster without faults and clients finishes its moves to another storage, and
+/// drops the draining partitions that are empty.
+final class Drains {
+  /// A partition is not dropped while it may be asked for idempotency keys.
+  private static final Duration PATIENCE = Limits.IDEMPOTENCY_KEY_RETENTION.plusMinutes(5);
+
+  private static final Duration POLL = Duration.ofSeconds(20);
+
+  private Drains() {}
+
+  static void await(Cluster cluster, Journal journal) throws IOException, InterruptedException {
+    try (QueratorClient client = Clusters.withoutBalancer(cluster)) {
+      long deadline = System.nanoTime() + PATIENCE.toNanos();
+      while (!unfinished(client).isEmpty() && System.nanoTime() < deadline) {
+        Thread.sleep(POLL); // The nodes send no notification when a drain ends.
+      }
+      unfinished(client).forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
+    }
+  }
+
+  static List<String> unfinished(QueratorClient client) {
+    List<String> found = new ArrayList<>();
+    for (QueueInfo queue :
+        client.listQueues(QueuesListRequest.getDefaultInstance()).getItemsList()) {
+      String name = queue.getQueueName();
+      PartitionsListRequest list = PartitionsListRequest.newBuilder().setQueueName(name).build();
+      for (PartitionPlace place : client.partitions(list).getPartitionsList()) {
+        if (!place.getMovesTo().isEmpty()) {
+          found.add("partition %d of %s is still moving".formatted(place.getPartition(), name));
+        }
+      }
+      QueueStatsRequest stats = QueueStatsRequest.newBuilder().setQueueName(name).build();
+      QueuePartitionStats last =
+          client.stats(stats).getLogicalQueues(0).getPartitionsList().getLast();
+      if (last.getPartition() >= queue.getRequestedPartitions() && isEmpty(last)) {
+        found.add(
+            "the empty partition %d of %s is not dropped".formatted(last.getPartition(), name));
+      }
+    }
+    return found;
+  }
+
+  private static boolean isEmpty(QueuePartitionStats stats) {
+    return stats.getTotal() + stats.getScheduled() + stats.getOutgoing() + stats.getKept() == 0;
+  }
+}

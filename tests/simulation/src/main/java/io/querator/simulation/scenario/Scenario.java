@@ -1,0 +1,11 @@
+package io.querator.simulation.scenario;
+
+/// What a run does.
+public enum Scenario {
+  /// The faults, clients and rules of the chaos tests.
+  CHAOS,
+  /// Calls meet partitions at the moment at which they are dropped.
+  RESIZE,
+  /// Partitions drain while the results of parts are still being deleted.
+  DRAIN
+}

@@ -1,0 +1,71 @@
+package io.querator.simulation.scenario;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that determine a run together with its seed.
+public final class SeedFlags {
+  @Option(
+      names = "--scenario",
+      paramLabel = "NAME",
+      description = "chaos (the default), or one of the scripted scenarios resize and drain")
+  Scenario scenario = Scenario.CHAOS;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      description = "for how many simulated seconds faults are injected; default 60")
+  @Nullable Integer seconds;
+
+  @Option(
+      names = "--faults",
+      paramLabel = "a,b",
+      description = "only these faults of ./querator chaos, or 'none'; default: the seed chooses")
+  @Nullable String faults;
+
+  @Option(
+      names = "--load",
+      paramLabel = "PERCENT",
+      description =
+          "as for ./querator chaos, like the next three options. If you give none of the four, "
+              + "the seed chooses the clients")
+  @Nullable Integer load;
+
+  @Option(names = "--workflows", paramLabel = "N", description = "how many workflows to start")
+  @Nullable Integer workflows;
+
+  @Option(names = "--jobs", paramLabel = "N", description = "how many jobs to cancel or redrive")
+  @Nullable Integer jobs;
+
+  @Option(names = "--sagas", paramLabel = "N", description = "how many sagas to start")
+  @Nullable Integer sagas;
+
+  /// Returns the options that have been given.
+  public List<String> arguments() {
+    List<String> arguments = new ArrayList<>();
+    if (scenario != Scenario.CHAOS) {
+      add(arguments, "--scenario", scenario.name().toLowerCase(Locale.ROOT));
+    }
+    add(arguments, "--seconds", seconds);
+    add(arguments, "--faults", faults);
+    add(arguments, "--load", load);
+    add(arguments, "--workflows", workflows);
+    add(arguments, "--jobs", jobs);
+    add(arguments, "--sagas", sagas);
+    return arguments;
+  }
+
+  /// @throws io.querator.chaos.UsageException if no run can have these options
+  public void check() {
+    var _ = ChaosScenario.options(this, 0);
+  }
+
+  private static void add(List<String> arguments, String name, @Nullable Object value) {
+    if (value != null) {
+      arguments.addAll(List.of(name, value.toString()));
+    }
+  }
+}
