@@ -1,13 +1,12 @@
 package io.querator.api;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.querator.client.Call;
 import io.querator.client.Outcome;
 import io.querator.client.RefusalCode;
 import io.querator.service.NodeService;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Lets a call report that its queue was deleted only if the catalogue confirms that.
 ///
@@ -27,20 +26,24 @@ record DeletionCheck(NodeService service, CallFilter outer) implements CallFilte
           try {
             return handler.handle(request, context);
           } catch (ReplyException e) {
-            boolean saysDeleted = e.why().equals(Optional.of(RefusalCode.DELETED));
-            throw saysDeleted && mayExist(queueName(request)) ? partitionDropped(e) : e;
+            throw e.saysDeleted() && mayExist(queueName(request)) ? partitionDropped(e) : e;
           }
         });
   }
 
+  /// Returns the empty string for a call that is not about one queue.
   private static String queueName(Message request) {
-    FieldDescriptor field = request.getDescriptorForType().findFieldByName("queueName");
-    return field == null ? "" : (String) request.getField(field);
+    return Stream.of("queueName", "deadQueue")
+        .flatMap(name -> Stream.ofNullable(request.getDescriptorForType().findFieldByName(name)))
+        .findFirst()
+        .map(field -> (String) request.getField(field))
+        .orElse("");
   }
 
   private boolean mayExist(String queue) {
-    return service.queues().find(queue) != null
-        && (!service.catchUp(CATALOGUE) || service.queues().find(queue) != null);
+    return queue.isEmpty()
+        || (service.queues().find(queue) != null
+            && (!service.catchUp(CATALOGUE) || service.queues().find(queue) != null));
   }
 
   private static ReplyException partitionDropped(ReplyException cause) {

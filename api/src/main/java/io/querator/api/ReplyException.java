@@ -57,6 +57,16 @@ public class ReplyException extends RuntimeException {
     return RefusalCode.of(details, text());
   }
 
+  /// Whether the client may be told to retry. That includes the report of a deleted queue, because
+  /// the [DeletionCheck] has yet to confirm it.
+  public boolean mayBeRetried() {
+    return code == ReplyCode.RETRY_REQUEST || saysDeleted();
+  }
+
+  boolean saysDeleted() {
+    return why().equals(Optional.of(RefusalCode.DELETED));
+  }
+
   /// Whether the error says that the request may have taken effect.
   public boolean mayHaveRun() {
     return Outcome.UNKNOWN.text().equals(details.get(Outcome.DETAIL));

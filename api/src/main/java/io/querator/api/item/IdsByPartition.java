@@ -3,7 +3,6 @@ package io.querator.api.item;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
 import io.querator.client.Outcome;
-import io.querator.client.ReplyCode;
 import io.querator.queue.ItemId;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
@@ -56,7 +55,7 @@ final class IdsByPartition {
           .map(ItemId::parse)
           .collect(Collectors.toSet());
     } catch (ReplyException e) {
-      throw ids.size() > 1 && e.code() == ReplyCode.RETRY_REQUEST ? unknown() : e;
+      throw ids.size() > 1 && e.mayBeRetried() ? unknown() : e;
     } catch (StorageException.Unavailable | StorageException.Fenced e) {
       throw unknown();
     }
@@ -99,7 +98,7 @@ final class IdsByPartition {
         rest.values().removeIf(job -> tried.contains(job.id()));
       }
     } catch (ReplyException e) {
-      throw !changed.isEmpty() && e.code() == ReplyCode.RETRY_REQUEST ? unknown() : e;
+      throw !changed.isEmpty() && e.mayBeRetried() ? unknown() : e;
     }
     return changed;
   }

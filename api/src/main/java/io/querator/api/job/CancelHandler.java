@@ -11,8 +11,6 @@ import io.querator.api.field.Deadlines;
 import io.querator.api.field.RequestTimeout;
 import io.querator.api.field.Texts;
 import io.querator.api.item.ItemSearches;
-import io.querator.client.RefusalCode;
-import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
 import io.querator.queue.Command;
@@ -33,7 +31,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -105,10 +102,7 @@ public record CancelHandler(NodeService service)
       try {
         cancel(ids);
       } catch (ReplyException e) {
-        // A dropped partition reports a deleted queue at first, which becomes a 454 later.
-        boolean mayBeRetried =
-            e.code() == ReplyCode.RETRY_REQUEST || e.why().equals(Optional.of(RefusalCode.DELETED));
-        throw hasSent && mayBeRetried ? withUnknownOutcome(e) : e;
+        throw hasSent && e.mayBeRetried() ? withUnknownOutcome(e) : e;
       }
       QueueCancelResponse.Builder response = QueueCancelResponse.newBuilder();
       ids.forEach(id ->

@@ -18,7 +18,6 @@ import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.Outcome;
 import io.querator.client.Permission;
-import io.querator.client.ReplyCode;
 import io.querator.client.message.PlannedChange;
 import io.querator.client.message.Reply;
 import io.querator.client.message.SubscriptionsDeleteRequest;
@@ -192,7 +191,7 @@ final class SubscriptionHandlers {
       owners.changeEach(queue, request, context);
     } catch (ReplyException e) {
       // The subscription is stored, but a partition may not have applied it.
-      throw e.code() == ReplyCode.RETRY_REQUEST ? Refusals.storageAway(Outcome.UNKNOWN) : e;
+      throw e.mayBeRetried() ? Refusals.storageAway(Outcome.UNKNOWN) : e;
     }
     // If the queue has changed in the meantime, some partitions may have applied another version.
     // Nothing is stored then, and the next put asks the partitions again.
