@@ -146,7 +146,7 @@ public final class ChainMemory {
 
   /// Whether an earlier owner knew a newer definition of the queue. Acting on the older one could
   /// delete kept items too early, or restart a subscription. A damaged summary cannot rule that
-  /// out. Once it has been replaced, [Damage#holdsKeptItems] applies instead.
+  /// out. Once it has been replaced, only deletions wait; see [Damage#holdsKeptItems].
   boolean isOutdated(QueueSettings settings) {
     return damaged != null || settings.scope().version() < definedAt;
   }

@@ -29,7 +29,7 @@ final class SummaryRebuild {
 
   private SummaryRebuild() {}
 
-  /// Reads all [ChainRows] and all keys. Blocks.
+  /// Reads all [ChainRows] and all permanent keys. Blocks.
   ///
   /// The fields that the rows do not determine get the values that make the partition look again:
   /// for cleared rows, for items without a location, and for parts in any queue.
@@ -68,7 +68,8 @@ final class SummaryRebuild {
   private void addKeys(PartitionStore store, Opened opened) {
     List<KeyEntry> page = List.of();
     do {
-      page = store.keysAfter(opened, page.isEmpty() ? null : page.getLast(), PAGE_ROWS);
+      KeyEntry after = page.isEmpty() ? KeyEntry.startOf(KeyEntry.KEPT) : page.getLast();
+      page = store.keysAfter(opened, after, PAGE_ROWS);
       page.forEach(this::add);
     } while (page.size() == PAGE_ROWS);
   }

@@ -40,6 +40,7 @@ import io.querator.storage.state.KeyKind;
 import io.querator.storage.state.LocationRecord;
 import io.querator.storage.state.StateChanges;
 import io.querator.storage.state.StateEntry;
+import io.querator.storage.state.StateKey;
 import io.querator.storage.state.StateKind;
 import io.querator.storage.state.SubscriptionCursor;
 import java.time.Duration;
@@ -235,10 +236,14 @@ final class ChainHistory {
       if (damages && random.nextInt(15) == 0) {
         damageSummary(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
       }
+      if (damages && random.nextInt(5) == 0) {
+        deleteDamagedCopies(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
+      }
       cluster.stepSome(cluster.partitions(KEEPING, PLAIN, TOPIC));
       ledger.check();
       checkCounts(pick(cluster.partitions(KEEPING, PLAIN, TOPIC)));
     }
+    cluster.partitions(KEEPING, PLAIN, TOPIC).forEach(this::deleteDamagedCopies);
     finish();
   }
 
@@ -280,16 +285,31 @@ final class ChainHistory {
   private void damageSummary(SimulatedPartition partition) {
     if (!partition.state(StateKind.CHAIN_SUMMARY).isEmpty()) {
       StateEntry damaged = new StateEntry(ChainSummary.KEY, "{".getBytes(UTF_8));
-      StateChanges changes = new StateChanges(List.of(damaged), List.of());
-      cluster.truth.commit(
-          List.of(new BatchBuilder(partition.open(), new TurnToken(1)).state(changes).build()));
-      cluster.replaceOwner(partition);
+      edit(partition, new StateChanges(List.of(damaged), List.of()));
       // Some of the new owner's commits fail.
       for (int step = 0; step < 100 && hasDamagedSummary(partition); step++) {
         clock.advance(Duration.ofMillis(100));
         partition.owner().loop.step();
       }
     }
+  }
+
+  /// Kept items do not expire until an operator has done this.
+  private void deleteDamagedCopies(SimulatedPartition partition) {
+    List<StateKey> copies =
+        partition.state(StateKind.CHAIN_SUMMARY).stream()
+            .map(StateEntry::key)
+            .filter(ChainSummary::isDamagedCopy)
+            .toList();
+    if (!copies.isEmpty()) {
+      edit(partition, new StateChanges(List.of(), copies));
+    }
+  }
+
+  private void edit(SimulatedPartition partition, StateChanges changes) {
+    cluster.truth.commit(
+        List.of(new BatchBuilder(partition.open(), new TurnToken(1)).state(changes).build()));
+    cluster.replaceOwner(partition);
   }
 
   private static boolean hasDamagedSummary(SimulatedPartition partition) {

@@ -449,14 +449,14 @@ abstract class DamagedRowsContract {
     reload(queue);
 
     assertThat(awaitFinding(queue, "CHAIN_SUMMARY").getRemedy()).startsWith("Delete the row");
-    assertThat(calls.state(queue, kept).getResult()).isEqualTo("result");
+    assertThat(calls.state(queue, kept).getItem().getResult()).isEqualTo("result");
     calls.complete(part, "done");
     Leased continued = calls.lease(queue);
     assertThat(calls.parts(queue, continued.item().getId()))
         .extracting(QueuePart::getResult)
         .containsExactly("done");
     calls.complete(continued, "joined");
-    assertThat(calls.state(queue, parent).getResult()).isEqualTo("joined");
+    assertThat(calls.state(queue, parent).getItem().getResult()).isEqualTo("joined");
     patiently().until(() -> calls.figures(queue).getKept() == 2);
     Cell copy = new Cell(partition(kept), "state", "value", BROKEN, "value");
     patiently().until(() -> database.read(copy).size() == 1);
