@@ -2,6 +2,7 @@
 # Shows that the chaos and model tests work: breaks the product on purpose, each way in a copy of this checkout, and demands
 # that a run finds it: chaos-tests/sabotage.sh [name ...], a name being one of chaos-tests/sabotage/*.patch; all without one.
 # Needs what the build needs, and `patch`. Each takes a build and a run of up to two minutes; the copies are removed.
+# With --simulate as the first argument, ./querator simulate must find the defects, which needs no copy and no second build.
 set -eu
 
 root=$(cd "$(dirname "$0")/.." && pwd -P)
@@ -10,7 +11,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-# What brings each to light: faults of a chaos run with its further options, or a test of the module queue.
+# What brings each to light: faults of a chaos run with its further options, a scenario of the simulation, or a test of the module queue.
 finder() {
   case $1 in
     no-fence) echo pause-node,pause-leader,isolate-node ;;
@@ -47,13 +48,15 @@ finder() {
     late-worker) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
     group-forgotten) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
     false-duplicate) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
+    drop-deletes) echo --scenario resize ;;
+    drain-reopens) echo --scenario drain ;;
     plain-pays) echo 'PlainQueueTest#doesWhatWasRecorded' ;;
     plain-chained) echo 'PlainQueueTest#doesWhatWasRecorded' ;;
     *) echo "no faults are known for '$1'" >&2; return 1 ;;
   esac
 }
 
-# These two end with 1 if they find something: by_… FINDER COPY LOG
+# These three end with 1 if they find something: by_… FINDER COPY LOG
 by_chaos() {
   ended=0
   # Workflows run only for the defects that they are meant to find.
@@ -77,6 +80,34 @@ by_test() {
   return 1
 }
 
+by_simulation() {
+  case $1 in
+    --scenario*) options=$1 ;;
+    *--load*) options="--faults $1" ;;
+    *) options="--faults $1 --load 20" ;;
+  esac
+  ended=0
+  # shellcheck disable=SC2086 # the options are meant to be split
+  "$root/querator" simulate --seed "${SEED:-1}" --seeds "${SEEDS:-6}" --patch "$2" $options >"$3" 2>&1 || ended=$?
+  # A build that fails also ends with 1.
+  grep 'processor minutes' "$3" >/dev/null || return 3
+  grep -E 'processor minutes|^[A-Z_]+: ' "$3" | cut -c 1-160 | tail -n 6
+  return "$ended"
+}
+
+copy_with_patch() {
+  echo "== $name: building"
+  mkdir "$copy"
+  (cd "$root" && tar -cf - --exclude=target --exclude=.git --exclude=./data --exclude=node_modules --exclude=.venv .) |
+    tar -xf - -C "$copy"
+  patch -s -d "$copy" -p1 <"$patch_file"
+}
+
+simulates=
+if [ "${1:-}" = --simulate ]; then
+  simulates=yes
+  shift
+fi
 if [ $# -eq 0 ]; then
   set -- $(cd "$root/chaos-tests/sabotage" && ls | sed 's/\.patch$//')
 fi
@@ -86,16 +117,28 @@ for name in "$@"; do
   patch_file=$root/chaos-tests/sabotage/$name.patch
   [ -f "$patch_file" ] || { echo "no such sabotage: $name" >&2; exit 2; }
   chosen=$(finder "$name")
-  echo "== $name: building"
   copy=$work/$name
-  mkdir "$copy"
-  (cd "$root" && tar -cf - --exclude=target --exclude=.git --exclude=./data --exclude=node_modules --exclude=.venv .) |
-    tar -xf - -C "$copy"
-  patch -s -d "$copy" -p1 <"$patch_file"
   status=0
-  case $chosen in
-    *Test*) by_test "$chosen" "$copy" "$work/$name.log" || status=$? ;;
-    *) by_chaos "$chosen" "$copy" "$work/$name.log" || status=$? ;;
+  case $simulates$chosen in
+    yes*Test* | yes*--orders* | yes*--replicated*)
+      echo "== $name: skipped, because it needs a model test, an outbox or replicas"
+      continue
+      ;;
+    yes* | --scenario*)
+      if grep '^+++ b/storage/' "$patch_file" >/dev/null; then
+        echo "== $name: skipped, because the simulation has no real database"
+        continue
+      fi
+      by_simulation "$chosen" "$patch_file" "$work/$name.log" || status=$?
+      ;;
+    *Test*)
+      copy_with_patch
+      by_test "$chosen" "$copy" "$work/$name.log" || status=$?
+      ;;
+    *)
+      copy_with_patch
+      by_chaos "$chosen" "$copy" "$work/$name.log" || status=$?
+      ;;
   esac
   if [ "$status" -eq 1 ]; then
     echo "== $name: found"

@@ -36,7 +36,7 @@
     <!-- Only for the order: those tests bound how long things take, and must not share the processors with these. -->
     <dependency>
       <groupId>io.querator</groupId>
-      <artifactId>querator-chaos-tests</artifactId>
+      <artifactId>querator-simulation</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -78,13 +78,13 @@ public final class WorkerProcesses implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try {
-      for (WorkerProcess worker : processes) {
+    for (WorkerProcess worker : processes) {
+      try {
         worker.process().kill();
+      } catch (InterruptedException e) {
+        // Only the wait for the end of the process was interrupted.
+        Thread.currentThread().interrupt();
       }
-    } catch (InterruptedException e) {
-      // The other workers end with this JVM.
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// A run of the chaos tests, followed by a check that all drains finish.
+/// A run of the chaos tests, followed by the check of the [Drains].
 ///
 /// Each seed has only a few kinds of faults and clients. Rare sequences, such as the same fault
 /// several times in a row, are then more likely than in a run that has everything.

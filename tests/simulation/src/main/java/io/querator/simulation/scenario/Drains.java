@@ -49,15 +49,17 @@ final class Drains {
       QueueStatsRequest stats = QueueStatsRequest.newBuilder().setQueueName(name).build();
       QueuePartitionStats last =
           client.stats(stats).getLogicalQueues(0).getPartitionsList().getLast();
-      if (last.getPartition() >= queue.getRequestedPartitions() && isEmpty(last)) {
+      if (last.getPartition() >= queue.getRequestedPartitions() && hasNoItems(last)) {
         found.add(
-            "the empty partition %d of %s is not dropped".formatted(last.getPartition(), name));
+            "partition %d of %s has no items, but is not dropped"
+                .formatted(last.getPartition(), name));
       }
     }
     return found;
   }
 
-  private static boolean isEmpty(QueuePartitionStats stats) {
-    return stats.getTotal() + stats.getScheduled() + stats.getOutgoing() + stats.getKept() == 0;
+  /// Outgoing rows are no reason to keep a partition, because they must leave by themselves.
+  private static boolean hasNoItems(QueuePartitionStats stats) {
+    return stats.getTotal() + stats.getScheduled() + stats.getKept() == 0;
   }
 }

@@ -8,6 +8,7 @@ import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.RefusalCode;
 import io.querator.client.ReplyCode;
+import io.querator.client.message.PartitionsListRequest;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCompleteRequest;
 import io.querator.client.message.QueueLeaseItem;
@@ -15,6 +16,7 @@ import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
+import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.QueueWaitRequest;
 import io.querator.client.message.StorageItemsDeleteRequest;
@@ -32,7 +34,9 @@ import java.util.concurrent.TimeUnit;
 /// Clients keep calling while the partitions of a queue are dropped. No call may fail internally,
 /// or report that the queue has been deleted.
 final class ResizeScenario {
-  private static final int ROUNDS = 5;
+  private static final String TARGET = "redriven";
+  private static final int DROPS = 20;
+  private static final int ROUNDS_MAX = 30;
   private static final int PARTITIONS = 8;
   private static final int CALLERS_PER_NODE = 3;
   private static final int PAUSE_MAX_MILLIS = 100;
@@ -52,15 +56,19 @@ final class ResizeScenario {
   static void run(Journal journal) throws IOException, InterruptedException {
     try (Cluster cluster = Clusters.threeNodes(journal);
         QueratorClient client = Clusters.withoutBalancer(cluster)) {
-      for (int round = 0; round < ROUNDS; round++) {
-        new ResizeScenario(journal, "q" + round).shrink(cluster, client);
+      client.createQueue(Clusters.queue(TARGET, 1));
+      int dropped = 0;
+      for (int round = 0; dropped < DROPS && round < ROUNDS_MAX; round++) {
+        dropped += new ResizeScenario(journal, "q" + round).shrink(cluster, client);
       }
-      // Without drops, the scenario would prove nothing.
-      Drains.await(cluster, journal);
+      if (dropped < DROPS) {
+        journal.violation("THE_RUN_COMPLETES", "only " + dropped + " partitions were dropped");
+      }
     }
   }
 
-  private void shrink(Cluster cluster, QueratorClient client) throws InterruptedException {
+  /// Returns how many partitions were dropped while the clients were calling.
+  private int shrink(Cluster cluster, QueratorClient client) throws InterruptedException {
     client.createQueue(Clusters.queue(queue, PARTITIONS));
     for (int i = 0; i < PARTITIONS; i++) {
       client.produce(
@@ -81,8 +89,11 @@ final class ResizeScenario {
       }
       client.updateQueue(Clusters.queue(queue, 1));
       Thread.sleep(ROUND);
+      PartitionsListRequest list = PartitionsListRequest.newBuilder().setQueueName(queue).build();
+      int dropped = PARTITIONS - client.partitions(list).getPartitionsCount();
       end.countDown();
       callers.finish();
+      return dropped;
     }
   }
 
@@ -120,7 +131,7 @@ final class ResizeScenario {
   }
 
   private void call(QueratorClient client, String id) {
-    switch (RANDOM.nextInt(7)) {
+    switch (RANDOM.nextInt(8)) {
       case 0 ->
           client.deleteItems(
               StorageItemsDeleteRequest.newBuilder().setQueueName(queue).addIds(id).build());
@@ -137,6 +148,13 @@ final class ResizeScenario {
               StorageItemsListRequest.newBuilder()
                   .setQueueName(queue)
                   .setPartition(RANDOM.nextInt(PARTITIONS))
+                  .build());
+      case 6 ->
+          client.redrive(
+              QueueRedriveRequest.newBuilder()
+                  .setDeadQueue(queue)
+                  .setTo(TARGET)
+                  .addIds(id)
                   .build());
       default -> client.stats(QueueStatsRequest.newBuilder().setQueueName(queue).build());
     }

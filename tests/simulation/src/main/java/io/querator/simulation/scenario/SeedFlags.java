@@ -1,5 +1,6 @@
 package io.querator.simulation.scenario;
 
+import io.querator.chaos.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +9,9 @@ import picocli.CommandLine.Option;
 
 /// The options that determine a run together with its seed.
 public final class SeedFlags {
+  private static final int SECONDS_MIN = 10;
+  private static final int SECONDS_MAX = 3_600;
+
   @Option(
       names = "--scenario",
       paramLabel = "NAME",
@@ -58,8 +62,11 @@ public final class SeedFlags {
     return arguments;
   }
 
-  /// @throws io.querator.chaos.UsageException if no run can have these options
+  /// @throws UsageException if no run can have these options
   public void check() {
+    if (seconds != null && (seconds < SECONDS_MIN || seconds > SECONDS_MAX)) {
+      throw new UsageException("--seconds must be " + SECONDS_MIN + " to " + SECONDS_MAX);
+    }
     var _ = ChaosScenario.options(this, 0);
   }
 

@@ -1,0 +1,87 @@
+package io.querator.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Runs the packaged command.
+final class SimulationIT {
+  private static final int JDK = 25;
+
+  private record Run(int status, String output) {
+    String lastLine() {
+      return output.lines().toList().getLast();
+    }
+  }
+
+  @BeforeAll
+  static void requireTheKnownJdk() {
+    assumeTrue(Runtime.version().feature() == JDK, "the simulation uses internals of JDK " + JDK);
+  }
+
+  @Test
+  void replaysASeedInAnotherJvm() throws Exception {
+    String options = " --seconds 10 --faults kill-leader --jobs 10 --sagas 5";
+
+    Run first = simulate("--seed 1" + options);
+    Run again = simulate("--seed 1" + options);
+
+    assertThat(first.status).as(first.output).isZero();
+    assertThat(first.lastLine()).matches("seed 1: 0 violations, .* trace [0-9a-f]{16}");
+    assertThat(again.lastLine()).isEqualTo(first.lastLine());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"resize", "drain"})
+  void passes(String scenario) throws Exception {
+    Run run = simulate("--seed 1 --scenario " + scenario);
+
+    assertThat(run.status).as(run.output).isZero();
+  }
+
+  @Test
+  void findsAPlantedDefectAndPrintsHowToReplayIt() throws Exception {
+    String patch = "../../chaos-tests/sabotage/drop-deletes.patch";
+
+    Run run = simulate("--seed 1 --seeds 10 --parallel 1 --scenario resize --patch " + patch);
+
+    assertThat(run.status).as(run.output).isEqualTo(1);
+    assertThat(run.output)
+        .contains("A_DROP_IS_NO_DELETION")
+        .containsPattern(
+            "replay: ./querator simulate --seed \\d+ --scenario resize --patch '" + patch + "'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--faults fill-disk", "--seeds 0", "--seconds 1", "--load 0"})
+  void refusesBadOptions(String options) throws Exception {
+    Run run = simulate(options);
+
+    assertThat(run.status).isEqualTo(2);
+    assertThat(run.output)
+        .contains(options.startsWith("--faults") ? "fill-disk" : options.split(" ")[0]);
+  }
+
+  private static Run simulate(String options) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-jar", "target/querator-simulation.jar"));
+    command.addAll(List.of(options.split(" ")));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try {
+      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+      return new Run(process.waitFor(), output);
+    } finally {
+      process.destroy();
+    }
+  }
+}
