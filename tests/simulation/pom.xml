@@ -42,6 +42,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The Java SDK encodes the checkpoints of the sagas with it. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <!-- What the launcher runs: target/querator-simulation.jar, whose manifest names the jars in target/lib. -->

@@ -19,6 +19,10 @@ public final class Machine {
   private final int number = count++;
   private final Set<Runnable> releases = new LinkedHashSet<>();
   private final List<Strand> held = new ArrayList<>();
+
+  /// The threads that have run, and have not ended.
+  final Set<Thread> threads = new LinkedHashSet<>();
+
   private boolean paused;
   private boolean dead;
   private long wallOffset;
@@ -42,6 +46,10 @@ public final class Machine {
 
   public boolean isAlive() {
     return !dead;
+  }
+
+  public List<Thread> threads() {
+    return List.copyOf(threads);
   }
 
   public Thread start(Runnable task) {
@@ -81,6 +89,7 @@ public final class Machine {
   public void kill() {
     dead = true;
     held.clear();
+    threads.clear();
     List.copyOf(releases).forEach(Runnable::run);
     releases.clear();
   }

@@ -73,6 +73,11 @@ public final class Scheduler {
     if (strand.step()) {
       atMonitors.add(strand);
     }
+    if (strand.thread().isAlive()) {
+      strand.machine.threads.add(strand.thread());
+    } else {
+      strand.machine.threads.remove(strand.thread());
+    }
     Machine.OUTSIDE.enter();
     running = null;
     atMonitors.forEach(Strand::unblockIfReleased);

@@ -27,6 +27,7 @@ final class Rules {
       Map.ofEntries(
           entry("java/lang/System.nanoTime", CLOCK),
           entry("java/lang/System.currentTimeMillis", CLOCK),
+          entry("java/lang/System.identityHashCode", KERNEL + "Identity"),
           entry("java/lang/ProcessHandle.pid", HOOKS),
           entry("java/lang/ref/Cleaner.register", HOOKS),
           entry("java/nio/channels/FileChannel.tryLock", HOOKS),

@@ -13,6 +13,9 @@ import java.util.function.BooleanSupplier;
 /// The few methods of a socket channel that Helidon and the Java client use. They transfer their
 /// bytes through [#socket].
 public final class ClientChannel extends SocketChannel {
+  private static int count;
+
+  private final int number = ++count;
   private final Socket socket;
   private final BooleanSupplier isReadable;
 
@@ -31,6 +34,12 @@ public final class ClientChannel extends SocketChannel {
   @Override
   public int read(ByteBuffer to) {
     return isReadable.getAsBoolean() ? -1 : 0;
+  }
+
+  /// See [io.querator.simulation.kernel.Identity].
+  @Override
+  public int hashCode() {
+    return number;
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The log of all machines of a run, and the violations that were found in it.
 public final class Journal {
@@ -43,6 +44,14 @@ public final class Journal {
   public void violation(String rule, Throwable failure) {
     violation(rule, failure + " on " + Machine.current().name());
     failure.printStackTrace(file);
+  }
+
+  /// Logs where each thread of a machine waits.
+  void noteThreads(Machine machine) {
+    for (Thread thread : machine.threads()) {
+      note("thread '" + thread.getName() + "' of " + machine.name());
+      Stream.of(thread.getStackTrace()).forEach(frame -> file.println("\tat " + frame));
+    }
   }
 
   public List<String> violations() {

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeoutException;
 
 /// An unchanged [Node] on a [Machine].
 final class SimulatedNode implements NodeChild {
+  private static final Duration SLOW_STOP = Duration.ofSeconds(4);
+
   private final Machine machine;
   private final Journal journal;
 
@@ -81,7 +83,11 @@ final class SimulatedNode implements NodeChild {
   @Override
   public void stop(Duration patience) throws InterruptedException {
     long start = System.nanoTime();
-    if (!machine.start(() -> node.join().close()).join(patience)) {
+    Thread stopping = machine.start(() -> node.join().close());
+    if (!stopping.join(SLOW_STOP)) {
+      journal.noteThreads(machine);
+    }
+    if (!stopping.join(patience.minus(SLOW_STOP))) {
       journal.violation("A_STOP_ENDS", machine.name() + " is still running after " + patience);
     }
     journal.note(machine.name() + " has stopped in " + Duration.ofNanos(System.nanoTime() - start));
