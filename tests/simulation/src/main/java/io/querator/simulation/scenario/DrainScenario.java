@@ -11,15 +11,19 @@ import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueSplitRequest;
+import io.querator.simulation.kernel.Scheduler;
 import io.querator.simulation.world.Journal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// A draining partition must be dropped soon after its last job, even if the results of that job's
 /// parts are still being deleted.
 final class DrainScenario {
-  private static final List<String> QUEUES = List.of("q1", "q2", "q3", "q4", "q5");
+  private static final List<String> QUEUES =
+      IntStream.range(0, 12).mapToObj(number -> "q" + number).toList();
+  private static final int PAUSE_MAX_MILLIS = 5_000;
   private static final int JOBS = 4;
 
   /// A job, its part, and the job's continuation.
@@ -49,6 +53,8 @@ final class DrainScenario {
         for (int i = 0; i < DELIVERIES_PER_JOB * JOBS; i++) {
           work(client, name);
         }
+        // The drains are checked periodically, so each queue ends at another point of that period.
+        Thread.sleep(Scheduler.RANDOM.nextInt(PAUSE_MAX_MILLIS));
       }
       Thread.sleep(SOON);
       Drains.unfinished(client).forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
