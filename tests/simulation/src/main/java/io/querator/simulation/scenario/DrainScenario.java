@@ -44,6 +44,7 @@ final class DrainScenario {
       cluster.drain("n1");
       cluster.drain("n2");
       cluster.balancer().close();
+      // The idempotency keys of the earlier owners must expire. This is simulated time.
       Thread.sleep(Limits.IDEMPOTENCY_KEY_RETENTION.plusMinutes(1));
       for (String name : QUEUES) {
         for (int i = 0; i < JOBS; i++) {
@@ -56,7 +57,7 @@ final class DrainScenario {
         // The drains are checked periodically, so each queue ends at another point of that period.
         Thread.sleep(Scheduler.RANDOM.nextInt(PAUSE_MAX_MILLIS));
       }
-      Thread.sleep(SOON);
+      Thread.sleep(SOON); // This is the limit that the scenario checks, in simulated time.
       Drains.unfinished(client).forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
     }
   }

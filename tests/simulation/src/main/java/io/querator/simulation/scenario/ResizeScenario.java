@@ -88,7 +88,7 @@ final class ResizeScenario {
         }
       }
       client.updateQueue(Clusters.queue(queue, 1));
-      Thread.sleep(ROUND);
+      Thread.sleep(ROUND); // The clients call for this much simulated time.
       PartitionsListRequest list = PartitionsListRequest.newBuilder().setQueueName(queue).build();
       int dropped = PARTITIONS - client.partitions(list).getPartitionsCount();
       end.countDown();
