@@ -5,8 +5,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of a whole cluster. `-Dseed=N` repeats one, `-Dquerator.simulations=100000`
-/// makes so many.
+/// Random histories of a whole cluster. `-Dseed=N` repeats one, and `-Dquerator.histories=100000`
+/// runs more of them.
 class OwnershipSimulationTest {
   private static final int HISTORIES = 10_000;
   private static final int STEPS_MIN = 50;
@@ -15,7 +15,7 @@ class OwnershipSimulationTest {
   @Test
   @Tag("histories")
   void keepsItsPromisesWhateverHappens() {
-    Seeds.histories("querator.simulations", HISTORIES, OwnershipSimulationTest::run);
+    Seeds.histories(HISTORIES, OwnershipSimulationTest::run);
   }
 
   private static void run(long seed) {

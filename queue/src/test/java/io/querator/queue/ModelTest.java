@@ -39,7 +39,6 @@ final class ModelTest {
   @Tag("histories")
   void holdsTheInvariantsInRandomHistories() {
     Seeds.histories(
-        "querator.histories",
         HISTORIES,
         seed -> new History(seed, seed % 2 == 0 ? 0 : Math.floorMod(seed, 300)).run(STEPS));
   }
@@ -47,20 +46,19 @@ final class ModelTest {
   @Test
   @Tag("histories")
   void holdsTheRulesOfFlowControlInRandomHistories() {
-    Seeds.histories("querator.flow.histories", 100, seed -> new FlowHistory(seed).run(STEPS));
+    Seeds.histories(100, seed -> new FlowHistory(seed).run(STEPS));
   }
 
   @Test
   @Tag("histories")
   void deduplicatesByUniqueKeysInRandomHistories() {
-    Seeds.histories("querator.flow.histories", 50, seed -> new FlowHistory(seed, true).run(STEPS));
+    Seeds.histories(50, seed -> new FlowHistory(seed, true).run(STEPS));
   }
 
   @Test
   @Tag("histories")
   void holdsTheRulesOfExactLeasesInRandomHistories() {
-    Seeds.histories(
-        "querator.exact.histories", 100, seed -> new ExactLeaseHistory(seed).run(STEPS));
+    Seeds.histories(100, seed -> new ExactLeaseHistory(seed).run(STEPS));
   }
 
   @Test
@@ -81,10 +79,7 @@ final class ModelTest {
   @Test
   @Tag("histories")
   void exceedsNoLimitOverSeveralPartitions() {
-    Seeds.histories(
-        "querator.limit.histories",
-        200,
-        seed -> new LimitHistory(seed, LimitHistory.Defect.NONE).run(STEPS));
+    Seeds.histories(200, seed -> new LimitHistory(seed, LimitHistory.Defect.NONE).run(STEPS));
   }
 
   @ParameterizedTest

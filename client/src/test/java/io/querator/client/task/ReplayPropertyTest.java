@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// With any crashes, retries and waits, a workflow has the effects of a run straight through, or it
 /// dies with an explanation.
 ///
-/// `-Dseed=42` repeats one program, `-Dquerator.programs=5000` runs more of them, and
+/// `-Dseed=42` repeats one program, `-Dquerator.histories=5000` runs more of them, and
 /// `-Dquerator.kinds=FALLBACK,PAUSE` limits what they consist of.
 final class ReplayPropertyTest {
   record Input(String text) {}
@@ -57,7 +57,7 @@ final class ReplayPropertyTest {
 
   private static void checkPrograms(List<Kind> kinds, Consumer<FakeNode> mode) {
     long first = Long.getLong("seed", System.getenv("CI") == null ? System.nanoTime() : 0);
-    int count = Long.getLong("seed") == null ? Integer.getInteger("querator.programs", 100) : 1;
+    int count = Long.getLong("seed") == null ? Integer.getInteger("querator.histories", 100) : 1;
     for (long seed = first; seed < first + count; seed++) {
       Program program = Program.generate(new Random(seed), kinds);
       try (FakeNode node = new FakeNode();

@@ -296,7 +296,7 @@ final class ParkedJobsTest {
 
   @Test
   void groupsKeepTheirOrderInRandomHistories() {
-    Seeds.run(Integer.getInteger("querator.parking.histories", 4), seed -> new History(seed).run());
+    Seeds.run(Seeds.count(4), seed -> new History(seed).run());
   }
 
   /// Jobs of a few groups wait, wake, fail and complete, with failed commits and new owners.

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs random [CancelHistory]s. `-Dquerator.cancel.histories=N` runs more of them, and `-Dseed=N`
-/// repeats one.
+/// Runs random [CancelHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N` repeats
+/// one.
 @ExtendWith(SilentLog.class)
 final class CancelModelTest {
   private static final int STEPS = 400;
@@ -21,10 +21,7 @@ final class CancelModelTest {
   @Test
   @Tag("histories")
   void keepsThePromise() {
-    Seeds.histories(
-        "querator.cancel.histories",
-        30,
-        seed -> assertThat(run(seed, CancelDefect.NONE, "")).isEmpty());
+    Seeds.histories(30, seed -> assertThat(run(seed, CancelDefect.NONE, "")).isEmpty());
   }
 
   @Test

@@ -10,23 +10,21 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs random [ChainHistory]s. `-Dquerator.chain.histories=N` runs more of them, and `-Dseed=N`
-/// repeats one.
+/// Runs random [ChainHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N` repeats
+/// one.
 @ExtendWith(SilentLog.class)
 final class ChainModelTest {
   private static final int STEPS = 300;
 
   @Test
   void keepsAllInvariants() {
-    Seeds.run(
-        Integer.getInteger("querator.chain.histories", 10),
-        seed -> run(seed, ChainHistory.Defect.NONE));
+    Seeds.run(Seeds.count(10), seed -> run(seed, ChainHistory.Defect.NONE));
   }
 
   @Test
   void keepsAllInvariantsWhenSummariesAreDamaged() {
     Seeds.run(
-        Integer.getInteger("querator.chain.histories", 10),
+        Seeds.count(10),
         seed -> new ChainHistory(seed, ChainHistory.Defect.NONE).withDamage().run(STEPS));
   }
 

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs random [CheckpointHistory]s. `-Dquerator.checkpoint.histories=N` runs more of them, and
-/// `-Dseed=N` repeats one.
+/// Runs random [CheckpointHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N`
+/// repeats one.
 @ExtendWith(SilentLog.class)
 final class CheckpointModelTest {
   private static final int STEPS = 300;
@@ -20,7 +20,7 @@ final class CheckpointModelTest {
   @Test
   @Tag("histories")
   void keepsAllPromises() {
-    Seeds.histories("querator.checkpoint.histories", 50, seed -> run(seed, CheckpointDefect.NONE));
+    Seeds.histories(50, seed -> run(seed, CheckpointDefect.NONE));
   }
 
   @Test

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs random [RepairHistory]s. `-Dquerator.repair.histories=N` runs more of them, and `-Dseed=N`
-/// repeats one.
+/// Runs random [RepairHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N` repeats
+/// one.
 @ExtendWith(SilentLog.class)
 final class RepairModelTest {
   private static final int STEPS = 300;
@@ -20,7 +20,7 @@ final class RepairModelTest {
   @Test
   @Tag("histories")
   void keepsAllInvariants() {
-    Seeds.histories("querator.repair.histories", 50, seed -> run(seed, RepairDefect.NONE));
+    Seeds.histories(50, seed -> run(seed, RepairDefect.NONE));
   }
 
   @Test

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Runs random [TransferHistory]s. `-Dquerator.transfer.histories=N` runs more of them, and
-/// `-Dseed=N` repeats one.
+/// Runs random [TransferHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N`
+/// repeats one.
 @ExtendWith(SilentLog.class)
 final class TransferModelTest {
   private static final int STEPS = 300;
@@ -20,10 +20,7 @@ final class TransferModelTest {
   @Test
   @Tag("histories")
   void deliversEveryItemOnceAndInOrder() {
-    Seeds.histories(
-        "querator.transfer.histories",
-        50,
-        seed -> new TransferHistory(seed, TransferHistory.Defect.NONE).run(STEPS));
+    Seeds.histories(50, seed -> new TransferHistory(seed, TransferHistory.Defect.NONE).run(STEPS));
   }
 
   @Test

@@ -44,7 +44,9 @@ import org.junit.jupiter.api.Test;
 
 /// A node that is told by another one which partitions are its own.
 class ClusterAssignmentTest {
-  private static final int HISTORIES = Integer.getInteger("querator.assignments", 30);
+  /// `bin/check` lowers the usual number with `querator.assignments`.
+  private static final int HISTORIES = Seeds.count(Integer.getInteger("querator.assignments", 30));
+
   private static final long SEED = Seeds.one();
   private static final int PARTITIONS = 4;
 

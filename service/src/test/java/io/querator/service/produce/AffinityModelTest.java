@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 
 /// [AffinityHistory] on the store in memory.
 class AffinityModelTest {
-  private static final int HISTORIES = Integer.getInteger("querator.affinity.histories", 1);
+  private static final int HISTORIES = Seeds.count(1);
   private static final int STEPS = Integer.getInteger("querator.steps", 1_000);
 
   @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Checks the outbox protocol with random histories on real partition loops.
 final class OutboxModelIT {
-  private static final int HISTORIES = Integer.getInteger("querator.outbox.histories", 40);
+  private static final int HISTORIES = Seeds.count(40);
 
   private final OutboxNode node = new OutboxNode();
   private final Map<String, MemoryOutbox> tables = new ConcurrentHashMap<>();
