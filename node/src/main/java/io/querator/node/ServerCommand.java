@@ -90,7 +90,7 @@ final class ServerCommand {
   private static int serve(SettingsReader.Read read) throws InterruptedException {
     NodeSettings settings = read.settings();
     Logging.apply(settings.log());
-    SettingsLog.write(read);
+    SettingsLog.write(read, Main.shell().terminal());
     JavaFault.warn();
     StopSignals signals = StopSignals.install();
     Node node = new Node(settings);

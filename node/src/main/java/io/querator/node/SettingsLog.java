@@ -1,5 +1,7 @@
 package io.querator.node;
 
+import io.querator.node.config.LogFormat;
+import io.querator.node.config.NodeSettings;
 import io.querator.node.config.Rendering;
 import io.querator.node.config.SettingsReader;
 import java.util.LinkedHashMap;
@@ -14,7 +16,9 @@ final class SettingsLog {
 
   private SettingsLog() {}
 
-  static void write(SettingsReader.Read read) {
+  /// @param terminal whether the log goes to a terminal. A text log then leaves out the settings
+  ///   that have their default values, which would bury the rest
+  static void write(SettingsReader.Read read, boolean terminal) {
     log.atInfo()
         .addKeyValue("version", NodeVersion.text())
         .addKeyValue("java", Runtime.version())
@@ -22,11 +26,14 @@ final class SettingsLog {
         .addKeyValue("file", read.file() == null ? "none" : read.file())
         .log("starting");
     Map<String, LoggingEventBuilder> groups = new LinkedHashMap<>();
-    Rendering.entries(read.settings())
-        .forEach((key, value) ->
-            groups.compute(
-                group(key),
-                (_, line) -> (line == null ? log.atInfo() : line).addKeyValue(key, value)));
+    NodeSettings settings = read.settings();
+    Map<String, String> entries =
+        terminal && settings.log().format() == LogFormat.TEXT
+            ? Rendering.changedEntries(settings)
+            : Rendering.entries(settings);
+    entries.forEach((key, value) ->
+        groups.compute(
+            group(key), (_, line) -> (line == null ? log.atInfo() : line).addKeyValue(key, value)));
     groups.values().forEach(group -> group.log("settings"));
     read.warnings()
         .forEach(warning -> log.atWarn().addKeyValue("warning", warning).log("check the settings"));

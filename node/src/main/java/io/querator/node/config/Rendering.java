@@ -22,6 +22,22 @@ public final class Rendering {
     return entries;
   }
 
+  /// The [#entries] whose values differ from their defaults. Every element of a list has the
+  /// defaults of the first one.
+  public static Map<String, String> changedEntries(NodeSettings settings) {
+    Map<String, String> defaults = entries(NodeSettings.DEFAULT);
+    Map<String, String> entries = entries(settings);
+    entries
+        .entrySet()
+        .removeIf(entry -> entry.getValue().equals(defaults.get(inFirstElement(entry.getKey()))));
+    return entries;
+  }
+
+  /// Converts `storages.2.lanes` to `storages.0.lanes`.
+  private static String inFirstElement(String key) {
+    return key.replaceAll("\\.\\d+\\.", ".0.");
+  }
+
   /// Returns the settings in the format of the YAML settings file.
   public static String yaml(NodeSettings settings) {
     StringBuilder yaml = new StringBuilder();
