@@ -38,6 +38,23 @@ const ALWAYS_LISTED = ['waiting', 'leased', 'retrying', 'delayed'];
 /** The cancelled items are listed from among the kept items. @param {import('./types.js').QueueOverview} line @param {State} state */
 const searchable = (line, state) => line[state === 'cancelled' ? 'kept' : state];
 
+/** In the order of an item's life, so that an item which moves on during a search is still found. @type {State[]} */
+const SEARCH_ORDER = ['delayed', 'retrying', 'sleeping', 'waiting_for_signal', 'waiting_for_parts', 'waiting', 'leased', 'kept'];
+
+/** @typedef {{title: string, scan: Scan, hasFailed?: boolean}} OtherList */
+
+/** Lists each item under one state only. @param {string} queue_name @param {State} state */
+const listOf = (queue_name, state) => ({ queue_name, state, exclusive: state === 'waiting' || state === 'delayed' || undefined });
+
+/** The same search in the queue's other lists, and in its dead-letter queue. @param {Scan} scan @returns {OtherList[]} */
+function otherLists({ search, group, line, namespace }) {
+  /** @param {string} title @param {string} queue @param {State} state */
+  const other = (title, queue, state) => ({ title, scan: new Scan({ ...search, ...listOf(queue, state), sort: '' }, group) });
+  const states = SEARCH_ORDER.filter(state => state !== search.state && (ALWAYS_LISTED.includes(state) || line[state] > 0));
+  const mayReadDead = line.dead_queue && may('storage/items.search', { queue_name: line.dead_queue, namespace });
+  return [...states.map(state => other(stateTitle(state), search.queue_name, state)), ...(mayReadDead ? [other('Dead', line.dead_queue, 'waiting')] : [])];
+}
+
 /** The text of the last column: what the item waits for, or else its error. @param {Found} found */
 function remark({ item, status }) {
   const { total = 0, completed = 0, failed = 0 } = item.parts ?? {};
@@ -64,6 +81,9 @@ export function items({ path, query }, shell) {
   const here = (change, list = state) => link(['queue', queue, list], { find: words, group: query.get('group') ?? '', sort, ...change });
   /** @type {Set<Found>} */
   const chosen = new Set();
+  /** @type {OtherList[]} */
+  let others = [];
+  let isSearchingOthers = false;
   let refused = '';
   let mayDelete = false;
   let mayRun = false;
@@ -83,6 +103,31 @@ export function items({ path, query }, shell) {
     }
     shell.draw();
   };
+
+  /** Makes one call for each list, while the page already shows its own items. @param {AbortSignal} signal */
+  async function searchOthers(signal) {
+    isSearchingOthers = true;
+    for (const other of others) {
+      await other.scan.more(signal).catch(() => (other.hasFailed = true));
+      if (signal.aborted) {
+        return;
+      }
+    }
+    isSearchingOthers = false;
+    shell.draw();
+  }
+
+  /** @param {OtherList} other */
+  function otherLink({ title, scan: { search, found, ended }, hasFailed }) {
+    const matches = hasFailed ? '(the search failed)' : `${number(found.length)}${ended ? '' : ' so far'}`;
+    return html` <a href=${link(['queue', search.queue_name, search.state], { find: words, group: query.get('group') ?? '' })}>${title} ${matches}</a>`;
+  }
+
+  function elsewhere() {
+    const shown = others.filter(({ scan }) => scan.found.length > 0 || !scan.ended);
+    const text = shown.length > 0 ? html`Matches in other states:${shown.map(otherLink)}` : 'No matches in other states.';
+    return html`<p class="chosen" role="status">${isSearchingOthers ? 'Searching the other states…' : text}</p>`;
+  }
 
   /** @param {Found[]} some @param {boolean} on */
   const choose = (some, on) => {
@@ -146,13 +191,17 @@ export function items({ path, query }, shell) {
     still: true,
     load: async signal => {
       chosen.clear();
-      const scan = new Scan({ ...wanted(words), queue_name: queue, state, sort, exclusive: state === 'waiting' || state === 'delayed' || undefined }, group);
+      const scan = new Scan({ ...wanted(words), ...listOf(queue, state), sort }, group);
       await scan.more(signal);
       const about = { queue_name: queue, namespace: scan.namespace };
       mayDelete = may('storage/items.delete', about);
       mayCancel = !hasEnded && may('queue.cancel', about);
       mayRun = (state === 'retrying' || state === 'delayed') && may('storage/items.run', about);
       mayRedrive = !hasEnded && may('queue.redrive', about) && may('queue.produce');
+      if (words) {
+        others = otherLists(scan);
+        void searchOthers(signal);
+      }
       return scan;
     },
     view: scan => html`
@@ -167,8 +216,9 @@ export function items({ path, query }, shell) {
           @change=${(/** @type {Event} */ event) => shell.go(here({ find: /** @type {HTMLInputElement} */ (event.target).value }))}>
       </div>
       ${group ? html`<p class="chosen">Only ${group.kind ? html`<b><bdi>${group.kind}</bdi></b> ` : nothing}items with this cause: ${causeText(group.cause)} <a href=${here({ group: '' })}>Show all</a></p>` : nothing}
+      ${words ? elsewhere() : nothing}
       ${scan.found.length === 0
-        ? nothingHere(`${words || group ? 'Nothing matches' : `No item is ${stateName(state)}`}${scan.ended ? '' : ' so far'}`, hasEnded ? html`<p>Ended items are listed only for as long as the queue keeps them.</p>` : nothing)
+        ? nothingHere(`No ${words || group ? 'matching ' : ''}item is ${stateName(state)}${scan.ended ? '' : ' so far'}`, hasEnded ? html`<p>Ended items are listed only for as long as the queue keeps them.</p>` : nothing)
         : html`<table class="fold">
             <thead><tr>${maySelect() ? html`<th class="w1">${tick(scan.found, 'Select all')}</th>` : nothing}
               <th class="w11">Item</th><th>Kind and reference</th>${hasNames(scan) ? html`<th>Tenant and group</th>` : nothing}${state === 'leased' ? html`<th class="w8">Leased by</th>` : nothing}${state === 'kept' ? html`<th class="w6">Outcome</th>` : nothing}

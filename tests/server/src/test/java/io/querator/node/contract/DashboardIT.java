@@ -515,6 +515,28 @@ class DashboardIT {
   }
 
   @Test
+  void leadsFromASearchInOneListToTheMatchesInOtherStates() throws IOException {
+    TestQueue dead = server.queue();
+    TestQueue queue = server.queue(info -> info.setLeaseTimeout("1h").setDeadQueue(dead.name()));
+    queue.produce("order-17 died", "order-17 runs", "order-18 waits");
+    queue.retry(TestQueue.retried(queue.leaseOne().getId()).setDead(true));
+    String running = queue.leaseOne().getId();
+    eventually(() -> dead.total() == 1);
+
+    tab.open(hash(queue) + "/waiting?find=order-19");
+    tab.awaitText("No matches in other states");
+    tab.open(hash(queue) + "/waiting?find=order-17");
+    tab.awaitText("Matches in other states: Leased 1 Dead 1");
+
+    assertThat(tab.text("main .none")).isEqualTo("No matching item is waiting");
+    tab.assertFits("matches in other states");
+    page.locator("main .chosen").getByText("Leased 1").click();
+    tab.awaitText(running);
+    tab.awaitText("Matches in other states: Dead 1");
+    delete(queue, dead);
+  }
+
+  @Test
   void deletesAllThatMatch() {
     TestQueue queue = server.queue();
     for (int i = 0; i < 2; i++) {
