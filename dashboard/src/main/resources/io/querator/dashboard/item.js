@@ -8,6 +8,7 @@ import { facts, payload } from './itemdetails.js';
 import { JobReader, explain, mayRead } from './job.js';
 import { nothingHere } from './parts.js';
 import { PartTree } from './parttree.js';
+import { wouldWaitAgain } from './records.js';
 import { instead, link } from './router.js';
 import { stateTag } from './states.js';
 import { steps } from './steps.js';
@@ -31,12 +32,14 @@ const ADVICE = {
 };
 
 /** @param {Job} job */
-function explanation({ state, item, lacksProgress, reasons: [first, ...others] }) {
+function explanation(job) {
+  const { state, item, lacksProgress, reasons: [first, ...others] } = job;
   const isLetter = state === 'dead_letter';
   const reasons = isLetter ? [] : others.filter(reason => !SHOWN_BELOW.has(reason.code));
   return html`<section class=${reasons.some(reason => reason.code.startsWith('part_')) ? 'why blocked' : 'why'} aria-labelledby="why">
     <h2 id="why">${isLetter ? 'It stays here until you redrive or delete it. Fix the cause first.' : visible(first.text)}</h2>
     ${state.startsWith('dead') && item.error ? html`<p><bdi class="cause brief">${firstLine(item.error)}</bdi></p>` : nothing}
+    ${state === 'sleeping' && wouldWaitAgain(job) ? html`<p>The handler has stored the end of this pause, so the job cannot continue earlier. You can cancel it.</p>` : nothing}
     ${lacksProgress ? html`<p><b class="warn">Its progress is no longer kept, so it can be restarted but not resumed.</b></p>` : nothing}
     ${reasons.length > 0
       ? html`<ol>${reasons.map(({ code, text, advice }) => html`<li class=${code === 'part_dead' ? 'dead' : 'warn'}>${visible(text)} <b>${ADVICE[code] ?? visible(advice)}</b></li>`)}</ol>`

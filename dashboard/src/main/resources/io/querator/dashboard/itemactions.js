@@ -6,6 +6,7 @@ import { cancel, isCancellable } from './cancel.js';
 import { partsWarning } from './deletion.js';
 import { ask, below, field, text as input, told } from './dialog.js';
 import { copy } from './parts.js';
+import { wouldWaitAgain } from './records.js';
 import { redrive } from './redrive.js';
 import { retryParts, retryable, revive } from './repair.js';
 import { isDelayed, runLabel, runNow } from './retry.js';
@@ -68,7 +69,7 @@ export function actions(job) {
     ${button(mayRetryParts(job), 'Retry failed parts…', () => retryParts(job), state === 'waiting_for_parts' && item.require_success ? 'first' : '')}
     ${ofDeadLetter(job)}
     ${button(isOpen && !item.dead_from && keeps(info) && may('queue.signal', info), 'Send signal…', () => sendSignal(job), item.until ? 'first' : '')}
-    ${button((isSuspended || isDelayed(item)) && may('storage/items.run', info), isSuspended ? 'Stop waiting…' : `${runLabel(item)}…`, () => runNow(queue, [found]), isSuspended ? '' : 'first')}
+    ${button((isSuspended || isDelayed(item)) && !wouldWaitAgain(job) && may('storage/items.run', info), isSuspended ? 'Stop waiting…' : `${runLabel(item)}…`, () => runNow(queue, [found]), isSuspended ? '' : 'first')}
     ${button(true, 'Copy as curl', find)}
     ${ofLease(job)}
     ${button(mayCancel, 'Cancel…', () => cancel(queue, [item]), 'harm')}

@@ -48,3 +48,11 @@ export function recordsOf({ checkpoints, item }) {
     type === 'step' && isTime(value) && (woken.has(`${loop}/${name}`) || Math.abs(Date.parse(parsed(value)) - Date.parse(item.continues_at ?? '')) < PAUSE_SLACK_MILLIS);
   return all.map(one => (isPause(one) ? { ...one, type: 'pause' } : one));
 }
+
+/**
+ * Whether the job would only wait again if it were delivered early. The SDKs wait until a pause has reached its stored deadline, or
+ * until a signal or its timeout is stored. A wait for a signal may have no record, so every such wait is taken for that of an SDK.
+ *
+ * @param {import('./job.js').Job} job
+ */
+export const wouldWaitAgain = job => job.state === 'waiting_for_signal' || (job.state === 'sleeping' && recordsOf(job).some(one => one.type === 'pause'));
