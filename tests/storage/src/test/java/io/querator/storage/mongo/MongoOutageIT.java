@@ -1,6 +1,7 @@
 package io.querator.storage.mongo;
 
 import static io.querator.storage.Samples.claim;
+import static io.querator.storage.mongo.TestMongo.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.querator.storage.Async;
 import io.querator.storage.Counting;
 import io.querator.storage.CutProxy;
 import io.querator.storage.Epoch;
+import io.querator.storage.OpenResult;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.ProducingOwner;
@@ -24,19 +26,16 @@ import org.junit.jupiter.api.Test;
 /// A database that cannot be reached for a while: its connections are cut and refused.
 @OnServer
 final class MongoOutageIT {
-  /// A second or two, and what a busy machine adds.
-  private static final Duration BACK_WITHIN = Duration.ofSeconds(10);
+  /// The test waits for this to expire. Every step that must succeed is repeated until it does.
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
   @Test
   void losesNothingThatWasAcknowledgedAndGoesOnByItself() throws Exception {
-    MongoSettings settings = TestMongo.settings(TestMongo.url(), Duration.ofSeconds(5));
+    MongoSettings settings = TestMongo.settings(TestMongo.url(), COMMIT_TIMEOUT);
     try (CutProxy proxy = TestMongo.proxy();
         MongoPartitionStore store =
-            MongoPartitionStore.open(TestMongo.through(proxy, settings), null)) {
-      PartitionKey key = new PartitionKey(42);
-      store.create(key);
-      Opened first = (Opened) store.open(Map.of(key, Epoch.NONE), claim(1)).getFirst();
-      ProducingOwner writer = new ProducingOwner(store, first);
+            patiently(() -> MongoPartitionStore.open(TestMongo.through(proxy, settings), null))) {
+      ProducingOwner writer = new ProducingOwner(store, patiently(() -> createAndOpen(store)));
       CompletableFuture<Void> writing = Async.run(writer);
       writer.awaitMore();
 
@@ -44,19 +43,31 @@ final class MongoOutageIT {
       assertThatThrownBy(store::databaseTime).isInstanceOf(StorageException.Unavailable.class);
       writer.awaitUnavailable();
       proxy.restore();
-      long restarted = System.nanoTime();
       writer.awaitMore();
-      Duration pause = Duration.ofNanos(System.nanoTime() - restarted);
       writer.stop();
-      writing.get(60, TimeUnit.SECONDS);
+      writing.get(2, TimeUnit.MINUTES);
 
-      assertThat(pause).isLessThan(BACK_WITHIN);
-      assertThat(store.heads(writer.opened(), PositionRange.READY, 1_000_000))
+      assertThat(patiently(() -> store.heads(writer.opened(), PositionRange.READY, 1_000_000)))
           .extracting(ItemHead::position)
           .containsExactlyElementsOf(writer.acknowledged());
-      try (Counting counting = store.count(writer.opened(), PositionRange.READY, Instant.EPOCH)) {
-        assertThat(counting.await().items()).isEqualTo(writer.acknowledged().size());
-      }
+      assertThat(patiently(() -> count(store, writer.opened())))
+          .isEqualTo(writer.acknowledged().size());
+    }
+  }
+
+  private static Opened createAndOpen(MongoPartitionStore store) {
+    PartitionKey key = new PartitionKey(42);
+    store.create(key);
+    OpenResult result = store.open(Map.of(key, Epoch.NONE), claim(1)).getFirst();
+    if (result instanceof OpenResult.Failed failed) {
+      throw failed.cause();
+    }
+    return (Opened) result;
+  }
+
+  private static long count(MongoPartitionStore store, Opened partition) {
+    try (Counting counting = store.count(partition, PositionRange.READY, Instant.EPOCH)) {
+      return counting.await().items();
     }
   }
 

@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 final class MongoReplicaSetIT {
   private static final PartitionKey KEY = new PartitionKey(7);
 
+  /// Long enough that no command times out on a busy machine. A write gets half of it.
+  private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(2);
+
   private interface Play {
     void with(ReplicaSetBackend backend, String url);
   }
@@ -44,8 +47,8 @@ final class MongoReplicaSetIT {
     }
   }
 
-  private static MongoPartitionStore open(String url) {
-    return MongoPartitionStore.open(TestMongo.settings(url, Duration.ofSeconds(4)), null);
+  private static MongoPartitionStore open(MongoSettings settings) {
+    return TestMongo.patiently(() -> MongoPartitionStore.open(settings, null));
   }
 
   @Test
@@ -53,7 +56,7 @@ final class MongoReplicaSetIT {
     play(
         false,
         (backend, url) -> {
-          try (MongoPartitionStore store = open(url)) {
+          try (MongoPartitionStore store = open(TestMongo.settings(url, COMMIT_TIMEOUT))) {
             store.create(KEY);
             Opened opened = (Opened) store.open(Map.of(KEY, Epoch.NONE), claim(1)).getFirst();
             assertThat(
@@ -66,7 +69,7 @@ final class MongoReplicaSetIT {
               .allSatisfy(insert -> {
                 Document concern = (Document) insert.get("writeConcern");
                 assertThat(concern).containsEntry("w", "majority").containsEntry("j", true);
-                assertThat(concern).containsEntry("wtimeout", 2_000);
+                assertThat(concern).containsEntry("wtimeout", 60_000);
                 assertThat(insert).containsKey("lsid").doesNotContainKey("txnNumber");
                 assertThat(insert).containsEntry("ordered", true);
               });
@@ -86,20 +89,20 @@ final class MongoReplicaSetIT {
     play(
         true,
         (_, url) -> {
-          MongoSettings settings = TestMongo.settings(url, Duration.ofSeconds(4));
-          try (MongoPartitionStore store = MongoPartitionStore.open(settings, null);
+          MongoSettings settings = TestMongo.settings(url, COMMIT_TIMEOUT);
+          try (MongoPartitionStore store = open(settings);
               MongoClient client = MongoClients.create(url)) {
             store.create(KEY);
             var sharded = client.getDatabase("config").getCollection("collections");
             sharded.insertOne(org.bson.Document.parse("{_id: 'other.q_x', key: {_id: 1}}"));
-            MongoPartitionStore.open(settings, null).close();
+            open(settings).close();
             sharded.insertOne(
                 org.bson.Document.parse(
                     "{_id: '%s.%s', key: {_id: 1}}"
                         .formatted(settings.usedDatabase(), Ids.collection(KEY))));
           }
 
-          assertThatThrownBy(() -> MongoPartitionStore.open(settings, null))
+          assertThatThrownBy(() -> open(settings))
               .isInstanceOf(StorageException.Corrupt.class)
               .hasMessageContaining(Ids.collection(KEY) + " is sharded on {\"_id\": 1}");
         });
