@@ -59,10 +59,13 @@ public final class Controller {
   private final Map<NodeId, Renewal> heard = new LinkedHashMap<>();
   private final Map<UUID, Integer> refusals = new HashMap<>();
   private final Map<NodeId, Long> heardAt = new HashMap<>();
+  private final ReleaseWait releaseWait = new ReleaseWait();
   private final long beganAt;
   private long tickedAt;
   private long newsAt = Long.MAX_VALUE;
   private long tickGapNanos;
+
+  private @Nullable OwnershipView latest;
 
   /// The latest view if the table is at rest, and null otherwise.
   private @Nullable OwnershipView resting;
@@ -89,6 +92,7 @@ public final class Controller {
             && leaseMillis >= REST_LEASE_MIN_MILLIS
             && id.equals(view.controller())
             && view.members().stream().allMatch(one -> one.endsWithin(view.now(), leaseMillis));
+    latest = view;
     resting = mayRest ? view : null;
     tickGapNanos = view.partitions().size() * TICK_GAP_NANOS_PER_PARTITION;
   }
@@ -143,7 +147,11 @@ public final class Controller {
     // The fraction of a millisecond is carried over to the next tick.
     tickedAt += elapsed * NANOS_PER_MILLI;
     newsAt = Long.MAX_VALUE;
-    Tick tick = new Tick(id, elapsed, leaseMillis, List.copyOf(heard.values()));
+    long advance =
+        latest == null
+            ? elapsed
+            : releaseWait.advance(latest, node -> isSilent(node, nowNanos), elapsed);
+    Tick tick = new Tick(id, advance, leaseMillis, List.copyOf(heard.values()));
     heard.clear();
     routine = true;
     return tick;

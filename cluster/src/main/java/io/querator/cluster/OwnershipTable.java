@@ -43,7 +43,7 @@ public final class OwnershipTable {
   static final long REST_MAX_MILLIS = 60_000;
 
   /// A partition that is not released within this time is reassigned anyway. The database fences
-  /// the old owner.
+  /// the old owner. A live owner gets more time; see [ReleaseWait].
   public static final long RELEASE_MAX_MILLIS = 5_000;
 
   /// How many departed processes are remembered, so that their late heartbeats can be ignored.

@@ -44,6 +44,7 @@ class RestTest {
   private final List<NodeId> nodes = new ArrayList<>(List.of(A, B, C));
   private final Set<NodeId> silent = new HashSet<>();
   private final Set<NodeId> cutOff = new HashSet<>();
+  private final Set<NodeId> stuck = new HashSet<>();
   private long now;
   private long index;
 
@@ -152,6 +153,71 @@ class RestTest {
     assertThat(restless).isCloseTo(Failures.FORGOTTEN_MILLIS, within(200L));
   }
 
+  @Test
+  void waitsForALiveOwnerThatIsSlowToRelease() {
+    drainStuck(B);
+
+    pass(ReleaseWait.STOP_MAX_MILLIS);
+    assertThat(owns(B)).isTrue();
+    stuck.clear();
+
+    assertThat(until(() -> !owns(B))).isLessThan(2_000);
+    assertThat(table.view().failovers()).isEmpty();
+  }
+
+  @Test
+  void waitsForASlowReleaseWhileNoNodeReachesTheDatabase() {
+    drainStuck(B);
+    cutOff.addAll(nodes);
+
+    pass(ReleaseWait.STOP_MAX_MILLIS);
+
+    assertThat(releasing()).isNotEmpty();
+    assertThat(table.view().partitions()).filteredOn(one -> B.equals(one.owner())).hasSize(3);
+  }
+
+  @Test
+  void takesAPartitionThatIsNeverReleased() {
+    drainStuck(B);
+    Ownership first = releasing().getFirst();
+
+    long taken = until(() -> releasing().stream().noneMatch(one -> one.key().equals(first.key())));
+
+    long limit = OwnershipTable.RELEASE_MAX_MILLIS + ReleaseWait.STOP_MAX_MILLIS;
+    assertThat(taken).isCloseTo(limit, within(500L));
+  }
+
+  @Test
+  void noticesASilentNodeDuringASlowRelease() {
+    drainStuck(B);
+    pass(10_000);
+    until(() -> renews(C));
+    silent.add(C);
+
+    assertThat(until(() -> !members().contains(C))).isBetween(LEASE, LEASE + 600);
+  }
+
+  @Test
+  void noticesALostDatabaseDuringASlowRelease() {
+    drainStuck(B);
+    pass(10_000);
+    cutOff.add(C);
+
+    assertThat(until(() -> !owns(C))).isLessThan(Eligibility.CUT_OFF_MILLIS + RENEWAL + 500);
+  }
+
+  private void drainStuck(NodeId node) {
+    pass(2_000);
+    stuck.add(node);
+    apply(new OwnershipCommand.Drain(node, true));
+  }
+
+  private List<Ownership> releasing() {
+    return table.view().partitions().stream()
+        .filter(one -> one.state() == State.RELEASING)
+        .toList();
+  }
+
   private void lead(long lease) {
     controller = new Controller(new UUID(lease, now), lease, MILLISECONDS.toNanos(now));
   }
@@ -191,6 +257,7 @@ class RestTest {
     List<Report> reports =
         table.view().partitions().stream()
             .filter(one -> one.isOf(node, incarnation) && one.state() != State.SERVING)
+            .filter(_ -> !stuck.contains(node))
             .map(RestTest::done)
             .toList();
     return new Renewal(

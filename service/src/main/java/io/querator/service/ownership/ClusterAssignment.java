@@ -69,7 +69,7 @@ public final class ClusterAssignment implements OwnershipHost {
   private static final int GENERATIONS_SKIPPED = 1_000_000;
 
   /// How long a partition that moves to another node may continue its work. The rest of the time
-  /// that the ownership table allows is left for a running commit and for reporting the release.
+  /// that the ownership table always allows is left for a running commit and for the report.
   private static final Duration HANDOVER_TIMEOUT =
       Duration.ofMillis(OwnershipTable.RELEASE_MAX_MILLIS).minusSeconds(2);
 
