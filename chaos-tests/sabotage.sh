@@ -50,6 +50,7 @@ finder() {
     false-duplicate) echo 'ModelTest#holdsTheRulesOfFlowControlInRandomHistories' ;;
     drop-deletes) echo --scenario resize ;;
     drain-reopens) echo --scenario drain ;;
+    release-hurried) echo --scenario handover ;;
     plain-pays) echo 'PlainQueueTest#doesWhatWasRecorded' ;;
     plain-chained) echo 'PlainQueueTest#doesWhatWasRecorded' ;;
     *) echo "no faults are known for '$1'" >&2; return 1 ;;

@@ -41,7 +41,7 @@ final class SimulationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"resize", "drain"})
+  @ValueSource(strings = {"resize", "drain", "handover", "redrive", "schedules"})
   void passes(String scenario) throws Exception {
     Run run = simulate("--seed 1 --scenario " + scenario);
 

@@ -7,5 +7,11 @@ public enum Scenario {
   /// Calls meet partitions at the moment at which they are dropped.
   RESIZE,
   /// Partitions drain while the results of parts are still being deleted.
-  DRAIN
+  DRAIN,
+  /// A node is drained while one of its commits is stuck.
+  HANDOVER,
+  /// An owner is killed during a redrive.
+  REDRIVE,
+  /// The node that runs the schedules is killed.
+  SCHEDULES
 }

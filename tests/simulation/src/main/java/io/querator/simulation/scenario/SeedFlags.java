@@ -15,7 +15,7 @@ public final class SeedFlags {
   @Option(
       names = "--scenario",
       paramLabel = "NAME",
-      description = "chaos (the default), or one of the scripted scenarios resize and drain")
+      description = "chaos (the default), resize, drain, handover, redrive or schedules")
   Scenario scenario = Scenario.CHAOS;
 
   @Option(

@@ -54,6 +54,9 @@ public final class SeedMain {
         case CHAOS -> ChaosScenario.run(ChaosScenario.options(flags, seed), journal);
         case RESIZE -> ResizeScenario.run(journal);
         case DRAIN -> DrainScenario.run(journal);
+        case HANDOVER -> HandoverScenario.run(journal);
+        case REDRIVE -> RedriveScenario.run(journal);
+        case SCHEDULES -> SchedulesScenario.run(journal);
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
       journal.violation("THE_RUN_COMPLETES", e);

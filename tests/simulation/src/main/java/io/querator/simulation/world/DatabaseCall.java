@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ final class DatabaseCall {
     this.method = method;
     this.arguments = arguments;
     open.put(number, this);
+  }
+
+  static boolean isOwnersWrite(long number) {
+    DatabaseCall call = open.get(number);
+    return call != null && Set.of("commit", "reopen").contains(call.method.getName());
   }
 
   /// Does nothing if the call is no longer open.

@@ -3,7 +3,9 @@ package io.querator.simulation.world;
 import io.querator.storage.AccessLog;
 import io.querator.storage.Batch;
 import io.querator.storage.CommitResult;
+import io.querator.storage.Epoch;
 import io.querator.storage.Markers;
+import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
@@ -21,9 +23,9 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -90,26 +92,36 @@ final class DatabaseClient {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  /// If the answer is lost, this tries to find out the outcome, as the real stores do.
+  /// If the answer is lost, this raises the epoch and then looks up the outcome, as the real stores
+  /// do. The product commits one batch at a time.
   private @Nullable Object commit(Method method, List<?> batches) throws Throwable {
     long deadline = System.nanoTime() + commitTimeout.toNanos();
     DatabaseCall call = new DatabaseCall(Database::store, method, new Object[] {batches});
     if (trySend(call.number)) {
       return call.result();
     }
+    Batch batch = (Batch) batches.getFirst();
     while (System.nanoTime() < deadline && !Thread.currentThread().isInterrupted()) {
-      if (trySend(PING)) {
-        return call.settle()
-            ? call.result()
-            : batches.stream().map(batch -> notCommitted((Batch) batch)).toList();
+      try {
+        return List.of(
+            store.reopen(batch.partition()) instanceof Opened raised
+                ? outcome(call, raised.epoch())
+                : new CommitResult.Fenced(true));
+      } catch (StorageException.Unavailable e) {
+        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
       }
-      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
     }
-    return Collections.nCopies(batches.size(), new CommitResult.Unavailable(true));
+    return List.of(new CommitResult.Unavailable(true));
   }
 
-  private static CommitResult notCommitted(Batch batch) {
-    return new CommitResult.NotCommitted(batch.partition().epoch());
+  private static CommitResult outcome(DatabaseCall call, Epoch raised) throws Throwable {
+    boolean isWritten =
+        call.settle()
+            && call.result() instanceof List<?> results
+            && results.getFirst() instanceof CommitResult.Committed;
+    return isWritten
+        ? new CommitResult.Committed(raised, OptionalLong.empty())
+        : new CommitResult.NotCommitted(raised);
   }
 
   private boolean trySend(long number) {

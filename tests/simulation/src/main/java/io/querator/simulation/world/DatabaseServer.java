@@ -36,6 +36,7 @@ public final class DatabaseServer implements io.querator.chaos.cluster.Database 
   private final int port = SimulatedSocket.freePort();
   private final Database data = emptyData();
   private Machine machine = launch();
+  private long stalledUntil;
 
   static Database emptyData() {
     return new Database(
@@ -69,12 +70,20 @@ public final class DatabaseServer implements io.querator.chaos.cluster.Database 
         long number = input.readLong();
         boolean isSlow = RANDOM.nextInt(RARE_ONE_IN) == 0;
         LockSupport.parkNanos(RANDOM.nextLong(isSlow ? RARE_WORK_MAX_NANOS : WORK_MAX_NANOS));
+        while (Scheduler.now() < stalledUntil && DatabaseCall.isOwnersWrite(number)) {
+          LockSupport.parkNanos(stalledUntil - Scheduler.now());
+        }
         DatabaseCall.execute(number, data);
         session.getOutputStream().write(0);
       }
     } catch (IOException e) {
       // The client has closed the connection, or a fault has.
     }
+  }
+
+  /// Holds back the commits and reopenings that arrive within `time`, as stuck connections do.
+  public void stallWrites(Duration time) {
+    stalledUntil = Scheduler.now() + time.toNanos();
   }
 
   @Override

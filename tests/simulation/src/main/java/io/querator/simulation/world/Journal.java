@@ -46,6 +46,13 @@ public final class Journal {
     failure.printStackTrace(file);
   }
 
+  /// Records a violation unless the two values are equal.
+  public <T> void expect(String rule, T expected, T found) {
+    if (!expected.equals(found)) {
+      violation(rule, "expected " + expected + ", but found " + found);
+    }
+  }
+
   /// Logs where each thread of a machine waits.
   void noteThreads(Machine machine) {
     for (Thread thread : machine.threads()) {
