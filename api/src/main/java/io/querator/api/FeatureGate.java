@@ -7,7 +7,6 @@ import io.querator.api.queue.RetryRules;
 import io.querator.api.schedule.ScheduleChecks;
 import io.querator.api.work.ItemFlows;
 import io.querator.client.Call;
-import io.querator.client.JobFields;
 import io.querator.client.QueueDeclaration;
 import io.querator.client.RefusalCode;
 import io.querator.client.SqsFields;
@@ -19,6 +18,7 @@ import io.querator.client.message.QueueProduceRequest;
 import io.querator.client.message.QueueRetryRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
+import io.querator.client.release.AddedFields;
 import io.querator.cluster.Release;
 import io.querator.queue.suspend.Suspension;
 import io.querator.service.NodeService;
@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 /// during a rolling upgrade. An older node would ignore the fields that it does not know, and
 /// silently do something else than the client asked for.
 ///
-/// A new call needs one line in [#of]. [JobFields] recognizes a new field by its number.
+/// A new call needs one line in [#of]. [AddedFields] recognizes a new field by its number.
 public final class FeatureGate {
   /// Refuses nothing.
   public static final FeatureGate OPEN = new FeatureGate(_ -> true);
@@ -329,8 +329,12 @@ public final class FeatureGate {
         throw tooOld(rule.refusal());
       }
     }
-    Optional<String> field = JobFields.usedBy(request);
-    if (field.isPresent() && !supported.test(Release.V0_4)) {
+    checkFields(AddedFields.V0_4, Release.V0_4, request);
+  }
+
+  private void checkFields(AddedFields fields, Release since, Message request) {
+    Optional<String> field = supported.test(since) ? Optional.empty() : fields.usedBy(request);
+    if (field.isPresent()) {
       throw tooOld(field.get() + " cannot be used");
     }
   }

@@ -13,6 +13,7 @@ import io.querator.client.http.Request;
 import io.querator.client.http.Response;
 import io.querator.client.message.QueueLeaseResponse;
 import io.querator.client.message.Reply;
+import io.querator.client.release.AddedFields;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -66,18 +67,17 @@ final class HttpTransport {
     if (!route.key().isEmpty()) {
       headers.put(Placement.ROUTE_HEADER, route.key());
     }
-    Optional<String> jobField = JobFields.usedBy(request);
-    Optional<String> newField = jobField.or(() -> NewFields.usedBy(request));
-    String newType = jobField.isPresent() ? JobFields.CONTENT_TYPE : NewFields.CONTENT_TYPE;
-    headers.put("Content-Type", newField.isPresent() ? newType : PROTOBUF);
+    Optional<AddedFields.Use> added = AddedFields.newestIn(request);
+    String type = added.map(use -> use.release().contentType()).orElse(PROTOBUF);
+    headers.put("Content-Type", type);
     Attempt<A> attempt =
         exchange(
             Request.to(uri, headers, request.toByteArray(), answerBytesMax),
             timeout,
             call.answer() instanceof QueueLeaseResponse,
             response -> read(call.answer(), uri, response));
-    return newField.isPresent() && refusesContentType(attempt, newType)
-        ? tooOld(newField.get())
+    return added.isPresent() && refusesContentType(attempt, type)
+        ? tooOld(added.get().field())
         : attempt;
   }
 

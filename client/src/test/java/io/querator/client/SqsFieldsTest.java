@@ -15,6 +15,7 @@ import io.querator.client.message.Schedule;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StringMap;
+import io.querator.client.release.AddedFields;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,8 @@ final class SqsFieldsTest {
   }
 
   private static Stream<String> used(Message.Builder... requests) {
-    return Stream.of(requests).flatMap(request -> NewFields.usedBy(request.build()).stream());
+    return Stream.of(requests)
+        .flatMap(request -> AddedFields.V0_3.usedBy(request.build()).stream());
   }
 
   @Test

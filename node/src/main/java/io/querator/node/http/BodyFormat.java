@@ -9,9 +9,8 @@ import io.querator.api.ReplyException;
 import io.querator.api.codec.Decoded;
 import io.querator.api.codec.ListGate;
 import io.querator.api.codec.MessageCodec;
-import io.querator.client.JobFields;
-import io.querator.client.NewFields;
 import io.querator.client.ReplyCode;
+import io.querator.client.release.AddedFields;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -78,10 +77,11 @@ enum BodyFormat {
     if (header.equals(PROTOBUF.type)) {
       return PROTOBUF;
     }
-    return switch (firstRange(header).strip().toLowerCase(Locale.ROOT)) {
+    String type = firstRange(header).strip().toLowerCase(Locale.ROOT);
+    return switch (type) {
       case "", "*/*", "application/*", "application/json" -> JSON;
-      case "application/protobuf", NewFields.CONTENT_TYPE, JobFields.CONTENT_TYPE -> PROTOBUF;
-      default -> null;
+      case "application/protobuf" -> PROTOBUF;
+      default -> AddedFields.isContentType(type) ? PROTOBUF : null;
     };
   }
 

@@ -13,6 +13,7 @@ import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsSearchRequest;
+import io.querator.client.release.AddedFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,11 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class NewFieldsTest {
+class AddedFieldsTest {
   @AutoClose private final ScriptedNode node = new ScriptedNode();
   @AutoClose private final QueratorClient client = QueratorClient.to(node.uri());
 
-  NewFieldsTest() throws IOException {}
+  AddedFieldsTest() throws IOException {}
 
   static Stream<Arguments> requests() {
     var keyed = QueueProduceItem.newBuilder().setUniqueKey("k");
@@ -63,7 +64,7 @@ class NewFieldsTest {
     node.refuses(
         455,
         "Content-Type header '%s' is invalid format or unrecognized content type"
-            .formatted(NewFields.CONTENT_TYPE));
+            .formatted("application/vnd.querator.v0.3+protobuf"));
 
     QueratorException e =
         catchThrowableOfType(
@@ -71,7 +72,7 @@ class NewFieldsTest {
             () -> client.call(call, request.build(), Duration.ofMinutes(1)));
 
     assertThat(node.received().getFirst().headers())
-        .containsEntry("Content-type", List.of(NewFields.CONTENT_TYPE));
+        .containsEntry("Content-type", List.of("application/vnd.querator.v0.3+protobuf"));
     assertThat(e).hasMessage(field + " cannot be used; a node of the cluster is too old");
     assertThat(e.is(RefusalCode.TOO_OLD)).isTrue();
     assertThat(e.outcome()).isEqualTo(Outcome.NOT_EXECUTED);
@@ -79,14 +80,16 @@ class NewFieldsTest {
 
   @Test
   void sendsAFieldOfVersion04WithItsOwnContentType() {
-    node.refuses(455, "Content-Type header '%s' is invalid".formatted(JobFields.CONTENT_TYPE));
+    node.refuses(
+        455,
+        "Content-Type header '%s' is invalid".formatted("application/vnd.querator.v0.4+protobuf"));
     var restart = QueueRedriveRequest.newBuilder().addIds("a").setResume(false).build();
 
     QueratorException e =
         catchThrowableOfType(QueratorException.class, () -> client.redrive(restart));
 
     assertThat(node.received().getFirst().headers())
-        .containsEntry("Content-type", List.of(JobFields.CONTENT_TYPE));
+        .containsEntry("Content-type", List.of("application/vnd.querator.v0.4+protobuf"));
     assertThat(e).hasMessage("resume cannot be used; a node of the cluster is too old");
   }
 
@@ -94,7 +97,8 @@ class NewFieldsTest {
   void leavesOutWhatAnOlderNodeMayIgnore() {
     var redrive = QueueRedriveRequest.newBuilder().setErrorMatch("exact").setByCause(true);
 
-    assertThat(NewFields.usedBy(redrive.build())).isEmpty();
-    assertThat(NewFields.usedBy(Schedule.newBuilder().setKeepPaused(true).build())).isEmpty();
+    assertThat(AddedFields.V0_3.usedBy(redrive.build())).isEmpty();
+    assertThat(AddedFields.V0_3.usedBy(Schedule.newBuilder().setKeepPaused(true).build()))
+        .isEmpty();
   }
 }
