@@ -43,6 +43,7 @@ export interface QueueProduceItem {
   unique_scope?: string;
   queue_name?: string;
   alias?: string;
+  protect_started?: boolean;
 }
 
 export interface ItemAttribute {
@@ -818,11 +819,13 @@ export interface StorageItemsRunRequest {
   ids?: string[];
   delay?: string;
   enqueue_at?: string;
+  protect_joins?: boolean;
 }
 
 export interface StorageItemsRunResponse {
   skipped?: string[];
   not_found?: string[];
+  waiting_for_parts?: string[];
 }
 
 export interface StorageItemsFindRequest {
@@ -932,6 +935,7 @@ export interface StorageItem {
   gather?: string;
   continues_at?: string;
   status?: string;
+  phase?: string;
 }
 
 export interface Quota {
@@ -1354,6 +1358,7 @@ export interface Checkpoint {
   round?: number;
   finished?: boolean;
   omitted_bytes?: number;
+  job_dead?: boolean;
 }
 
 export interface QueueSignalRequest {

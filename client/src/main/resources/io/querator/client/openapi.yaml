@@ -4625,6 +4625,12 @@ components:
           x-protobuf-name: alias
           x-protobuf-number: 300
           x-protobuf-type: string
+        protect_started:
+          description: With `unique` or `replace`, a duplicate that has begun its workflow counts as leased, even while it waits for a signal or sleeps. It is then not replaced, and does not prevent an item with `unique` set to `waiting`.
+          type: boolean
+          x-protobuf-name: protectStarted
+          x-protobuf-number: 400
+          x-protobuf-type: bool
     ItemAttribute:
       description: A named and typed value that is stored with an item.
       type: object
@@ -8495,6 +8501,12 @@ components:
           x-protobuf-name: enqueueAt
           x-protobuf-number: 301
           x-protobuf-type: google.protobuf.Timestamp
+        protect_joins:
+          description: Skips the items that wait for their parts. Otherwise a call without a time ends that wait, as its timeout does.
+          type: boolean
+          x-protobuf-name: protectJoins
+          x-protobuf-number: 400
+          x-protobuf-type: bool
     StorageItemsRunResponse:
       x-go-name: StorageItemsRunResponseBody
       type: object
@@ -8514,6 +8526,13 @@ components:
           items: {type: string}
           x-protobuf-name: notFound
           x-protobuf-number: 300
+          x-protobuf-type: repeated string
+        waiting_for_parts:
+          description: With `protect_joins` and without a time, those ids in `skipped` whose items wait for their parts.
+          type: array
+          items: {type: string}
+          x-protobuf-name: waitingForParts
+          x-protobuf-number: 400
           x-protobuf-type: repeated string
     StorageItemsFindRequest:
       type: object
@@ -9120,6 +9139,12 @@ components:
           type: string
           x-protobuf-name: status
           x-protobuf-number: 321
+          x-protobuf-type: string
+        phase:
+          description: 'Where the item is in its life cycle, which is the same in every call: `waiting`, `delayed`, `retrying`, `leased`, `cancelling`, `waiting_for_parts`, `waiting_for_signal`, `sleeping`, `dead_lettering`, `redriving`, `completed`, `dead` or `cancelled`. An import ignores it.'
+          type: string
+          x-protobuf-name: phase
+          x-protobuf-number: 400
           x-protobuf-type: string
     Quota:
       description: The limits of a namespace; 0 means no limit. Calls that exceed a limit are rejected. Nodes exchange their usage once a second, so a limit can be exceeded by one second's traffic.
@@ -10981,6 +11006,12 @@ components:
           x-protobuf-name: omittedBytes
           x-protobuf-number: 303
           x-protobuf-type: int32
+        job_dead:
+          description: In the response to a signal, whether the item is dead. It gets the signal if it is resumed, but not if it is restarted.
+          type: boolean
+          x-protobuf-name: jobDead
+          x-protobuf-number: 400
+          x-protobuf-type: bool
     QueueSignalRequest:
       type: object
       x-protobuf-message: querator.QueueSignalRequest

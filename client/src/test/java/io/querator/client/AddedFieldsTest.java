@@ -94,6 +94,32 @@ class AddedFieldsTest {
   }
 
   @Test
+  void sendsTheContentTypeOfTheNewestField() {
+    String type = "application/vnd.querator.v0.5+protobuf";
+    node.refuses(455, "Content-Type header '%s' is invalid".formatted(type));
+    var item =
+        QueueProduceItem.newBuilder().setUniqueKey("k").setAlias("a").setProtectStarted(true);
+    var produce = QueueProduceRequest.newBuilder().addItems(item).build();
+
+    QueratorException e =
+        catchThrowableOfType(
+            QueratorException.class,
+            () -> client.call(Call.QUEUE_PRODUCE, produce, Duration.ofMinutes(1)));
+
+    assertThat(node.received().getFirst().headers()).containsEntry("Content-type", List.of(type));
+    assertThat(e).hasMessage("protect_started cannot be used; a node of the cluster is too old");
+  }
+
+  @Test
+  void letsAnOlderNodeImportAnItemWithAPhase() {
+    var listed = StorageItem.newBuilder().setPhase("waiting");
+
+    assertThat(
+            AddedFields.newestIn(StorageItemsImportRequest.newBuilder().addItems(listed).build()))
+        .isEmpty();
+  }
+
+  @Test
   void leavesOutWhatAnOlderNodeMayIgnore() {
     var redrive = QueueRedriveRequest.newBuilder().setErrorMatch("exact").setByCause(true);
 

@@ -45,6 +45,7 @@ public final class ItemJson {
           "partition",
           "state",
           "status",
+          "phase",
           "is_leased",
           "lease_deadline",
           "expire_deadline",

@@ -12,6 +12,7 @@ import io.querator.client.message.QueueRedriveRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Schedule;
 import io.querator.client.message.SchedulesListRequest;
+import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.client.message.StorageItemsSearchRequest;
 import java.util.Comparator;
@@ -31,7 +32,8 @@ import java.util.stream.Stream;
 /// A release numbers its fields from [#firstNumber] up, so it needs only a constant here.
 public enum AddedFields {
   V0_3("v0.3", 0),
-  V0_4("v0.4", 300);
+  V0_4("v0.4", 300),
+  V0_5("v0.5", 400);
 
   private static final List<AddedFields> NEWEST_FIRST =
       Stream.of(values()).sorted(Comparator.reverseOrder()).toList();
@@ -86,7 +88,7 @@ public enum AddedFields {
     for (FieldDescriptor field :
         RELEVANT.computeIfAbsent(request.getDescriptorForType(), AddedFields::relevant)) {
       for (Object value : valuesOf(request, field)) {
-        if (field.getNumber() >= firstNumber) {
+        if (field.getNumber() >= firstNumber && !isIgnored(field)) {
           return Optional.of(field.getJsonName());
         }
         Optional<String> nested =
@@ -97,6 +99,12 @@ public enum AddedFields {
       }
     }
     return Optional.empty();
+  }
+
+  /// A program may pass a listed item to an import, which does not read its phase.
+  private static boolean isIgnored(FieldDescriptor field) {
+    return field.getContainingType().equals(StorageItem.getDescriptor())
+        && field.getNumber() == StorageItem.PHASE_FIELD_NUMBER;
   }
 
   private static List<?> valuesOf(Message message, FieldDescriptor field) {
