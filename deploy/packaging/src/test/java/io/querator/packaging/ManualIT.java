@@ -24,6 +24,9 @@ final class ManualIT {
 
   private static final String COMMANDS_PAGE = "docs/reference/cli.md";
 
+  /// Its scripts call `querator` from within a job, which must also work with API keys.
+  private static final String SHELL_PAGE = "docs/guides/shell.md";
+
   /// `doctor` reads the ownership table, which lists a new partition as served only after a further
   /// Raft commit.
   private static final String ALL_PARTITIONS_SERVED =
@@ -43,6 +46,9 @@ final class ManualIT {
   @MethodSource("pages")
   void theExamplesWorkAsShown(String page) throws IOException {
     try (Walkthrough reader = new Walkthrough(ManualIT.class, page, directory)) {
+      if (page.equals(SHELL_PAGE)) {
+        requireAKey(reader.shell());
+      }
       reader.startNode();
       if (page.startsWith("docs/operations/")) {
         reader.shell().run("querator queues create email-queue");
@@ -66,11 +72,7 @@ final class ManualIT {
         });
     hook.start();
     try (Walkthrough reader = new Walkthrough(ManualIT.class, COMMANDS_PAGE, directory)) {
-      reader
-          .shell()
-          .run(
-              "echo " + Release.ADMIN_KEY + " >prod.key",
-              "export QUERATOR_API_KEY=$(cat prod.key) QUERATOR_ACCESS_ADMIN_KEY=$(cat prod.key)");
+      requireAKey(reader.shell());
       reader
           .startNode()
           .replace("localhost:3000", "127.0.0.1:" + hook.getAddress().getPort())
@@ -83,5 +85,11 @@ final class ManualIT {
     } finally {
       hook.stop(0);
     }
+  }
+
+  private static void requireAKey(Shell shell) {
+    shell.run(
+        "echo " + Release.ADMIN_KEY + " >prod.key",
+        "export QUERATOR_API_KEY=$(cat prod.key) QUERATOR_ACCESS_ADMIN_KEY=$(cat prod.key)");
   }
 }
