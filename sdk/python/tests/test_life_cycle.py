@@ -1,0 +1,137 @@
+"""Checks the fake against tests/life-cycle.json, which a node is checked against too."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from querator import Item, NewItem, QueratorError, Reject, RetryLater, Split, Worker
+from querator.testing import Simulation
+
+Json = dict[str, Any]
+
+TABLE: Json = json.loads((Path(__file__).parents[3] / "tests/life-cycle.json").read_text("utf-8"))
+
+
+def contains(value: Any, pattern: Any) -> bool:
+    if isinstance(pattern, dict):
+        return all(name in value and contains(value[name], each) for name, each in pattern.items())
+    if isinstance(pattern, list):
+        return len(value) >= len(pattern) and all(map(contains, value, pattern))
+    return bool(value == pattern)
+
+
+class Trial:
+    """Takes one job through the history of a row, applies an operation, and describes the outcome."""
+
+    def __init__(self, operation: Json, history: list[str], grouping: str) -> None:
+        self.simulation = Simulation(Worker("jobs", self.handle))
+        self.operation, self.history, self.id, self.outcome = operation, list(history), "", ""
+        self.job = operation.get("job", TABLE["job"])[grouping]
+        self.call("queues.put", {"queue_name": "parts"})
+        self.call("queues.put", operation.get("queue", {}))
+        delay = {"delay": "1h"} if self.takes("delay") else {}
+        self.id = self.call("queue.produce", {"items": [self.job | delay]})["ids"][0]
+        self.play()
+
+    def fill(self, fields: Json) -> Any:
+        return json.loads(json.dumps(fields).replace("$queue", "jobs").replace("$id", self.id))
+
+    def call(self, name: str, fields: Json) -> Json:
+        queue = {} if "dead_queue" in fields else {"queue_name": "jobs"}
+        return self.simulation.client.call(name, queue | self.fill(fields))
+
+    def takes(self, word: str) -> bool:
+        return self.history[:1] == [word] and bool(self.history.pop(0))
+
+    def play(self) -> None:
+        while self.history:
+            if self.takes("approve"):
+                self.call("queue.signal", {"id": "$id", "name": "ok", "value": "1"})
+            elif self.takes("cancel"):
+                self.call("queue.cancel", {"ids": ["$id"]})
+            elif self.takes("delete"):
+                self.call("storage/items.delete", {"ids": ["$id"]})
+            elif self.takes("end_part"):
+                part = self.call("queue.parts", {"id": "$id", "open": True})["items"][0]
+                self.call("queue.cancel", {"queue_name": "parts", "ids": [part["origin"]]})
+            else:
+                left = len(self.history)
+                self.simulation.run(0)
+                assert len(self.history) < left
+        self.outcome = self.outcome or self.operate()
+
+    def handle(self, item: Item[Any]) -> Split | None:
+        if self.takes("step"):
+            item.save("step", 1)
+        if self.takes("hold"):
+            self.play()
+        elif self.takes("fail"):
+            raise RetryLater(3600)
+        elif self.takes("reject"):
+            raise Reject("rejected")
+        elif self.takes("split"):
+            return Split([NewItem("", queue="parts")])
+        elif self.takes("wait"):
+            item.wait_for_any(["ok", "go"])
+        elif self.takes("sleep"):
+            item.pause("pause", 3600)
+        else:
+            self.takes("complete")
+        return None
+
+    def find(self) -> Json:
+        try:
+            return self.call("storage/items.find", {"id": "$id"})
+        except QueratorError:
+            return {"state": "gone", "status": "gone", "item": {}}
+
+    def operate(self) -> str:
+        before = self.find()
+        try:
+            response = self.respond()
+        except QueratorError as error:
+            if error.code == 501 and "use local_node" in str(error):
+                return "unsupported"
+            response = {"code": error.code}
+        answers = self.fill(self.operation["answers"])
+        answer = next((name for name in answers if contains(response, answers[name])), "something else")
+        after = self.find()
+        if after["status"] != before["status"] and "call" in self.operation:
+            answer += f" → {after['status']}"
+        had_steps, has_steps = (each["item"].get("has_checkpoints") for each in (before, after))
+        lost_steps = had_steps and not has_steps and after["status"] == "waiting"
+        return f"{answer} without its steps" if lost_steps else str(answer)
+
+    def respond(self) -> Json:
+        if "call" not in self.operation:
+            self.simulation._handlers.clear()  # The time passes without a worker.
+            self.simulation.run(60)
+            return self.find()
+        request = dict(self.operation["request"])
+        if "items" in request:
+            request["items"] = [self.job | each for each in request["items"]]
+        return self.call(self.operation["call"], request)
+
+
+def outcome(operation: Json, history: list[str], grouping: str) -> str:
+    try:
+        return Trial(operation, history, grouping).outcome
+    except QueratorError as error:
+        return f"fails with {error.code}"
+
+
+@pytest.mark.parametrize("grouping", ["alone", "grouped"])
+@pytest.mark.parametrize("name", TABLE["operations"])
+def test_the_fake_follows_the_table(name: str, grouping: str) -> None:
+    operation = TABLE["operations"][name]
+    expected = {
+        row: operation.get("in_fakes", cell) for cell, rows in operation["cells"].items() for row in rows
+    }
+    expected |= operation.get("grouped", {}) if grouping == "grouped" else {}
+    expected |= TABLE["differences"]["python"].get(f"{name}, {grouping}", {})
+
+    observed = {row: outcome(operation, history, grouping) for row, history in TABLE["rows"].items()}
+
+    assert observed == expected
