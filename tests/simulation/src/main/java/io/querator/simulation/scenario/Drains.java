@@ -18,20 +18,36 @@ import java.util.List;
 /// Checks that a cluster without faults and clients finishes its moves to another storage, and
 /// drops the draining partitions that are empty.
 final class Drains {
-  /// A partition is not dropped while it may be asked for idempotency keys.
-  private static final Duration PATIENCE = Limits.IDEMPOTENCY_KEY_RETENTION.plusMinutes(5);
-
-  private static final Duration POLL = Duration.ofSeconds(20);
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration POLL = Duration.ofSeconds(5);
 
   private Drains() {}
 
   static void await(Cluster cluster, Journal journal) throws IOException, InterruptedException {
     try (QueratorClient client = Clusters.withoutBalancer(cluster)) {
-      long deadline = System.nanoTime() + PATIENCE.toNanos();
-      while (!unfinished(client).isEmpty() && System.nanoTime() < deadline) {
-        Thread.sleep(POLL); // The nodes send no notification when a drain ends.
+      if (unfinished(client).isEmpty()) {
+        return;
       }
-      unfinished(client).forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
+      letKeysExpire(cluster);
+      long deadline = System.nanoTime() + PATIENCE.toNanos();
+      List<String> left;
+      do {
+        Thread.sleep(POLL); // The nodes send no notification when a drain ends.
+        left = unfinished(client);
+      } while (!left.isEmpty() && System.nanoTime() < deadline);
+      left.forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
+    }
+  }
+
+  /// A partition is not dropped while it may be asked for idempotency keys. The nodes are paused
+  /// for that time, because their heartbeats would be a third of the work of a run.
+  private static void letKeysExpire(Cluster cluster) throws IOException, InterruptedException {
+    for (String node : cluster.living()) {
+      cluster.node(node).signal("STOP");
+    }
+    Thread.sleep(Limits.IDEMPOTENCY_KEY_RETENTION); // This is simulated time.
+    for (String node : cluster.living()) {
+      cluster.node(node).signal("CONT");
     }
   }
 
