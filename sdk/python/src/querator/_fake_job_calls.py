@@ -5,7 +5,7 @@ from collections.abc import Callable
 from datetime import datetime, timezone
 
 from ._connection import Json
-from ._fake_jobs import FakeJob, FakeJobs
+from ._fake_jobs import READY_OR_DELAYED, WAITS, FakeJob, FakeJobs
 from ._node_checks import RefusedError, require
 from ._results import gone
 
@@ -27,6 +27,7 @@ class FakeJobCalls:
             "queue.redrive": self._redrive,
             "items.find": self._find,
             "items.run": self._run,
+            "items.delete": self._delete,
         }
 
     def _parts(self, queue: str, fields: Json) -> Json:
@@ -38,10 +39,8 @@ class FakeJobCalls:
         return {"items": [each for each in parts if each["part"] >= fields.get("pivot", 0)]}
 
     def _open_part(self, part: FakeJob) -> Json:
-        place = {"part": part.fields["part"], "queue_name": part.queue, "state": self._jobs.status(part)}
-        if part.state == "dead":
-            place["dead_queue"] = self._jobs.dead_queue(part.queue)
-        return _storage_item(part) | place
+        place = {"part": part.fields["part"], "queue_name": part.queue, "state": self._jobs.phase(part)}
+        return _storage_item(part) | place | {"dead_queue": self._jobs.dead_queue_of(part)}
 
     def _existing(self, queue: str, fields: Json) -> FakeJob:
         if job := self._jobs.find(queue, fields):
@@ -50,11 +49,13 @@ class FakeJobCalls:
 
     def _find(self, queue: str, fields: Json) -> Json:
         job = self._existing(queue, fields)
+        phase = self._jobs.phase(job)
+        state = _state(job, phase)
         return {
-            "state": "dead" if job.state == "cancelled" else self._jobs.status(job),
-            "status": self._jobs.status(job),
-            "item": _storage_item(job),
-            "dead_queue": self._jobs.dead_queue(queue) if job.state == "dead" else "",
+            "state": state,
+            "status": phase if phase in WAITS or job.is_cancelled else state,
+            "item": _storage_item(job) | {"phase": phase},
+            "dead_queue": self._jobs.dead_queue_of(job),
         }
 
     def _wait(self, queue: str, fields: Json) -> Json:
@@ -66,7 +67,8 @@ class FakeJobCalls:
         if queue in self.results:
             return {"state": "completed", "item": {"id": fields.get("id"), "result": self.results[queue]}}
         if job and self._jobs.strict:
-            raise TimeoutError(f"the job is still {self._jobs.status(job)}; only Simulation.run runs jobs")
+            status = self._find(queue, fields)["status"]
+            raise TimeoutError(f"the job is still {status}; only Simulation.run runs jobs")
         if "alias" in fields:
             raise gone(fields)
         return {"state": "gone"}
@@ -86,31 +88,39 @@ class FakeJobCalls:
     def _signal(self, queue: str, fields: Json) -> Json:
         self._jobs.require_keep(queue)
         job = self._existing(queue, fields)
-        require(not job.ended or (fields["name"], True) in job.checkpoints.stored, "the item has ended")
+        is_dead, is_stored = job.state == "dead", (fields["name"], True) in job.checkpoints.stored
+        can_resume = is_dead and (job.checkpoints.stored or job.fields.get("step"))
+        require(not job.ended or can_resume or is_stored, "the item has ended")
         answer = job.checkpoints.write(fields, signal=True)
         self._jobs.wake_if_signalled(job)
-        return answer
+        return answer | {"job_dead": is_dead}
 
     def _run(self, queue: str, fields: Json) -> Json:
-        answer: Json = {"skipped": [], "not_found": []}
+        answer: Json = {"skipped": [], "not_found": [], "waiting_for_parts": []}
+        has_time = fields.get("delay") or fields.get("enqueue_at")
+        movable = READY_OR_DELAYED if has_time else ("delayed", "retrying", *WAITS)
         for item_id in fields["ids"]:
             if not (job := self._jobs.find(queue, {"id": item_id})):
                 answer["not_found"].append(item_id)
-            if job and job.state == "waiting":
-                job.due_at = self._jobs.due_time(fields)
-            else:
-                answer["skipped"].append(item_id)
+            elif (phase := self._jobs.phase(job)) in movable:
+                if phase != "waiting_for_parts" or not fields.get("protect_joins"):
+                    self._jobs.move(job, self._jobs.due_time(fields))
+                    continue
+                answer["waiting_for_parts"].append(item_id)
+            answer["skipped"].append(item_id)
         return answer
+
+    def _delete(self, queue: str, fields: Json) -> Json:
+        jobs = {each: self._jobs.find(queue, {"id": each}) for each in fields["ids"]}
+        for job in filter(None, jobs.values()):
+            self._jobs.delete(job)
+        return {"not_found": [each for each, job in jobs.items() if not job]}
 
     def _redrive(self, dead_queue: str, fields: Json) -> Json:
         filters = {name: fields[name] for name in ("kind", "reference", "parent") if name in fields}
         others = sorted(fields.keys() - {"dead_queue", "ids", "resume", "rate", *filters})
         require(not others, f"FakeQueue cannot redrive with {others}; use local_node")
-        dead = {
-            each.id: each
-            for each in self._jobs.all
-            if each.state == "dead" and self._jobs.dead_queue(each.queue) == dead_queue
-        }
+        dead = {each.id: each for each in self._jobs.all if self._jobs.dead_queue_of(each) == dead_queue}
         ids = fields.get("ids", dead)
         moved = [job for each in ids if (job := dead.get(each)) and filters.items() <= job.fields.items()]
         for job in moved:
@@ -118,6 +128,12 @@ class FakeJobCalls:
         now = datetime.fromtimestamp(self._jobs.now, timezone.utc).isoformat()
         progress = {"id": uuid.uuid4().hex, "moved": len(moved), "started_at": now, "ended_at": now}
         return {"redrive": fields | progress, "not_found": [each for each in ids if each not in dead]}
+
+
+def _state(job: FakeJob, phase: str) -> str:
+    if phase in ("delayed", "retrying", "waiting_for_signal", "sleeping"):
+        return "waiting" if job.started and job.group[1] else "scheduled"
+    return {"waiting_for_parts": "split", "cancelling": "leased", "cancelled": "dead"}.get(phase, phase)
 
 
 def _storage_item(job: FakeJob) -> Json:
@@ -130,5 +146,6 @@ def _storage_item(job: FakeJob) -> Json:
         "result": job.result,
         "error": job.error,
         "dead_reason": job.reason,
+        "has_checkpoints": bool(job.checkpoints.stored),
         "until": job.signals if job.state == "waiting_for_signal" else [],
     }

@@ -13,6 +13,10 @@ from ._fake_checkpoints import FakeCheckpoints
 from ._node_checks import RefusedError, require
 from ._verdicts import Verdict, error_text
 
+WAITS = ("waiting_for_parts", "waiting_for_signal", "sleeping")
+READY_OR_DELAYED = ("waiting", "delayed", "retrying")
+_EXPIRE_TIMEOUT_DEFAULT = "720h"
+
 
 @dataclass(eq=False)
 class FakeJob:
@@ -21,9 +25,11 @@ class FakeJob:
     """Its QueueProduceItem, and what a lease adds, such as `step` and `parent`."""
     created_at: float
     due_at: float
+    expiry_start: float = 0
+    """The time from which the queue's `expire_timeout` counts."""
     id: str = field(default_factory=lambda: uuid.uuid4().hex)
     state: str = "waiting"
-    """A `JobStatus`, except that a delayed job is also `waiting`."""
+    """Its phase without regard to `due_at`. `FakeJobs.phase` returns the real one."""
     started: bool = False
     attempts: int = 0
     result: str = ""
@@ -45,6 +51,10 @@ class FakeJob:
     @property
     def ended(self) -> bool:
         return self.state in ("completed", "dead", "cancelled", "gone")
+
+    @property
+    def is_cancelled(self) -> bool:
+        return self.state in ("cancelling", "cancelled")
 
     @property
     def group(self) -> tuple[str, str]:
@@ -91,8 +101,36 @@ class FakeJobs:
             return next((each for each in jobs if each.fields.get("alias") == alias), None)
         return next((each for each in jobs if each.id == request["id"]), None)
 
-    def status(self, job: FakeJob) -> str:
-        return "scheduled" if job.state == "waiting" and job.due_at > self.now else job.state
+    def dead_queue_of(self, job: FakeJob) -> str:
+        """Empty unless the job is in a dead-letter queue."""
+        dropped = job.reason == "expired" and self.settings.get(job.queue, {}).get("drop_expired")
+        return self.dead_queue(job.queue) if job.state == "dead" and not dropped else ""
+
+    def phase(self, job: FakeJob) -> str:
+        if job.state in ("waiting", *WAITS) and job.due_at <= self.now:
+            return "waiting"
+        if job.state == "waiting":
+            return "retrying" if job.attempts else "delayed"
+        return job.state
+
+    def move(self, job: FakeJob, due_at: float) -> None:
+        job.state, job.due_at, job.expiry_start = "waiting", due_at, due_at
+
+    def advance(self, now: float) -> bool:
+        """Moves the clock, and returns whether jobs have expired."""
+        self.now = now
+        expired = [each for each in self.all if each.expiry_start < now and self._has_expired(each)]
+        for job in expired:
+            self._end(job, "dead", "expired")
+        return bool(expired)
+
+    def _has_expired(self, job: FakeJob) -> bool:
+        return self.phase(job) == "waiting" and job.expiry_start + self._expire_timeout(job) <= self.now
+
+    def _expire_timeout(self, job: FakeJob) -> float:
+        """The default does not apply, because a run skips months while some queues have no worker."""
+        timeout = parse(self.settings.get(job.queue, {}).get("expire_timeout", _EXPIRE_TIMEOUT_DEFAULT))
+        return math.inf if timeout == parse(_EXPIRE_TIMEOUT_DEFAULT) else timeout
 
     def due_time(self, fields: Json) -> float:
         if "enqueue_at" in fields:
@@ -107,11 +145,12 @@ class FakeJobs:
 
     def add(self, queue: str, fields: Json) -> tuple[FakeJob, bool]:
         """Returns the job, and whether it is an existing duplicate."""
-        job = FakeJob(queue, dict(fields), self.now, self.due_time(fields))
+        due_at = self.due_time(fields)
+        job = FakeJob(queue, dict(fields), self.now, due_at, max(due_at, self.now))
         if {"unique", "unique_key", "replace"} & fields.keys():
             for index, other in enumerate(self.all):
                 if self._duplicates(job, other):
-                    if not fields.get("replace") or other.state != "waiting":
+                    if not fields.get("replace") or not self._is_waiting_duplicate(job, other):
                         return other, True
                     self.all[index], other.state = job, "gone"
                     return job, False
@@ -124,9 +163,19 @@ class FakeJobs:
             return False
         if key and key != other.fields.get("unique_key"):
             return False
-        if unique in ("waiting", "done"):
-            return not other.ended and (unique == "done" or other.state != "leased")
+        if unique == "waiting":
+            return self._is_waiting_duplicate(job, other)
+        if unique == "done":
+            return not (other.ended or other.is_cancelled)
         return self.now < other.created_at + parse(unique)
+
+    def _is_waiting_duplicate(self, job: FakeJob, other: FakeJob) -> bool:
+        """A job that is in the middle of its workflow counts as running."""
+        phase, protects = self.phase(other), job.fields.get("protect_started")
+        if phase in ("waiting_for_signal", "sleeping"):
+            return not (protects or other.parts)
+        has_begun = other.started and other.checkpoints.stored
+        return phase in READY_OR_DELAYED and not (other.parts or (protects and has_begun))
 
     def settle(self, job: FakeJob, verdict: Verdict, output: Json) -> None:
         job.state, job.due_at = "waiting", self.now + (verdict.delay or 0)
@@ -142,27 +191,46 @@ class FakeJobs:
             self._end(job, "completed")
         else:
             self._fail(job, verdict)
+        if job.expiry_start + self._expire_timeout(job) <= job.due_at:
+            job.expiry_start = job.due_at
 
     def suspend(self, job: FakeJob, wait: Wait) -> None:
         job.attempts = 0
         job.state = "waiting_for_signal" if wait.signals else "sleeping"
-        job.signals, job.due_at = wait.signals, wait.deadline
+        job.signals, job.due_at, job.expiry_start = wait.signals, wait.deadline, wait.deadline
         self.wake_if_signalled(job)
 
     def wake_if_signalled(self, job: FakeJob) -> None:
         arrived = any((name, True) in job.checkpoints.stored for name in job.signals)
         if arrived and job.state == "waiting_for_signal":
-            job.state, job.due_at = "waiting", self.now
+            self._wake(job)
+
+    def _wake(self, job: FakeJob) -> None:
+        """A job in a group keeps the expiry that it got for the end of its wait, as on a node."""
+        job.state, job.due_at = "waiting", self.now
+        if not job.group[1]:
+            job.expiry_start = self.now
+
+    def end_cancelled(self, job: FakeJob) -> None:
+        self._end(job, "cancelled", "cancelled")
+
+    def delete(self, job: FakeJob) -> None:
+        self.all.remove(job)
+        self._end(job, "gone", "removed")
 
     def cancel(self, job: FakeJob, reason: str) -> None:
-        if not job.ended:
+        if not (job.ended or job.is_cancelled):
             job.error = reason or "cancelled"
-            self._end(job, "cancelled", "cancelled")
+            if job.state == "leased":
+                job.state = "cancelling"
+            else:
+                self.end_cancelled(job)
         for part in job.all_parts:
             self.cancel(part, reason)
 
     def redrive(self, job: FakeJob, resume: bool | None) -> None:
-        job.state, job.due_at, job.attempts, job.reason = "waiting", self.now, 0, ""
+        self.move(job, self.now)
+        job.attempts, job.reason = 0, ""
         if not (job.checkpoints.stored if resume is None else resume):
             job.checkpoints, job.parts, job.reports = FakeCheckpoints(), [], {}
             job.fields |= {"step": 0, "memo": "", "gather": ""}
@@ -192,6 +260,7 @@ class FakeJobs:
         if job.parts:
             job.state = "waiting_for_parts"
             job.due_at += parse(output.get("timeout", "")) or math.inf
+        job.expiry_start = job.due_at
 
     def _add_child(self, job: FakeJob, fields: Json) -> FakeJob:
         source = {"parent_queue": job.queue, "parent": job.id}
@@ -201,10 +270,10 @@ class FakeJobs:
         job.state, job.reason, parent = state, reason, job.parent
         if not parent or parent.state != "waiting_for_parts":
             return
-        if state == "dead" and parent.require_success and self.dead_queue(job.queue):
+        if parent.require_success and self.dead_queue_of(job):
             return
         job.parent, number = None, job.fields["part"]
         outcome = {"result": job.result, "reason": reason, "error": job.error}
         parent.reports[number] = {"part": number, "origin": job.id, **outcome}
         if len(parent.reports) == len(parent.parts):
-            parent.state, parent.due_at = "waiting", self.now
+            self._wake(parent)

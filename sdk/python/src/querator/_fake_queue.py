@@ -59,7 +59,7 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
 
     def items(self, queue: str) -> list[NewItem]:
         """What was produced and not cancelled, in order, with parsed payloads. `run_item` takes these."""
-        jobs = (each for each in self._jobs.all if each.queue == queue and each.state != "cancelled")
+        jobs = (each for each in self._jobs.all if each.queue == queue and not each.is_cancelled)
         return [_recorded(each.fields) for each in jobs]
 
     def signals(self, queue: str, item_id: str) -> dict[str, Any]:
@@ -130,6 +130,8 @@ class FakeQueue(httpx.AsyncBaseTransport, httpx.BaseTransport):
 
     def _produce(self, queue: str, fields: Json) -> Json:
         check_produce(fields)
+        scoped = any(each.get("unique_scope") == "partition" for each in fields["items"])
+        require(not scoped, "FakeQueue does not have the unique_scope 'partition'; use local_node")
         self._jobs.check_targets(queue, fields["items"])
         key = (queue, fields.get("idempotency_key") or uuid.uuid4().hex)
         repeated = key in self._answers

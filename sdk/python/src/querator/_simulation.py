@@ -43,8 +43,9 @@ class Simulation:
     """Runs tasks and handlers in the test's thread, one job at a time, on a clock that skips all waiting.
 
     It follows delays, priorities, groups, retries, follow-ups, joins, checkpoints, signals, cancels and
-    redrives. It has no rate limits, expiry, subscriptions or `max_runtime`, and a schedule runs only by
-    `client.run_schedule`. Inside a `with` block, the `Tasks` use the simulation instead of a node.
+    redrives. Jobs expire only if you have changed the queue's `expire_timeout`. It has no rate limits,
+    subscriptions or `max_runtime`, and a schedule runs only by `client.run_schedule`. Inside a `with` block,
+    the `Tasks` use the simulation instead of a node.
     """
 
     fake: FakeQueue
@@ -124,12 +125,14 @@ class Simulation:
             heads = self._heads()
             due_at = min((each.due_at for each in heads), default=math.inf)
             if due_at > end or due_at == math.inf:
-                jobs.now = jobs.now if duration is None else end
+                if duration is not None and jobs.advance(end):
+                    continue  # A part that has expired can end a join.
                 yield from self._replays()
                 return
             if due_at > jobs.now:
+                jobs.advance(due_at)
                 # Time that passes brings a run with a duration closer to its end.
-                jobs.now, passes = due_at, passes if duration is None else 0
+                passes = passes if duration is None else 0
                 continue
             for job in sorted(heads, key=lambda each: each.fields.get("priority", 3)):
                 if job.due_at <= jobs.now and not job.ended:
@@ -187,7 +190,7 @@ class Simulation:
 
     def _step_call(self, job: FakeJob, item: Item[Any], call: str, fields: Json) -> "Future[Json]":
         with self._jobs.lock:
-            if job.ended:
+            if job.ended or job.is_cancelled:
                 item.cancel_message = job.error
                 item._cancel("lease-lost")
                 raise Cancelled("lease-lost")
@@ -216,6 +219,8 @@ class Simulation:
             raise verdict.cause
         if self._compare_replays:
             self._note_for_comparison(job, item, verdict)
+        if job.state == "cancelling":
+            self._jobs.end_cancelled(job)
         if job.ended:
             return
         if item.cancelled:

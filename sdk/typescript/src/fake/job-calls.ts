@@ -1,7 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { demand } from "../checks.js";
 import type * as messages from "../messages.js";
-import type { FakeJob, FakeStore } from "./jobs.js";
+import { READY_OR_DELAYED, WAITS, type FakeJob, type FakeStore } from "./jobs.js";
+
+const STATES: Record<string, string> = { waiting_for_parts: "split", cancelling: "leased", cancelled: "dead" };
 
 export type JobFields = { queue_name: string } & messages.QueueCancelRequest &
   messages.QueueSignalRequest &
@@ -15,7 +17,8 @@ export class JobCalls {
   readonly #redrives = new Map<string, messages.Redrive>();
   readonly byName: [string, (fields: JobFields) => object][] = [
     ["queue.wait", (fields) => this.#wait(fields)],
-    ["items.find", (fields) => this.#describe(this.store.find(fields))],
+    ["items.find", (fields) => this.#describe(this.#existing(fields))],
+    ["items.delete", (fields) => this.#delete(fields)],
     ["items.run", (fields) => this.#reschedule(fields)],
     ["queue.cancel", (fields) => this.#cancel(fields)],
     ["queue.signal", (fields) => this.#signal(fields)],
@@ -30,6 +33,10 @@ export class JobCalls {
 
   #job(fields: JobFields): FakeJob {
     this.store.checkKeeps(fields.queue_name);
+    return this.#existing(fields);
+  }
+
+  #existing(fields: JobFields): FakeJob {
     const job = this.store.find(fields);
     demand(job, `invalid storage id; '${fields.alias ?? fields.id}' does not exist`);
     return job!;
@@ -47,50 +54,67 @@ export class JobCalls {
   }
 
   #describe(job: FakeJob | undefined): messages.QueueItem {
-    if (!job) return { state: "gone", item: {} };
+    if (!job) return { state: "gone", status: "gone", item: {} };
     const { id: origin, attempts, progress, error, ending } = job;
-    const status = job.status(this.store.now);
-    const until = status === "waiting_for_signal" ? (job.waitsFor as string[]) : undefined;
+    const phase = job.phase(this.store.now);
+    const until = phase === "waiting_for_signal" ? (job.waitsFor as string[]) : undefined;
     const item = { origin, attempts, progress, error, until, result: ending?.result, dead_reason: ending?.reason };
-    return { state: ending?.reason ? "dead" : status, status, item };
+    const state = stateOf(job, phase);
+    const status = WAITS.includes(phase) || job.cancelled ? phase : state;
+    return { state, status, item: { ...item, phase, has_checkpoints: job.checkpoints.list().length > 0 } };
   }
 
   #cancel({ queue_name, ids = [""], alias, reason = "" }: JobFields): messages.QueueCancelResponse {
     const items = ids.map((id) => {
       const job = this.store.find({ queue_name, id, alias });
-      if (job && !job.ending) job.cancel(reason);
-      return { id: job?.id ?? id, state: job?.status(this.store.now) ?? "gone" };
+      if (job && !job.ending) job.cancel(reason, this.store.now);
+      return { id: job?.id ?? id, state: job?.phase(this.store.now) ?? "gone" };
     });
     return { items };
   }
 
   #signal(fields: JobFields): messages.Checkpoint {
     const job = this.#job(fields);
-    demand(!job.ending || job.hasSignal(fields.name ?? ""), "the job has ended, so it cannot receive a signal");
-    return job.write({ ...fields, signal: true }, this.store.now);
+    const isDead = job.phase(this.store.now) === "dead";
+    const canResume = isDead && (job.step > 0 || job.checkpoints.list().length > 0);
+    demand(
+      !job.ending || canResume || job.hasSignal(fields.name ?? ""),
+      "the job has ended, so it cannot receive a signal",
+    );
+    return { ...job.write({ ...fields, signal: true }, this.store.now), job_dead: isDead };
   }
 
-  #reschedule({ queue_name, ids = [], delay, enqueue_at }: JobFields): messages.StorageItemsRunResponse {
-    const movable = (delay ?? enqueue_at) ? ["scheduled", "waiting"] : ["scheduled"];
-    const skipped: string[] = [];
+  #reschedule({ queue_name, ids = [], delay, enqueue_at, protect_joins }: JobFields): messages.StorageItemsRunResponse {
+    const movable = (delay ?? enqueue_at) ? READY_OR_DELAYED : ["delayed", "retrying", ...WAITS];
+    const [skipped, not_found, waiting_for_parts]: [string[], string[], string[]] = [[], [], []];
     for (const id of ids) {
       const job = this.store.find({ queue_name, id });
-      if (job && movable.includes(job.status(this.store.now))) job.dueAt = this.store.dueAt({ delay, enqueue_at });
-      else skipped.push(id);
+      const phase = job?.phase(this.store.now) ?? "gone";
+      if (!job) not_found.push(id);
+      else if (movable.includes(phase) && phase === "waiting_for_parts" && protect_joins) waiting_for_parts.push(id);
+      else if (movable.includes(phase)) {
+        job.moveTo(this.store.dueAt({ delay, enqueue_at }));
+        continue;
+      }
+      skipped.push(id);
     }
-    return { skipped, not_found: skipped.filter((id) => !this.store.find({ queue_name, id })) };
+    return { skipped, not_found, waiting_for_parts };
+  }
+
+  #delete({ queue_name, ids = [] }: JobFields): messages.Reply {
+    const jobs = ids.map((id) => this.store.find({ queue_name, id }));
+    for (const job of new Set(jobs)) if (job) this.store.delete(job);
+    return { not_found: ids.filter((_, index) => !jobs[index]) };
   }
 
   #parts(fields: messages.QueuePartsRequest): messages.QueuePartsResponse {
     const { reports = [], parts = [] } = this.store.find(fields)?.join ?? {};
     const open = [...parts].map((job): messages.QueuePart => {
       const { id: origin, queue: queue_name, attempts, progress, error, ending, parent } = job;
-      const status = job.status(this.store.now);
-      const state = status !== "scheduled" ? status : attempts > 0 ? "retrying" : "delayed";
       return {
         origin,
         queue_name,
-        state,
+        state: job.phase(this.store.now),
         attempts,
         progress,
         error,
@@ -110,11 +134,16 @@ export class JobCalls {
       .filter((job) => !ids || ids.includes(job.id))
       .filter((job) => !parent || (job.parent?.job.id === parent && job.parent.part !== undefined))
       .filter((job) => !kind || job.item.kind === kind);
-    for (const job of jobs) job.redrive(resume);
+    for (const job of jobs) job.redrive(this.store.now, resume);
     const now = new Date(this.store.now).toISOString();
     const redrive = { dead_queue, id: randomUUID(), started_at: now, ended_at: now, moved: jobs.length };
     this.#redrives.set(dead_queue, redrive);
     const missing = ids?.filter((id) => !dead.some((job) => job.id === id));
     return { redrive, not_found: missing?.length ? missing : undefined };
   }
+}
+
+function stateOf(job: FakeJob, phase: string): string {
+  if (!["delayed", "retrying", "waiting_for_signal", "sleeping"].includes(phase)) return STATES[phase] ?? phase;
+  return job.started && job.group ? "waiting" : "scheduled";
 }

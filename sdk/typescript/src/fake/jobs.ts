@@ -6,6 +6,10 @@ import { parseDuration } from "../time.js";
 import { FakeCheckpoints, type CheckpointWrite } from "./checkpoints.js";
 import type { Recording } from "./recording.js";
 
+export const WAITS = ["waiting_for_parts", "waiting_for_signal", "sleeping"];
+export const READY_OR_DELAYED = ["waiting", "delayed", "retrying"];
+const EXPIRE_TIMEOUT_DEFAULT = "720h";
+
 /** A job of a `FakeQueue`. Its id never changes. */
 export class FakeJob {
   readonly id: string = randomUUID();
@@ -27,27 +31,44 @@ export class FakeJob {
   cancelled = false;
   ending?: { result?: string; reason?: string; deadQueue?: string };
   recording?: Recording;
+  /** The time from which the queue's `expire_timeout` counts. */
+  expiryStart: number;
 
   constructor(
     readonly queue: string,
     readonly item: QueueProduceItem,
     public dueAt: number,
     readonly addedAt: number,
-  ) {}
+  ) {
+    this.expiryStart = Math.max(dueAt, addedAt);
+  }
 
   /** The tenant and group within which jobs run in order, if there is one. */
   get group(): string | undefined {
     return groupOf(this.queue, this.item);
   }
 
-  status(now: number): string {
+  phase(now: number): string {
     if (this.cancelled) return this.ending ? "cancelled" : "cancelling";
     if (this.ending) return this.ending.reason ? "dead" : "completed";
     if (this.interrupt) return "leased";
     if (this.dueAt <= now) return "waiting";
-    if (!this.waitsFor) return "scheduled";
+    if (!this.waitsFor) return this.attempts > 0 ? "retrying" : "delayed";
     if (this.waitsFor === "parts") return "waiting_for_parts";
     return this.waitsFor.length > 0 ? "waiting_for_signal" : "sleeping";
+  }
+
+  /** Whether a new item with `unique: "waiting"` or `replace` applies to it. A job within its workflow counts as running. */
+  countsAsWaiting(now: number, protectStarted = false): boolean {
+    const phase = this.phase(now);
+    if (this.join?.total) return false;
+    if (phase === "waiting_for_signal" || phase === "sleeping") return !protectStarted;
+    const hasBegun = this.started && this.checkpoints.list().length > 0;
+    return READY_OR_DELAYED.includes(phase) && !(protectStarted && hasBegun);
+  }
+
+  moveTo(dueAt: number): void {
+    Object.assign(this, { waitsFor: undefined, dueAt, expiryStart: dueAt });
   }
 
   hasSignal(name: string): boolean {
@@ -56,16 +77,19 @@ export class FakeJob {
 
   write(fields: CheckpointWrite, now: number): Checkpoint {
     const stored = this.checkpoints.write(fields, now);
-    this.wakeIfReady();
+    this.wakeIfReady(now);
     return stored;
   }
 
-  wakeIfReady(): void {
-    const { waitsFor, join } = this;
-    if (waitsFor === "parts" ? join?.parts.size === 0 : waitsFor?.some((name) => this.hasSignal(name))) this.dueAt = 0;
+  wakeIfReady(now: number): void {
+    const { waitsFor, join, expiryStart } = this;
+    if (!(waitsFor === "parts" ? join?.parts.size === 0 : waitsFor?.some((name) => this.hasSignal(name)))) return;
+    this.moveTo(now);
+    // A job in a group keeps the expiry that it got for the end of its wait, as on a node.
+    if (this.group) this.expiryStart = expiryStart;
   }
 
-  end(ending: NonNullable<FakeJob["ending"]>): void {
+  end(ending: NonNullable<FakeJob["ending"]>, now: number): void {
     this.ending = ending;
     this.waitsFor = undefined;
     const { job, part, required } = this.parent ?? {};
@@ -79,22 +103,23 @@ export class FakeJob {
       error: this.error,
       origin: this.id,
     });
-    job.wakeIfReady();
+    job.wakeIfReady(now);
   }
 
-  cancel(reason: string): void {
+  cancel(reason: string, now: number): void {
     // A required part in the dead-letter queue must not run after a redrive.
     if (!this.cancelled && (!this.ending || (this.parent?.required && this.ending.deadQueue))) {
       this.cancelled = true;
       this.error = reason || "cancelled";
       if (this.interrupt) this.interrupt(reason);
-      else this.end({ reason: "cancelled" });
+      else this.end({ reason: "cancelled" }, now);
     }
-    for (const child of this.children) child.cancel(reason);
+    for (const child of this.children) child.cancel(reason, now);
   }
 
-  redrive(resume = this.checkpoints.list().length > 0): void {
-    Object.assign(this, { ending: undefined, recording: undefined, attempts: 0, dueAt: 0 });
+  redrive(now: number, resume = this.checkpoints.list().length > 0): void {
+    Object.assign(this, { ending: undefined, recording: undefined, attempts: 0 });
+    this.moveTo(now);
     if (resume) return;
     Object.assign(this, { step: 0, join: undefined });
     this.checkpoints = new FakeCheckpoints();
@@ -127,6 +152,7 @@ export class FakeStore {
   checkAccepts(queue: string, item: QueueProduceItem): void {
     this.checkExists(queue);
     if (item.alias) this.checkKeeps(queue);
+    demand(item.unique_scope !== "partition", "FakeQueue does not support the unique_scope 'partition'; use localNode");
   }
 
   /** The queue's settings, with the defaults of `queues.put`. */
@@ -140,6 +166,29 @@ export class FakeStore {
       (each) => each.queue === queue_name && (alias ? each.item.alias === alias : each.id === id),
     );
     return job?.ending && !this.keeps(queue_name) ? undefined : job;
+  }
+
+  /** The default does not apply, because a run skips months while some queues have no worker. */
+  expiresAt({ queue, expiryStart }: FakeJob): number {
+    const timeoutMs = parseDuration(this.queues.get(queue)?.expire_timeout ?? EXPIRE_TIMEOUT_DEFAULT);
+    return timeoutMs === parseDuration(EXPIRE_TIMEOUT_DEFAULT) ? Infinity : expiryStart + timeoutMs;
+  }
+
+  /** Moves the clock, and returns whether jobs have expired. */
+  advance(time: number): boolean {
+    if (time <= this.now) return false;
+    this.now = time;
+    const expired = this.jobs.filter((job) => job.phase(time) === "waiting" && this.expiresAt(job) <= time);
+    for (const job of expired) {
+      const { dead_queue, drop_expired } = this.settings(job.queue);
+      job.end({ reason: "expired", deadQueue: drop_expired ? undefined : dead_queue }, time);
+    }
+    return expired.length > 0;
+  }
+
+  delete(job: FakeJob): void {
+    this.jobs.splice(this.jobs.indexOf(job), 1);
+    job.end({ reason: "removed" }, this.now);
   }
 
   dueAt({ delay = "", enqueue_at }: QueueProduceItem): number {
@@ -156,10 +205,10 @@ export class FakeStore {
   }
 
   #isDuplicate(queue: string, item: QueueProduceItem, other: FakeJob): boolean {
-    const { unique = "waiting", unique_key, replace } = item;
+    const { unique = "waiting", unique_key, replace, protect_started } = item;
     if (groupOf(queue, item) !== other.group || (unique_key && unique_key !== other.item.unique_key)) return false;
-    if (replace || unique === "waiting") return !other.ending && !other.interrupt && !other.waitsFor;
-    return unique === "done" ? !other.ending : this.now < other.addedAt + parseDuration(unique);
+    if (replace || unique === "waiting") return other.countsAsWaiting(this.now, protect_started);
+    return unique === "done" ? !other.ending && !other.cancelled : this.now < other.addedAt + parseDuration(unique);
   }
 }
 

@@ -28,7 +28,7 @@ type Fields = messages.QueueProduceRequest &
  * Records what its `client` produces, without a network. It refuses the items that a node refuses, honours idempotency
  * keys, and accepts declarations of queues, schedules, subscriptions and push delivery. It also answers the calls about
  * jobs, such as `cancel` and `signal`. For all other calls, use `localNode`. Jobs run and time passes only in `run`.
- * Schedules never run, subscriptions copy nothing, and nothing expires.
+ * Schedules never run, and subscriptions copy nothing. Jobs expire only if you have changed the queue's `expireTimeoutMs`.
  */
 export class FakeQueue {
   /** Give it to the code under test. */

@@ -54,12 +54,13 @@ export class FakeRunner {
       const jobs = this.#unblocked();
       const next = jobs.reduce((earliest, job) => Math.min(earliest, job.dueAt), Infinity);
       if (next === Infinity || next > end) {
-        if (end < Infinity) store.now = end;
+        // A part that has expired can end a join.
+        if (end < Infinity && store.advance(end)) continue;
         for (const comparison of this.#comparisons.values()) await comparison();
         return;
       }
-      store.now = Math.max(store.now, next);
-      for (const job of jobs) if (job.status(store.now) === "waiting") await this.#deliver(job);
+      store.advance(next);
+      for (const job of jobs) if (job.phase(store.now) === "waiting") await this.#deliver(job);
     }
     const error = this.#unblocked().find((job) => job.error)?.error ?? "none";
     throw new Error(`the jobs do not end; limit the run with forMs (last error: ${error})`);
@@ -102,9 +103,12 @@ export class FakeRunner {
       this.store.checkAccepts(item.queue_name ?? job.queue, item),
     );
     job.interrupt = job.progress = undefined;
-    if (job.cancelled) job.end({ reason: "cancelled" });
+    // The handler's own job was deleted.
+    if (job.ending) return;
+    if (job.cancelled) job.end({ reason: "cancelled" }, this.store.now);
     else if (crashed) job.attempts--;
     else this.#apply(job, verdict, output);
+    if (this.store.expiresAt(job) <= job.dueAt) job.expiryStart = job.dueAt;
     if (job.recording && !job.cancelled && !crashed) await this.#review(job, job.recording, attempt, verdict);
   }
 
@@ -147,7 +151,7 @@ export class FakeRunner {
       case "complete":
         for (const item of output.then ?? []) this.#add(item, { job });
         job.error = undefined;
-        return job.end({ result: output.result });
+        return job.end({ result: output.result }, this.store.now);
       case "split":
         if (verdict.output instanceof Wait) {
           job.waitsFor = verdict.output.until;
@@ -156,7 +160,8 @@ export class FakeRunner {
           this.#split(job, output);
         }
         job.attempts = 0;
-        return job.wakeIfReady();
+        job.expiryStart = job.dueAt;
+        return job.wakeIfReady(this.store.now);
       case "release":
         job.releases++;
         job.attempts--;
@@ -188,8 +193,8 @@ export class FakeRunner {
     const { dead_queue: deadQueue, retry_delay = "1s", retry_delay_max = "1h" } = this.store.settings(job.queue);
     job.error = error;
     job.failures = [...job.failures.slice(-9), { attempt: job.attempts, at: new Date(now).toISOString(), error }];
-    if (action === "reject") return job.end({ reason: "rejected", deadQueue });
-    if (this.#isLastAttempt(job)) return job.end({ reason: "attempts", deadQueue });
+    if (action === "reject") return job.end({ reason: "rejected", deadQueue }, now);
+    if (this.#isLastAttempt(job)) return job.end({ reason: "attempts", deadQueue }, now);
     const backOffMs = parseDuration(retry_delay) * 2 ** Math.min(job.attempts - 1, 64);
     job.dueAt = now + (delayMs ?? Math.min(backOffMs, parseDuration(retry_delay_max)));
   }

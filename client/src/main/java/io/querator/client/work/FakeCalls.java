@@ -258,17 +258,23 @@ final class FakeCalls implements LocalCalls {
 
   private StorageItemsRunResponse reschedule(StorageItemsRunRequest request) {
     StorageItemsRunResponse.Builder response = StorageItemsRunResponse.newBuilder();
+    boolean hasTime = request.hasEnqueueAt() || !request.getDelay().isEmpty();
     for (String id : request.getIdsList()) {
       FakeJob job = jobs.queue(request.getQueueName()).find(id, "").orElse(null);
       if (job == null) {
         response.addSkipped(id).addNotFound(id);
-      } else if (job.state != FakeJob.State.WAITING) {
+      } else if (hasTime ? job.state != FakeJob.State.WAITING : !job.isHeldBack()) {
         response.addSkipped(id);
+      } else if (job.state == FakeJob.State.WAITING_FOR_PARTS && request.getProtectJoins()) {
+        response.addSkipped(id).addWaitingForParts(id);
       } else {
-        job.dueAt =
+        if (job.isSuspended()) {
+          jobs.wake(job);
+        }
+        job.moveTo(
             request.hasEnqueueAt()
                 ? Timestamps.instant(request.getEnqueueAt())
-                : jobs.after(request.getDelay());
+                : jobs.after(request.getDelay()));
       }
     }
     return response.build();
@@ -298,8 +304,7 @@ final class FakeCalls implements LocalCalls {
     List<String> missing = new ArrayList<>(request.getIdsList());
     jobs.queues.values().stream()
         .filter(queue -> settings(queue.name).getDeadQueue().equals(deadQueue))
-        .flatMap(queue -> queue.byId.values().stream())
-        .filter(job -> job.state == FakeJob.State.DEAD)
+        .flatMap(queue -> queue.byId.values().stream().filter(queue::isInDeadQueue))
         .filter(
             job -> request.getIdsCount() == 0 || request.getIdsList().contains(job.item.getId()))
         .filter(job ->

@@ -1,63 +1,26 @@
 package io.querator.client.work;
 
 import io.querator.client.message.QueueLeaseItem;
-import io.querator.client.message.QueueProduceItem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The items of a [FakeQueue] that are not done, in order. Guarded by [FakeJobs].
 final class FakeItems {
   private final List<QueueLeaseItem> waiting = new ArrayList<>();
   private final Map<Group, QueueLeaseItem> running = new HashMap<>();
 
-  /// The items with a deduplication window, which never expires in a fake queue.
-  private final Map<List<Object>, QueueLeaseItem> remembered = new HashMap<>();
-
-  private static Group group(QueueLeaseItem item) {
+  static Group group(QueueLeaseItem item) {
     return new Group(item.getTenant(), item.getGroup());
   }
 
-  /// @param given the item as it was produced, with its deduplication settings
-  /// @param onReplaced gets the id of the item that this one replaces
-  Produced add(QueueLeaseItem item, QueueProduceItem given, Consumer<String> onReplaced) {
-    Optional<QueueLeaseItem> replaced =
-        given.getReplace() ? firstDuplicate(item) : Optional.empty();
-    if (replaced.isPresent()) {
-      waiting.set(waiting.indexOf(replaced.get()), item);
-      onReplaced.accept(replaced.get().getId());
-      return new Produced(0, item.getId(), false, false);
-    }
-    Optional<QueueLeaseItem> standing =
-        switch (given.getUnique()) {
-          case "" -> item.getUniqueKey().isEmpty() ? Optional.empty() : firstDuplicate(item);
-          case NewItem.WHILE_WAITING -> firstDuplicate(item);
-          case NewItem.UNTIL_DONE ->
-              firstDuplicate(item)
-                  .or(() ->
-                      Optional.ofNullable(running.get(group(item)))
-                          .filter(other -> duplicates(item, other)));
-          default ->
-              Optional.ofNullable(
-                  remembered.putIfAbsent(List.of(group(item), item.getUniqueKey()), item));
-        };
-    if (standing.isEmpty()) {
-      waiting.add(item);
-    }
-    return new Produced(0, standing.orElse(item).getId(), false, standing.isPresent());
-  }
-
-  private Optional<QueueLeaseItem> firstDuplicate(QueueLeaseItem item) {
-    return waiting.stream().filter(other -> duplicates(item, other)).findFirst();
-  }
-
-  private static boolean duplicates(QueueLeaseItem item, QueueLeaseItem other) {
-    return group(item).equals(group(other))
-        && (item.getUniqueKey().isEmpty() || item.getUniqueKey().equals(other.getUniqueKey()));
+  /// Puts an item in the place of one that is waiting, or that blocks its group during a wait.
+  void replace(QueueLeaseItem old, QueueLeaseItem item) {
+    waiting.add(Math.max(0, waiting.indexOf(old)), item);
+    remove(old);
   }
 
   List<QueueLeaseItem> byPriority() {

@@ -44,6 +44,12 @@ final class FakeJob implements JobStore {
   /// When the job's delay or wait ends. [Instant#MAX] stands for a wait without a timeout.
   Instant dueAt = Instant.MIN;
 
+  /// The time from which the queue's `expire_timeout` counts.
+  Instant expiryStart = Instant.MIN;
+
+  /// Whether the job has ever been leased.
+  boolean started;
+
   /// The result of a completed job, and the error or cancel message of any other.
   String outcome = "";
 
@@ -88,6 +94,37 @@ final class FakeJob implements JobStore {
     return state == State.WAITING_FOR_PARTS
         || state == State.WAITING_FOR_SIGNAL
         || state == State.SLEEPING;
+  }
+
+  /// Whether only a delay or a wait keeps the job from running.
+  boolean isHeldBack() {
+    return isSuspended() || (state == State.WAITING && dueAt.isAfter(now()));
+  }
+
+  boolean hasGroup() {
+    return !item.getGroup().isEmpty();
+  }
+
+  /// Whether a new item that is unique while waiting, or that replaces, applies to this job. A job
+  /// in the middle of its workflow counts as running.
+  boolean countsAsWaiting(boolean protectStarted) {
+    if (item.getParts().getTotal() > 0) {
+      return false;
+    }
+    return switch (state) {
+      case WAITING -> !(protectStarted && started && hasCheckpoints());
+      case WAITING_FOR_SIGNAL, SLEEPING -> !protectStarted;
+      case LEASED, CANCELLING, WAITING_FOR_PARTS, COMPLETED, DEAD, CANCELLED, GONE -> false;
+    };
+  }
+
+  boolean canResume() {
+    return state == State.DEAD && (hasCheckpoints() || item.getStep() > 0);
+  }
+
+  void moveTo(Instant time) {
+    dueAt = time;
+    expiryStart = time.isBefore(now()) ? now() : time;
   }
 
   boolean hasSignal(String name) {
@@ -190,10 +227,11 @@ final class FakeJob implements JobStore {
     }
   }
 
-  String status() {
-    return state == State.WAITING && dueAt.isAfter(now())
-        ? "scheduled"
-        : state.name().toLowerCase(Locale.ROOT);
+  String phase() {
+    if (state == State.WAITING && dueAt.isAfter(now())) {
+      return item.getAttempts() > 1 ? "retrying" : "delayed";
+    }
+    return state.name().toLowerCase(Locale.ROOT);
   }
 
   /// Returns the response of `queue.wait`.
@@ -205,18 +243,24 @@ final class FakeJob implements JobStore {
             .setKind(item.getKind())
             .setAlias(item.getAlias())
             .setDeadReason(deadReason)
+            .setPhase(phase())
+            .setHasCheckpoints(hasCheckpoints())
             .addAllUntil(state == State.WAITING_FOR_SIGNAL ? until : List.of())
             .setAttempts(item.getAttempts() - (state == State.WAITING || isSuspended() ? 1 : 0))
             .setProgress(running == null ? "" : running.outputs().progress());
+    String notDue = started && hasGroup() ? "waiting" : "scheduled";
     String coarse =
         switch (state) {
+          case WAITING -> dueAt.isAfter(now()) ? notDue : "waiting";
+          case WAITING_FOR_SIGNAL, SLEEPING -> notDue;
+          case WAITING_FOR_PARTS -> "split";
           case CANCELLED -> "dead";
           case CANCELLING -> "leased";
-          default -> isSuspended() ? "split" : status();
+          case LEASED, COMPLETED, DEAD, GONE -> phase();
         };
     return QueueItem.newBuilder()
         .setState(coarse)
-        .setStatus(status())
+        .setStatus(state == State.WAITING ? coarse : phase())
         .setItem(state == State.COMPLETED ? fields.setResult(outcome) : fields.setError(outcome))
         .build();
   }
@@ -227,7 +271,7 @@ final class FakeJob implements JobStore {
         .setPart(item.getPart())
         .setOrigin(item.getOrigin())
         .setQueueName(queue)
-        .setState(status())
+        .setState(phase())
         .setResult(fields.getResult())
         .setReason(deadReason)
         .setError(fields.getError())

@@ -115,6 +115,7 @@ final class FakeJobs {
     }
     Item<byte[]> item = job.leaseAs(seenAs);
     job.state = State.LEASED;
+    job.started = true;
     job.running = item;
     return Optional.of(item);
   }
@@ -169,7 +170,7 @@ final class FakeJobs {
         request.getTimeout().isEmpty()
             || (request.getUntilCount() > 0
                 && GoDuration.parse(request.getTimeout()).equals(Limits.DELAY_MAX));
-    job.dueAt = unlimited ? Instant.MAX : after(request.getTimeout());
+    job.moveTo(unlimited ? Instant.MAX : after(request.getTimeout()));
     job.until = request.getUntilList();
     if (request.getSleep()) {
       job.state = State.SLEEPING;
@@ -216,6 +217,9 @@ final class FakeJobs {
     job.item = item.build();
     job.state = State.WAITING;
     job.dueAt = after(delay);
+    if (queue(job.queue).expiresBy(job, job.dueAt)) {
+      job.expiryStart = job.dueAt;
+    }
     queue(job.queue).open.resume(job.item);
   }
 
@@ -233,7 +237,24 @@ final class FakeJobs {
     QueueLeaseItem.Builder item = job.item.toBuilder().setAttempts(1);
     item.getPartsBuilder().setCompleted(completed).setFailed(job.endedParts.size() - completed);
     job.openParts.clear();
+    // A job in a group keeps the expiry that it got for the end of its wait, as on a node.
+    if (!job.hasGroup()) {
+      job.expiryStart = now;
+    }
     requeue(job, item, "");
+  }
+
+  /// Moves the clock, and returns whether jobs have expired.
+  synchronized boolean advanceTo(Instant time) {
+    now = time;
+    List<FakeJob> expired =
+        queues.values().stream()
+            .flatMap(queue -> queue.byId.values().stream())
+            .filter(job -> job.state == State.WAITING && !job.dueAt.isAfter(time))
+            .filter(job -> queue(job.queue).expiresBy(job, time))
+            .toList();
+    expired.forEach(job -> end(job, State.DEAD, "expired"));
+    return !expired.isEmpty();
   }
 
   private synchronized void end(FakeJob job, State state, String reason) {
@@ -244,7 +265,7 @@ final class FakeJobs {
       job.outcome = reason;
     }
     queue(job.queue).open.remove(job.item);
-    boolean awaitsRedrive = state == State.DEAD && job.required && queue(job.queue).hasDeadQueue();
+    boolean awaitsRedrive = job.required && queue(job.queue).isInDeadQueue(job);
     FakeJob parent = job.parent;
     if (parent != null && !awaitsRedrive && parent.openParts.remove(job)) {
       parent.endedParts.put(
@@ -264,7 +285,7 @@ final class FakeJobs {
     if (!job.hasEnded()) {
       cancelWithParts(job, reason);
     }
-    return job.status();
+    return job.phase();
   }
 
   private void cancelWithParts(FakeJob job, String reason) {
@@ -287,11 +308,12 @@ final class FakeJobs {
     FakeJob job =
         queue
             .find(request.getId(), request.getAlias())
-            .filter(found -> !found.hasEnded() || found.hasSignal(request.getName()))
+            .filter(found ->
+                !found.hasEnded() || found.canResume() || found.hasSignal(request.getName()))
             .orElseThrow(() -> new QueratorException("the job has ended or is unknown", Map.of()));
     Checkpoint stored = job.signal(request.getName(), request.getValue());
     wakeIfReady(job);
-    return stored;
+    return stored.toBuilder().setJobDead(job.state == State.DEAD).build();
   }
 
   synchronized void redrive(FakeJob job, boolean resume) {
@@ -301,6 +323,7 @@ final class FakeJobs {
     job.item = job.item.toBuilder().setAttempts(1).build();
     job.state = State.WAITING;
     job.deadReason = "";
+    job.moveTo(now);
     queue(job.queue).open.append(job.item);
   }
 }

@@ -23,8 +23,9 @@ import java.util.List;
 /// }
 /// ```
 ///
-/// It only [records][#requests] schedules, subscriptions and push settings. It has no rate limits,
-/// back-off or expiry, and does not deliver dead letters. Use a [LocalNode] to test those.
+/// It only [records][#requests] schedules, subscriptions and push settings. It has no rate limits
+/// or back-off, and does not deliver dead letters. Use a [LocalNode] to test those. Jobs expire
+/// only if you have changed the queue's `expire_timeout` from its default.
 public final class FakeNode implements AutoCloseable {
   /// Leaves room for a loop of 100,000 rounds, each of which sleeps and wakes.
   private static final int ROUNDS_MAX = 250_000;
@@ -94,8 +95,9 @@ public final class FakeNode implements AutoCloseable {
   public List<Ending> runFor(Duration time, Worker... workers) {
     Instant end = jobs.after("").plus(Ranges.check("time", time, Duration.ZERO, Limits.KEEP_MAX));
     List<Ending> endings = runUntil(end, workers);
-    synchronized (jobs) {
-      jobs.now = end;
+    // A part that has expired can end a join.
+    if (jobs.advanceTo(end)) {
+      endings.addAll(runUntil(end, workers));
     }
     return endings;
   }
@@ -140,7 +142,7 @@ public final class FakeNode implements AutoCloseable {
       if (pending.isEmpty()) {
         return false;
       }
-      jobs.now = Collections.max(List.of(jobs.now, pending.get(0).dueAt));
+      jobs.advanceTo(Collections.max(List.of(jobs.now, pending.get(0).dueAt)));
       pending.stream()
           .filter(job -> job.isSuspended() && !job.dueAt.isAfter(jobs.now))
           .forEach(jobs::wake);

@@ -8,6 +8,7 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueProduceItem;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,10 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The settings and contents of one queue of a fake. Guarded by the lock of its [FakeJobs].
 final class FakeQueueState {
+  private static final Duration EXPIRE_TIMEOUT_DEFAULT = Duration.ofDays(30);
+
   final String name;
   final FakeQueue view;
 
@@ -34,6 +38,11 @@ final class FakeQueueState {
 
   private final FakeJobs jobs;
   private final Map<String, Request> byKey = new HashMap<>();
+
+  /// By group and key, the job that has begun the latest deduplication period.
+  private final Map<List<Object>, Period> periods = new HashMap<>();
+
+  private record Period(FakeJob job, Instant start) {}
 
   private record Request(List<NewItem> items, List<Produced> produced) {}
 
@@ -66,8 +75,11 @@ final class FakeQueueState {
         && attempt >= settings.getMaxAttempts();
   }
 
-  boolean hasDeadQueue() {
-    return settings == null || !settings.getDeadQueue().isEmpty();
+  boolean isInDeadQueue(FakeJob job) {
+    return job.state == FakeJob.State.DEAD
+        && (settings == null
+            || (!settings.getDeadQueue().isEmpty()
+                && !(settings.getDropExpired() && job.deadReason.equals("expired"))));
   }
 
   /// Finds a job by its alias, or by its id if the alias is empty.
@@ -83,6 +95,9 @@ final class FakeQueueState {
   List<Produced> produce(List<NewItem> items, String key) {
     ProduceChecks.check(items, key);
     items.forEach(item -> checkAlias(item.message()));
+    ProduceChecks.require(
+        items.stream().noneMatch(item -> item.message().getUniqueScope().equals("partition")),
+        "a fake does not support the unique_scope 'partition'; use a LocalNode");
     Request before = byKey.get(key);
     if (before != null) {
       ProduceChecks.require(
@@ -104,18 +119,72 @@ final class FakeQueueState {
   Produced add(NewItem item, QueueLeaseItem relation) {
     QueueProduceItem given = item.message();
     QueueLeaseItem leased = leased(given, added.size() + 1).toBuilder().mergeFrom(relation).build();
-    Produced produced = open.add(leased, given, id -> jobs.remove(job(id)));
-    if (!produced.duplicate()) {
-      FakeJob job = new FakeJob(jobs, name, leased);
-      job.dueAt =
-          given.hasEnqueueAt()
-              ? Timestamps.instant(given.getEnqueueAt())
-              : jobs.after(given.getDelay());
-      added.add(item);
-      byId.put(leased.getId(), job);
-      byAlias.put(given.getAlias(), job);
+    FakeJob job = new FakeJob(jobs, name, leased);
+    Optional<FakeJob> replaced =
+        given.getReplace()
+            ? duplicate(job, other -> other.countsAsWaiting(given.getProtectStarted()))
+            : Optional.empty();
+    if (replaced.isPresent()) {
+      open.replace(replaced.get().item, leased);
+      jobs.remove(replaced.get());
+    } else {
+      Optional<FakeJob> existing = preventing(job, given);
+      if (existing.isPresent()) {
+        return new Produced(0, existing.get().item.getId(), false, true);
+      }
+      open.append(leased);
     }
-    return produced;
+    job.moveTo(
+        given.hasEnqueueAt()
+            ? Timestamps.instant(given.getEnqueueAt())
+            : jobs.after(given.getDelay()));
+    added.add(item);
+    byId.put(leased.getId(), job);
+    byAlias.put(given.getAlias(), job);
+    return new Produced(0, leased.getId(), false, false);
+  }
+
+  /// Returns the job because of which a new job is skipped.
+  private Optional<FakeJob> preventing(FakeJob job, QueueProduceItem given) {
+    Predicate<FakeJob> waits = other -> other.countsAsWaiting(given.getProtectStarted());
+    return switch (given.getUnique()) {
+      case "" -> given.getUniqueKey().isEmpty() ? Optional.empty() : duplicate(job, waits);
+      case NewItem.WHILE_WAITING -> duplicate(job, waits);
+      case NewItem.UNTIL_DONE -> duplicate(job, other -> other.state != FakeJob.State.CANCELLING);
+      default -> inPeriod(job, GoDuration.parse(given.getUnique()));
+    };
+  }
+
+  private Optional<FakeJob> duplicate(FakeJob job, Predicate<FakeJob> counts) {
+    String key = job.item.getUniqueKey();
+    return byId.values().stream()
+        .filter(other -> !other.hasEnded())
+        .filter(other -> FakeItems.group(other.item).equals(FakeItems.group(job.item)))
+        .filter(other -> key.isEmpty() || key.equals(other.item.getUniqueKey()))
+        .filter(counts)
+        .findFirst();
+  }
+
+  /// A period ends only in a [FakeNode], because a [FakeQueue] has no clock.
+  private Optional<FakeJob> inPeriod(FakeJob job, Duration length) {
+    List<Object> key = List.of(FakeItems.group(job.item), job.item.getUniqueKey());
+    Period period = periods.get(key);
+    if (period != null && (!jobs.strict || period.start().plus(length).isAfter(jobs.now))) {
+      return Optional.of(period.job());
+    }
+    periods.put(key, new Period(job, jobs.now));
+    return Optional.empty();
+  }
+
+  /// Whether a job that can be leased until `time` has expired by then. The default timeout does
+  /// not apply, because a run skips months while some queues have no worker.
+  boolean expiresBy(FakeJob job, Instant time) {
+    if (settings == null || settings.getExpireTimeout().isEmpty()) {
+      return false;
+    }
+    Duration timeout = GoDuration.parse(settings.getExpireTimeout());
+    return !timeout.equals(EXPIRE_TIMEOUT_DEFAULT)
+        && !time.minus(timeout).isBefore(job.expiryStart);
   }
 
   static QueueLeaseItem leased(QueueProduceItem item, int number) {
