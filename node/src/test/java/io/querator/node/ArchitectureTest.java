@@ -10,6 +10,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,7 @@ import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.api.Caller;
 import io.querator.api.Wiring;
+import io.querator.queue.turn.ItemMoves;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
@@ -148,6 +150,10 @@ final class ArchitectureTest {
           .resideOutsideOfPackage(STORAGE + "..")
           .should()
           .accessTargetWhere(member(ItemHead.class, "dueAt"));
+
+  @ArchTest
+  static final ArchRule ITEM_MOVES_HAS_NO_PUBLIC_FIELDS =
+      fields().that().areDeclaredIn(ItemMoves.class).should().notBePublic();
 
   @ArchTest
   static final ArchRule CLIENT_KNOWS_NOBODY =

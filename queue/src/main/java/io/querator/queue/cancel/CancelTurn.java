@@ -58,7 +58,7 @@ public final class CancelTurn {
     this.store = store;
     this.moves = moves;
     this.targets = targets;
-    memory = moves.memory;
+    memory = moves.memory();
     cancels = memory.cancels;
   }
 
@@ -86,19 +86,21 @@ public final class CancelTurn {
     Map<ItemId, CancelResult.State> states = new HashMap<>();
     Set<String> partQueues = new TreeSet<>();
     List<Long> leased = new ArrayList<>();
-    moves.chain.withExtras(
-        rows,
-        (row, extra) -> {
-          CancelResult.State state = cancel(row, extra, command.reason());
-          states.put(ItemId.of(memory.key(), row), state);
-          if (state == CancelResult.State.CANCELLING) {
-            leased.add(row.position());
-          }
-          if (state != CancelResult.State.MOVED) {
-            cascade().add(extra, cause);
-            partQueues.addAll(extra.chain().partQueues());
-          }
-        });
+    moves
+        .chain()
+        .withExtras(
+            rows,
+            (row, extra) -> {
+              CancelResult.State state = cancel(row, extra, command.reason());
+              states.put(ItemId.of(memory.key(), row), state);
+              if (state == CancelResult.State.CANCELLING) {
+                leased.add(row.position());
+              }
+              if (state != CancelResult.State.MOVED) {
+                cascade().add(extra, cause);
+                partQueues.addAll(extra.chain().partQueues());
+              }
+            });
     mark(leased, command.reason());
     return new CancelResult(
         command.ids().stream()
@@ -146,7 +148,7 @@ public final class CancelTurn {
     if (!positions.isEmpty()) {
       CancelMark mark = new CancelMark(memory.nextLease(), reason, positions);
       moves.useJobFormat();
-      moves.changes.putState(mark.encode());
+      moves.changes().putState(mark.encode());
       cancels.leases.add(mark, memory.leases::holds);
       positions.forEach(memory.chains.watches::changed);
     }
@@ -154,7 +156,7 @@ public final class CancelTurn {
 
   void addTombstone(Cancellation cancellation, boolean unsentOnly) {
     Tombstone tombstone = new Tombstone(memory.nextLease(), cancellation, unsentOnly);
-    moves.changes.putState(tombstone.encode());
+    moves.changes().putState(tombstone.encode());
     cancels.tombstones.add(tombstone);
   }
 
@@ -186,8 +188,8 @@ public final class CancelTurn {
   ///
   /// @return false if that must be left to the next turn
   public boolean skip(StoredItem item) {
-    if (moves.changes.writes(item.position())
-        || moves.changes.isFull()
+    if (moves.changes().writes(item.position())
+        || moves.changes().isFull()
         || skipped++ >= PartSweep.PAGE_ROWS) {
       return false;
     }
@@ -222,11 +224,11 @@ public final class CancelTurn {
       return false;
     }
     if (!memory.lanes.withdraw(outgoing)) {
-      cancels.tombstones.unsent.addLater(tombstone.number(), moves.now);
+      cancels.tombstones.unsent.addLater(tombstone.number(), moves.now());
       return false;
     }
-    moves.totals.cancelled++;
-    moves.chain.cancelUnsent(outgoing, extra.chain(), error(tombstone.cancellation().reason()));
+    moves.totals().cancelled++;
+    moves.chain().cancelUnsent(outgoing, extra.chain(), error(tombstone.cancellation().reason()));
     return true;
   }
 
@@ -241,8 +243,8 @@ public final class CancelTurn {
     if (cascade != null) {
       cascade.write(moves);
     }
-    cancels.leases.deleteEnded(moves.changes);
-    cancels.tombstones.deleteSwept(moves.changes);
+    cancels.leases.deleteEnded(moves.changes());
+    cancels.tombstones.deleteSwept(moves.changes());
   }
 
   Cascade cascade() {
@@ -253,18 +255,19 @@ public final class CancelTurn {
   }
 
   private ItemExtra extra(StoredItem item) {
-    StoredItem known = item.hasContent() ? item : moves.changes.inserted(item.position());
+    StoredItem known = item.hasContent() ? item : moves.changes().inserted(item.position());
     if (known != null) {
       return known.extra();
     }
-    Move move = moves.changes.movedTo(item.position());
+    Move move = moves.changes().movedTo(item.position());
     long position = move == null ? item.position() : move.from();
     if (!readAhead.containsKey(position)) {
       int rows =
           readAhead.containsKey(position - 1)
               ? Math.min(READ_AHEAD_MAX, 4 * readAhead.size())
               : READ_AHEAD_MIN;
-      readAhead = moves.chain.extras(LongStream.range(position, position + rows).boxed().toList());
+      readAhead =
+          moves.chain().extras(LongStream.range(position, position + rows).boxed().toList());
     }
     return requireNonNull(readAhead.get(position));
   }

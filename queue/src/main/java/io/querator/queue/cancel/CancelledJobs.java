@@ -48,17 +48,18 @@ final class CancelledJobs {
     Map<KeyHash, String> byHash = new LinkedHashMap<>();
     origins.forEach(origin -> byHash.put(CancelledJobRecord.hash(origin), origin));
     Set<KeyHash> stored = moves.rows().keysFrom(KeyEntry.KEPT, byHash.keySet()).keySet();
-    byHash.keySet().removeIf(hash -> !stored.contains(hash) && moves.changes.added(hash) == null);
+    byHash.keySet().removeIf(hash -> !stored.contains(hash) && moves.changes().added(hash) == null);
     return List.copyOf(byHash.values());
   }
 
   /// Adds keys that last at least an hour longer than a dead letter of this queue can.
   void add(List<String> origins, ItemMoves moves, CancelTargets targets) {
-    long now = moves.now + moves.memory.clockOffset;
+    long now = moves.now() + moves.memory().clockOffset;
     long until =
-        ((now + deadLetterMicros(moves.settings, targets)) / PERIOD_MICROS + 2) * PERIOD_MICROS;
-    origins.forEach(origin -> moves.changes.addKey(new CancelledJobRecord(origin, until).encode()));
-    sweep.watch(until - moves.memory.clockOffset);
+        ((now + deadLetterMicros(moves.settings(), targets)) / PERIOD_MICROS + 2) * PERIOD_MICROS;
+    origins.forEach(
+        origin -> moves.changes().addKey(new CancelledJobRecord(origin, until).encode()));
+    sweep.watch(until - moves.memory().clockOffset);
   }
 
   private static long deadLetterMicros(QueueSettings queue, CancelTargets targets) {
@@ -75,7 +76,7 @@ final class CancelledJobs {
 
   /// Deletes one page of expired keys if that is due. Blocks in that case.
   void step(ItemMoves moves) {
-    if (moves.now < sweep.nextStep()) {
+    if (moves.now() < sweep.nextStep()) {
       return;
     }
     if (sweep.begin()) {
@@ -84,9 +85,9 @@ final class CancelledJobs {
     List<KeyEntry> page = moves.rows().keysAfter(after, PAGE_KEYS);
     int expired = 0;
     for (KeyEntry row : page.stream().filter(CancelledJobRecord::is).toList()) {
-      long expiry = moves.memory.deletableAt(CancelledJobRecord.expiryOf(row));
-      if (expiry <= moves.now) {
-        moves.changes.removeKey(row.hash());
+      long expiry = moves.memory().deletableAt(CancelledJobRecord.expiryOf(row));
+      if (expiry <= moves.now()) {
+        moves.changes().removeKey(row.hash());
         expired++;
       } else {
         sweep.watch(expiry);
@@ -94,6 +95,6 @@ final class CancelledJobs {
     }
     after = page.isEmpty() ? after : page.getLast();
     boolean isLast = page.size() < PAGE_KEYS;
-    sweep.end(isLast, ExpirySweep.isWorthwhile(expired, PAGE_KEYS), moves.now);
+    sweep.end(isLast, ExpirySweep.isWorthwhile(expired, PAGE_KEYS), moves.now());
   }
 }

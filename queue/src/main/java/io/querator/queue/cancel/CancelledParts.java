@@ -37,28 +37,28 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
   }
 
   private CancelMemory cancels() {
-    return moves.memory.cancels;
+    return moves.memory().cancels;
   }
 
   /// Executes a [Command.CancelParts].
   public Optional<List<String>> accept(Command.CancelParts command) {
-    PartitionMemory memory = moves.memory;
+    PartitionMemory memory = moves.memory();
     if (!command.nestedQueues().isEmpty()) {
-      moves.cancels.addNestedQueues(command.nestedQueues());
+      moves.cancels().addNestedQueues(command.nestedQueues());
     }
     boolean hasParts = memory.chains.isInUse();
     boolean added = false;
     boolean full = false;
     for (Cancellation cancellation : command.cancellations()) {
       // Only a commit shows that no newer owner knows more than this one.
-      moves.changes.lowWater(memory.lowWater());
+      moves.changes().lowWater(memory.lowWater());
       List<String> jobs = hasParts || !command.onlyWithParts() ? unknown(cancellation) : List.of();
       full |= !jobs.isEmpty() && cancels().tombstones.isFull();
       if (!jobs.isEmpty() && !full) {
         moves.useJobFormat();
         cancels().jobs.add(jobs, moves, targets);
         if (hasParts) {
-          moves.cancels.addTombstone(cancellation.of(jobs), false);
+          moves.cancels().addTombstone(cancellation.of(jobs), false);
           added = true;
         }
       }
@@ -81,24 +81,27 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
         (head, extra) -> {
           Tombstone tombstone = cancels().tombstones.ofItem(extra);
           if (tombstone != null) {
-            moves.cancels.cascade().add(extra, tombstone.cancellation());
+            moves.cancels().cascade().add(extra, tombstone.cancellation());
             byReason
                 .computeIfAbsent(tombstone.cancellation().reason(), _ -> new ArrayList<>())
                 .add(head.position());
           }
         };
-    moves.memory.leases.forEach(head -> {
-      if (!cancels().leases.isCancelled(head.position())) {
-        page.add(head);
-      }
-      if (page.size() == PartSweep.PAGE_ROWS) {
-        moves.chain.withExtras(page, check);
-        page.clear();
-      }
-    });
-    moves.chain.withExtras(page, check);
+    moves
+        .memory()
+        .leases
+        .forEach(head -> {
+          if (!cancels().leases.isCancelled(head.position())) {
+            page.add(head);
+          }
+          if (page.size() == PartSweep.PAGE_ROWS) {
+            moves.chain().withExtras(page, check);
+            page.clear();
+          }
+        });
+    moves.chain().withExtras(page, check);
     byReason.forEach((reason, positions) ->
-        CancelTurn.pages(positions).forEach(some -> moves.cancels.mark(some, reason)));
+        CancelTurn.pages(positions).forEach(some -> moves.cancels().mark(some, reason)));
   }
 
   /// Must be called for the items of an accepted batch. Those that are parts of cancelled jobs are
@@ -117,7 +120,7 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
       }
     }
     ofLateParts(cancels().jobs.among(jobs, moves))
-        .forEach(late -> moves.cancels.addTombstone(late, false));
+        .forEach(late -> moves.cancels().addTombstone(late, false));
   }
 
   /// Deletes the cancelled parts among the rows of `lane` that are about to be put into batches.
@@ -130,8 +133,10 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
         for (int i = 0; i < routed.rows().size(); i++) {
           ItemHead row = routed.rows().get(i);
           if (lane.get(row.position()) != null) {
-            moves.cancels.endIfCancelled(
-                row, ItemExtra.decode(routed.transfers().get(i).item().content().extra()));
+            moves
+                .cancels()
+                .endIfCancelled(
+                    row, ItemExtra.decode(routed.transfers().get(i).item().content().extra()));
           }
         }
       }
@@ -146,27 +151,29 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
     if (!tombstones.isEmpty()) {
       tombstones.swept(
           tombstones.unsent.step(
-              store, moves, rows -> moves.chain.withExtras(rows, this::sweepUnsent)));
+              store, moves, rows -> moves.chain().withExtras(rows, this::sweepUnsent)));
       tombstones.swept(
           tombstones.items.step(
               store,
               moves,
               rows ->
-                  moves.chain.withExtras(
-                      rows.stream().filter(moves.rows()::waits).toList(), this::sweepItem)));
+                  moves
+                      .chain()
+                      .withExtras(
+                          rows.stream().filter(moves.rows()::waits).toList(), this::sweepItem)));
     }
   }
 
   private void sweepUnsent(ItemHead row, ItemExtra extra) {
-    if (!moves.changes.isFull()) {
-      moves.cancels.endIfCancelled(row, extra);
+    if (!moves.changes().isFull()) {
+      moves.cancels().endIfCancelled(row, extra);
     }
   }
 
   private void sweepItem(ItemHead head, ItemExtra extra) {
     Tombstone tombstone = cancels().tombstones.ofItem(extra);
-    if (tombstone != null && !moves.changes.isFull()) {
-      moves.cancels.endWaiting(head, extra, tombstone);
+    if (tombstone != null && !moves.changes().isFull()) {
+      moves.cancels().endWaiting(head, extra, tombstone);
     }
   }
 }

@@ -42,7 +42,7 @@ final class Cascade {
   }
 
   private static void write(Cancellation cause, Parents parents, ItemMoves moves) {
-    PartitionMemory memory = moves.memory;
+    PartitionMemory memory = moves.memory();
     boolean anyQueue = PartQueues.bounded(parents.queues.stream()).contains(PartQueues.ANY);
     // A partition that has never had parts ignores a cancellation that does not name its queue.
     Stream<String> receiving = anyQueue ? memory.lanes.receivingQueues() : Stream.empty();
@@ -50,11 +50,12 @@ final class Cascade {
     moves.useJobFormat();
     for (List<String> origins : CancelTurn.pages(parents.origins)) {
       Cancellation cancellation = cause.of(origins);
-      moves.changes.putState(
-          new OutgoingCancellation(memory.nextLease(), cancellation, queues).encode());
+      moves
+          .changes()
+          .putState(new OutgoingCancellation(memory.nextLease(), cancellation, queues).encode());
       // Without this tombstone, the parts are sent, and their targets cancel them.
       if (memory.lanes.hasOutgoing() && !memory.cancels.tombstones.isFull()) {
-        moves.cancels.addTombstone(cancellation, true);
+        moves.cancels().addTombstone(cancellation, true);
       }
     }
     memory.cancels.outgoing.added();

@@ -32,7 +32,7 @@ public final class Aliases {
   /// @param insert adds the row with the given content
   public ItemHead insert(
       ItemContent content, long createdAt, Function<ItemContent, ItemHead> insert) {
-    boolean mayHaveAlias = moves.settings.keeping().keeps() && ItemAlias.mayBeIn(content.extra());
+    boolean mayHaveAlias = moves.settings().keeping().keeps() && ItemAlias.mayBeIn(content.extra());
     ItemExtra extra = mayHaveAlias ? ItemExtra.decode(content.extra()) : ItemExtra.NONE;
     if (extra.alias().isEmpty()) {
       return insert.apply(content);
@@ -44,7 +44,7 @@ public final class Aliases {
             : extra.alias();
     ItemHead head = insert.apply(content.with(extra.with(alias)));
     if (extra.origin().isEmpty()) {
-      moves.changes.addKey(key(alias, ItemId.of(moves.memory.key(), head)));
+      moves.changes().addKey(key(alias, ItemId.of(moves.memory().key(), head)));
     } else {
       arrivals.put(head.position(), key(alias, ItemId.parse(extra.origin())));
     }
@@ -55,7 +55,7 @@ public final class Aliases {
     ItemAlias alias = row.extra().alias();
     if (!alias.isEmpty()) {
       arrivals.remove(row.head().position());
-      moves.changes.removeKey(key(alias, ItemId.parse(row.origin())).hash());
+      moves.changes().removeKey(key(alias, ItemId.parse(row.origin())).hash());
     }
   }
 
@@ -69,8 +69,8 @@ public final class Aliases {
         arrivals.values().stream().map(KeyEntry::hash).collect(Collectors.toSet());
     Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(KeyEntry.KEPT, hashes);
     for (KeyEntry key : arrivals.values()) {
-      if (!stored.containsKey(key.hash()) || moves.changes.removes(key.hash())) {
-        moves.changes.addKey(key);
+      if (!stored.containsKey(key.hash()) || moves.changes().removes(key.hash())) {
+        moves.changes().addKey(key);
       }
     }
     arrivals.clear();

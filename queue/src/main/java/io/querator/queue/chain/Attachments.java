@@ -20,9 +20,9 @@ record Attachments(ItemMoves moves) {
 
   /// May block.
   void release(List<LastRow> rows) {
-    rows.forEach(moves.chain.aliases::release);
+    rows.forEach(moves.chain().aliases::release);
 
-    if (moves.memory.checkpoints.isInUse()) {
+    if (moves.memory().checkpoints.isInUse()) {
       discardCheckpoints(rows);
     }
   }

@@ -63,11 +63,11 @@ public final class ChainTurn {
   public ChainTurn(PartitionStore store, ItemMoves moves) {
     this.store = store;
     this.moves = moves;
-    memory = moves.memory;
+    memory = moves.memory();
     chains = memory.chains;
     aliases = new Aliases(moves);
-    chains.locations.beginTurn(moves.settings.keeping().keeps(), memory.lastNumber());
-    if (moves.settings.keeping().keeps()) {
+    chains.locations.beginTurn(moves.settings().keeping().keeps(), memory.lastNumber());
+    if (moves.settings().keeping().keeps()) {
       chains.use();
     }
   }
@@ -76,7 +76,7 @@ public final class ChainTurn {
 
   /// Records that an attempt of a leased item has failed.
   public void failed(ItemHead head, String error) {
-    if (moves.settings.keeping().keeps()) {
+    if (moves.settings().keeping().keeps()) {
       departure(head).failure = error;
     }
   }
@@ -128,8 +128,8 @@ public final class ChainTurn {
   }
 
   private Departure departure(ItemHead head) {
-    boolean written = moves.changes.writes(head.position());
-    Move earlier = written ? moves.changes.movedTo(head.position()) : null;
+    boolean written = moves.changes().writes(head.position());
+    Move earlier = written ? moves.changes().movedTo(head.position()) : null;
     Departure departure =
         departures.computeIfAbsent(
             earlier == null ? head.position() : earlier.from(),
@@ -138,7 +138,7 @@ public final class ChainTurn {
                     earlier == null
                         ? head
                         : moves.rows().heads(new PositionRange(from, from), 1).getFirst()));
-    StoredItem inserted = written ? moves.changes.inserted(head.position()) : null;
+    StoredItem inserted = written ? moves.changes().inserted(head.position()) : null;
     if (inserted != null) {
       departure.extra = inserted.extra();
     } else if (!written && departure.extra == null && moves.isKnownWithoutExtra(head)) {
@@ -157,7 +157,7 @@ public final class ChainTurn {
 
   /// Deletes an outgoing row that its target has stored.
   public void delivered(ItemHead row) {
-    moves.changes.remove(row);
+    moves.changes().remove(row);
     new ChainWriter(moves).left(row);
   }
 
@@ -179,13 +179,13 @@ public final class ChainTurn {
         delivered(row);
         continue;
       }
-      if (moves.cancels.endIfCancelled(row, requireNonNull(extras.get(row.position())))) {
+      if (moves.cancels().endIfCancelled(row, requireNonNull(extras.get(row.position())))) {
         continue;
       }
       moves.deadLetterOutgoing(row, send.queue(), reason);
       writer.left(row);
       boolean awaitsRedrive =
-          reason != DropReason.NO_QUEUE && !moves.settings.deadQueue().isEmpty();
+          reason != DropReason.NO_QUEUE && !moves.settings().deadQueue().isEmpty();
       if (chain.part() != null && !(chain.part().required() && awaitsRedrive)) {
         writer.report(chain, "", ItemChain.Ending.failed(ItemMoves.text(reason)), "");
       }
@@ -207,7 +207,7 @@ public final class ChainTurn {
             .anyMatch(extra -> ItemExtra.decode(extra).chain().part() != null)) {
       chains.use();
     }
-    incoming.produce(incoming.behindDueItems(new Command.Produce(items, moves.now, null)));
+    incoming.produce(incoming.behindDueItems(new Command.Produce(items, moves.now(), null)));
   }
 
   /// Takes a report of an accepted batch.
@@ -232,7 +232,8 @@ public final class ChainTurn {
     switch (row.state()) {
       case KEPT -> new ChainWriter(moves).removeKept(row);
       case OUTGOING -> delivered(row);
-      case QUEUED, DELAYED, REDRIVEN, DEAD, PART_RESULT, CRON_SCHEDULE -> moves.changes.remove(row);
+      case QUEUED, DELAYED, REDRIVEN, DEAD, PART_RESULT, CRON_SCHEDULE ->
+          moves.changes().remove(row);
     }
   }
 
@@ -242,15 +243,15 @@ public final class ChainTurn {
     if (!chains.isInUse()) {
       return;
     }
-    chains.suspended.step(store, moves.now);
+    chains.suspended.step(store, moves.now());
     chains.locations.step(store, moves);
-    if (!chains.isOutdated(moves.settings)) {
-      chains.definedAt = moves.settings.scope().version();
+    if (!chains.isOutdated(moves.settings())) {
+      chains.definedAt = moves.settings().scope().version();
       chains.subscriptions.step(moves, reader(), targets);
       chains.keptSweep.step(moves, reader());
     }
     chains.joinSweep.step(moves);
-    chains.recheckParkedJobs(store, moves.now);
+    chains.recheckParkedJobs(store, moves.now());
   }
 
   /// Writes the consequences of everything that was recorded. Must be called once, after the turn's
@@ -299,8 +300,8 @@ public final class ChainTurn {
       aliases.writeArrivals();
     }
     departures.clear();
-    joins().write(moves.changes);
-    chains.writeSummary(moves.changes);
+    joins().write(moves.changes());
+    chains.writeSummary(moves.changes());
   }
 
   private void readExtras() {
@@ -334,7 +335,7 @@ public final class ChainTurn {
     Attachments attachments = new Attachments(moves);
     attachments.release(
         departures.values().stream()
-            .filter(one -> one.isLastRow(moves.settings))
+            .filter(one -> one.isLastRow(moves.settings()))
             .map(one -> new Attachments.LastRow(one.origin(memory.key()), one.head, one.extra()))
             .toList());
     for (List<ItemHead> page :
@@ -376,7 +377,7 @@ public final class ChainTurn {
     Map<Long, ItemExtra> extras = checkedExtras(page);
     page.forEach(head -> action.accept(head, requireNonNull(extras.get(head.position()))));
     if (reserved > 0) {
-      moves.budget.release(reserved);
+      moves.budget().release(reserved);
     }
   }
 
@@ -398,7 +399,7 @@ public final class ChainTurn {
     if (bytes <= UNRESERVED_BYTES_MAX) {
       return 0;
     }
-    moves.budget.reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
+    moves.budget().reserve(2 * bytes); // Each `extra` exists as text and in decoded form.
     return 2 * bytes;
   }
 

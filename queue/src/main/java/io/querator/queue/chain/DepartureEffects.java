@@ -51,7 +51,7 @@ final class DepartureEffects {
     this.moves = moves;
     this.reader = reader;
     this.joins = joins;
-    memory = moves.memory;
+    memory = moves.memory();
     writer = new ChainWriter(moves);
   }
 
@@ -74,7 +74,7 @@ final class DepartureEffects {
     memory.chains.suspended.remove(departure.head, before.chain());
     String origin = departure.origin(memory.key());
     if (!before.origin().isEmpty()) {
-      moves.changes.removeKey(LocationRecord.hash(origin, departure.head.position()));
+      moves.changes().removeKey(LocationRecord.hash(origin, departure.head.position()));
     }
     ItemChain chain = departure.leavesJoin() ? leaveJoin(departure) : before.chain();
     if (departure.endsWithCheckpoints) {
@@ -85,14 +85,14 @@ final class DepartureEffects {
           chain.plus(
               new ItemChain.Failure(
                   departure.head.attempts(),
-                  new JobHistory(chain).next(moves.now),
+                  new JobHistory(chain).next(moves.now()),
                   shortened(departure.failure)));
     }
     if (departure.ending == null) {
       stay(departure, origin, chain);
     } else {
-      if (!departure.ending.isCompleted() && !departure.isLastRow(moves.settings)) {
-        chain = new JobHistory(chain).died(moves.now, departure.ending.reason(), memory.key());
+      if (!departure.ending.isCompleted() && !departure.isLastRow(moves.settings())) {
+        chain = new JobHistory(chain).died(moves.now(), departure.ending.reason(), memory.key());
       }
       end(departure, origin, chain, departure.ending);
     }
@@ -112,7 +112,7 @@ final class DepartureEffects {
     if (hash == null || join == null) {
       return item.chain();
     }
-    if (departure.ending == null || departure.isLastRow(moves.settings)) {
+    if (departure.ending == null || departure.isLastRow(moves.settings())) {
       joins.finish(hash, moves);
     }
     return Joins.counted(item.chain(), join);
@@ -127,8 +127,8 @@ final class DepartureEffects {
     if (!chain.equals(departure.extra().chain())) {
       amend(move, move.dueAt(), chain);
     }
-    if (moves.settings.keeping().keeps() || chain.split() != null) {
-      moves.changes.addKey(new LocationRecord(move.to(), move.placedAt()).encode(origin));
+    if (moves.settings().keeping().keeps() || chain.split() != null) {
+      moves.changes().addKey(new LocationRecord(move.to(), move.placedAt()).encode(origin));
     }
   }
 
@@ -143,7 +143,7 @@ final class DepartureEffects {
     List<FollowUp> parts = request.parts();
     List<String> ancestors = departure.extra().partOf();
     if (!ancestors.isEmpty()) {
-      moves.cancels.addNestedQueues(parts.stream().map(part -> part.target().queue()).toList());
+      moves.cancels().addNestedQueues(parts.stream().map(part -> part.target().queue()).toList());
     }
     if (!parts.isEmpty()) {
       joins.put(
@@ -180,16 +180,16 @@ final class DepartureEffects {
                     request.gather(),
                     PartTargets.of(
                         position, parts.stream().map(part -> part.anchor().bits()).toList())));
-    return new JobHistory(after).split(moves.now, parts.size());
+    return new JobHistory(after).split(moves.now(), parts.size());
   }
 
   private void send(FollowUp item, String origin, ItemChain.@Nullable Part part) {
-    ItemChain.Parent parent = new ItemChain.Parent(moves.settings.queue(), origin);
-    long from = Math.max(moves.now, item.item().enqueueAt());
+    ItemChain.Parent parent = new ItemChain.Parent(moves.settings().queue(), origin);
+    long from = Math.max(moves.now(), item.item().enqueueAt());
     writer.send(
         item.anchor().bits(),
         item.outgoing(parent, part),
-        Math.min(from + moves.settings.expireMicros(), ChainWriter.NO_EXPIRY));
+        Math.min(from + moves.settings().expireMicros(), ChainWriter.NO_EXPIRY));
   }
 
   private void end(Departure departure, String origin, ItemChain chain, ItemChain.Ending ending) {
@@ -213,7 +213,7 @@ final class DepartureEffects {
     if (!chain.equals(extra.chain())) {
       amend(move, move.dueAt(), chain);
     }
-    if (move.dueAt() == ItemHead.NEVER && moves.settings.keeping().keeps()) {
+    if (move.dueAt() == ItemHead.NEVER && moves.settings().keeping().keeps()) {
       ItemExtra kept = new ItemExtra(extra.headers(), origin, error, ItemExtra.Death.NONE);
       deadLettered.put(
           move.from(),
@@ -241,7 +241,7 @@ final class DepartureEffects {
     writer.kept(position);
     KeyHash join = chain.split() == null ? null : JoinRecord.hash(origin, chain.split().join());
     if (join != null && joins.get(join) != null) {
-      moves.changes.addKey(new KeptJoinRecord(position, join).encode());
+      moves.changes().addKey(new KeptJoinRecord(position, join).encode());
     }
   }
 
@@ -251,7 +251,7 @@ final class DepartureEffects {
 
   private void amend(Move move, long dueAt, ItemChain chain) {
     ItemExtra noted = requireNonNull(move.noted()).with(chain);
-    moves.changes.amend(move.with(dueAt, noted));
+    moves.changes().amend(move.with(dueAt, noted));
   }
 
   /// The row of a dead-lettered item goes to the dead-letter queue, so a copy is kept. The copy has
@@ -259,10 +259,10 @@ final class DepartureEffects {
   private void keepDeadLettered() {
     List<ItemHead> heads = deadLettered.values().stream().map(KeptCopy::head).toList();
     for (List<ItemHead> page : Heads.pages(heads, PAGE_BYTES)) {
-      moves.budget.reserve(MemoryPool.costOf(page));
+      moves.budget().reserve(MemoryPool.costOf(page));
       for (StoredItem row : reader.store().items(reader.opened(), Heads.positions(page))) {
         keep(requireNonNull(deadLettered.get(row.position())), row.content());
-        moves.budget.release(MemoryPool.costOf(row.content().payload().length));
+        moves.budget().release(MemoryPool.costOf(row.content().payload().length));
       }
     }
   }

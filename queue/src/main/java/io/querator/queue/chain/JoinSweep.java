@@ -31,8 +31,8 @@ final class JoinSweep {
 
   /// Deletes one page of rows if that is due. Blocks in that case.
   void step(ItemMoves moves) {
-    ChainMemory chains = moves.memory.chains;
-    if (moves.now < nextStep(chains)) {
+    ChainMemory chains = moves.memory().chains;
+    if (moves.now() < nextStep(chains)) {
       return;
     }
     List<KeyEntry> joins =
@@ -41,20 +41,20 @@ final class JoinSweep {
         joins.stream()
             .map(key -> ChainRows.partResults(FinishedJoinRecord.decode(key).join(), 0))
             .toList();
-    Damage damage = moves.memory.damage;
+    Damage damage = moves.memory().damage;
     int each =
-        damage.size() + Math.max(2, moves.memory.limits.chunkItems() / Math.max(1, joins.size()));
+        damage.size() + Math.max(2, moves.memory().limits.chunkItems() / Math.max(1, joins.size()));
     List<List<ItemHead>> pages = moves.rows().firsts(ranges, each);
     for (int i = 0; i < joins.size(); i++) {
       pages.get(i).stream()
           .filter(row -> !damage.has(row.position()))
-          .forEach(moves.changes::remove);
+          .forEach(moves.changes()::remove);
       if (pages.get(i).size() < each) {
-        moves.changes.removeKey(joins.get(i).hash());
+        moves.changes().removeKey(joins.get(i).hash());
         chains.finishedJoins--;
       }
     }
     notBefore =
-        joins.isEmpty() || chains.finishedJoins == 0 ? moves.now + PAUSE_MICROS : Long.MIN_VALUE;
+        joins.isEmpty() || chains.finishedJoins == 0 ? moves.now() + PAUSE_MICROS : Long.MIN_VALUE;
   }
 }

@@ -78,9 +78,13 @@ final class Joins {
     changed.add(hash);
     JoinRecord join = current.remove(hash);
     if (join != null && join.ended() > 0) {
-      moves.memory.chains.joinSweep.finished.add(
-          new FinishedJoinRecord(join.number()).encode(), moves.changes);
-      moves.memory.chains.finishedJoins++;
+      moves
+          .memory()
+          .chains
+          .joinSweep
+          .finished
+          .add(new FinishedJoinRecord(join.number()).encode(), moves.changes());
+      moves.memory().chains.finishedJoins++;
     }
   }
 

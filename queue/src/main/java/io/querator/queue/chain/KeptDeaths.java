@@ -41,7 +41,7 @@ final class KeptDeaths {
   /// Reads the records of these jobs, and forgets all others. Blocks if there are kept rows.
   void read(Stream<String> origins) {
     byOrigin.clear();
-    if (!moves.memory.chains.hasKeptItems()) {
+    if (!moves.memory().chains.hasKeptItems()) {
       return;
     }
     origins.forEach(origin -> byOrigin.put(origin, new ArrayList<>()));
@@ -69,13 +69,13 @@ final class KeptDeaths {
 
   private void add(List<ItemHead> heads) {
     Map<Long, ItemExtra> extras =
-        moves.chain.extras(heads.stream().map(ItemHead::position).toList());
+        moves.chain().extras(heads.stream().map(ItemHead::position).toList());
     for (ItemHead head : heads) {
       ItemExtra extra = requireNonNull(extras.get(head.position()));
       ItemChain chain = extra.chain();
       List<Row> rows = byOrigin.get(extra.origin());
       if (rows != null && chain.ending() != null && !chain.ending().isCompleted()) {
-        long diedAt = new JobHistory(chain).diedAt(moves.memory.key());
+        long diedAt = new JobHistory(chain).diedAt(moves.memory().key());
         rows.add(new Row(head, chain.ending().reason(), diedAt, chain.split()));
       }
     }
@@ -85,9 +85,9 @@ final class KeptDeaths {
   /// version 0.3.0 has redriven it.
   List<Row> of(String origin) {
     return byOrigin.getOrDefault(origin, List.of()).stream()
-        .filter(row -> !moves.changes.takes(row.head().position()))
+        .filter(row -> !moves.changes().takes(row.head().position()))
         // An owner that has been replaced can read its successor's rows. Its commit will fail.
-        .filter(row -> !moves.changes.writes(row.head().position()))
+        .filter(row -> !moves.changes().writes(row.head().position()))
         .toList();
   }
 }

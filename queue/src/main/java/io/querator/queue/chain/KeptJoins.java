@@ -42,7 +42,7 @@ final class KeptJoins {
 
   /// Must be called after the turn's commands. Blocks if kept rows were deleted.
   void release(ItemMoves moves, Joins joins) {
-    ChainMemory chains = moves.memory.chains;
+    ChainMemory chains = moves.memory().chains;
     long first = firstKept(chains);
     if (isDue(chains)) {
       List<KeyEntry> expired =
@@ -69,12 +69,12 @@ final class KeptJoins {
     // If this turn has already removed a record, it has resumed the job.
     List<KeptJoinRecord> records =
         keys.stream()
-            .filter(key -> !moves.changes.removes(key.hash()))
+            .filter(key -> !moves.changes().removes(key.hash()))
             .map(KeptJoinRecord::decode)
             .toList();
     joins.prefetch(records.stream().map(KeptJoinRecord::join));
     for (KeptJoinRecord record : records) {
-      moves.changes.removeKey(KeptJoinRecord.hash(record.position()));
+      moves.changes().removeKey(KeptJoinRecord.hash(record.position()));
       joins.finish(record.join(), moves);
     }
   }

@@ -42,7 +42,7 @@ final class KeptPages {
   KeptPages(ItemMoves moves, ChainReader reader) {
     this.moves = moves;
     this.reader = reader;
-    chains = moves.memory.chains;
+    chains = moves.memory().chains;
   }
 
   /// Returns the first rows after the position number `after`, up to and including `last`.
@@ -55,7 +55,7 @@ final class KeptPages {
   /// Returns the positions of the damaged kept rows that [#between] leaves out.
   List<Long> damagedBetween(long after, long last) {
     return moves
-        .memory
+        .memory()
         .damage
         .heads()
         .filter(ItemHead::isKept)
@@ -93,22 +93,22 @@ final class KeptPages {
     long guess =
         Math.min(
             SMALL_PAGE_BYTES, Math.min(ITEMS, wanted.to() - wanted.from() + 1) * SMALL_ITEM_BYTES);
-    reserved = moves.budget.tryReserve(MemoryPool.costOf(guess)) ? MemoryPool.costOf(guess) : 0;
+    reserved = moves.budget().tryReserve(MemoryPool.costOf(guess)) ? MemoryPool.costOf(guess) : 0;
     PageLimit limit = new PageLimit(ITEMS, guess, reserved == 0 ? 0 : SMALL_ITEM_BYTES);
     List<StoredItem> found = reader.store().items(reader.opened(), wanted, limit);
     List<ItemHead> page =
         Heads.first(
             found.stream().map(StoredItem::head).toList(),
-            Math.min(BYTES, moves.changes.movableBytes()));
+            Math.min(BYTES, moves.changes().movableBytes()));
     resize(MemoryPool.costOf(page));
     return moves.rows().withContents(found.subList(0, page.size()));
   }
 
   private void resize(long bytes) {
     if (bytes > reserved) {
-      moves.budget.reserve(bytes - reserved);
+      moves.budget().reserve(bytes - reserved);
     } else {
-      moves.budget.release(reserved - bytes);
+      moves.budget().release(reserved - bytes);
     }
     reserved = bytes;
   }

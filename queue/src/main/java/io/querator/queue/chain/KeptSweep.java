@@ -47,21 +47,21 @@ final class KeptSweep {
 
   /// Deletes one page of rows if that is due. Blocks in that case.
   void step(ItemMoves moves, ChainReader reader) {
-    PartitionMemory memory = moves.memory;
+    PartitionMemory memory = moves.memory();
     ChainMemory chains = memory.chains;
-    if (moves.now < nextStep(memory, moves.settings)
+    if (moves.now() < nextStep(memory, moves.settings())
         || chains.subscriptions.hasRepairedRows(memory.damage)) {
       return;
     }
-    long expiredBy = memory.clock.hold().expiredBy(moves.now);
-    long endedBy = expiredBy + memory.clockOffset - Micros.of(moves.settings.keeping().keep());
+    long expiredBy = memory.clock.hold().expiredBy(moves.now());
+    long endedBy = expiredBy + memory.clockOffset - Micros.of(moves.settings().keeping().keep());
     PositionRange range =
         new PositionRange(Position.notReady(chains.keptFrom), Position.notReady(chains.lastKept));
     int max = Math.min(pageRows, memory.limits.chunkItems());
     List<ItemHead> page = moves.rows().heads(range, max);
     List<ItemHead> due =
         page.stream().takeWhile(row -> !row.isKept() || row.placedAt() <= endedBy).toList();
-    List<ItemHead> old = Heads.first(due, moves.changes.deletableBytes());
+    List<ItemHead> old = Heads.first(due, moves.changes().deletableBytes());
     boolean more = old.size() == max || old.size() < due.size();
     pageRows = Math.max(PAGE_ROWS_MIN, 2 * old.size());
     if (!old.isEmpty()) {
@@ -69,14 +69,14 @@ final class KeptSweep {
       long passed = chains.subscriptions.skipUpTo(last, moves, reader);
       old.stream()
           .filter(row -> row.isKept() && Position.number(row.position()) <= passed)
-          .forEach(moves.chain::deleteKept);
+          .forEach(moves.chain()::deleteKept);
       chains.keptFrom = Math.max(chains.keptFrom, passed + 1);
       more |= passed < last;
     }
     if (!more && old.size() < page.size()) {
       oldestEndedAt = page.get(old.size()).placedAt() - memory.clockOffset;
     }
-    notBefore = more ? Long.MIN_VALUE : moves.now + pauseAfter(page);
+    notBefore = more ? Long.MIN_VALUE : moves.now() + pauseAfter(page);
   }
 
   private static long pauseAfter(List<ItemHead> page) {

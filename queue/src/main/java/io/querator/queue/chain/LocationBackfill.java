@@ -54,13 +54,13 @@ final class LocationBackfill {
   /// Reads the next page if that is due. This must precede [DepartureEffects], which deletes the
   /// locations of the rows that move in this turn.
   void step(PartitionStore store, ItemMoves moves) {
-    while (cursor != null && notBefore <= moves.now) {
-      List<ItemHead> page = cursor.read(store, moves.memory.opened(), PAGE_ROWS);
+    while (cursor != null && notBefore <= moves.now()) {
+      List<ItemHead> page = cursor.read(store, moves.memory().opened(), PAGE_ROWS);
       addLocations(page.stream().filter(cursor::covers).toList(), moves);
       if (!cursor.advance(page, PAGE_ROWS)) {
         load(FIRST_NUMBER);
       } else if (page.size() == PAGE_ROWS) {
-        notBefore = moves.now + PAUSE_MICROS;
+        notBefore = moves.now() + PAUSE_MICROS;
       }
     }
   }
@@ -68,21 +68,23 @@ final class LocationBackfill {
   private static void addLocations(List<ItemHead> page, ItemMoves moves) {
     List<ItemHead> items =
         page.stream()
-            .filter(row -> moves.rows().waits(row) || moves.memory.leases.holds(row.position()))
+            .filter(row -> moves.rows().waits(row) || moves.memory().leases.holds(row.position()))
             .toList();
     Map<KeyHash, KeyEntry> missing = new HashMap<>();
-    moves.chain.withExtras(
-        items,
-        (row, extra) -> {
-          if (!extra.origin().isEmpty()) {
-            KeyEntry key =
-                new LocationRecord(row.position(), row.placedAt()).encode(extra.origin());
-            missing.put(key.hash(), key);
-          }
-        });
+    moves
+        .chain()
+        .withExtras(
+            items,
+            (row, extra) -> {
+              if (!extra.origin().isEmpty()) {
+                KeyEntry key =
+                    new LocationRecord(row.position(), row.placedAt()).encode(extra.origin());
+                missing.put(key.hash(), key);
+              }
+            });
     if (!missing.isEmpty()) {
       missing.keySet().removeAll(moves.rows().keysFrom(KeyEntry.KEPT, missing.keySet()).keySet());
-      missing.values().forEach(moves.changes::addKey);
+      missing.values().forEach(moves.changes()::addKey);
     }
   }
 }

@@ -31,7 +31,7 @@ record PartArrivals(ItemMoves moves, Joins joins) {
                 reports.stream()
                     .map(PartReport::join)
                     .distinct()
-                    .filter(at -> !moves.changes.writes(at))
+                    .filter(at -> !moves.changes().writes(at))
                     .toList());
     Set<Long> results = storedResults(reports);
     List<ItemHead> complete = new ArrayList<>();
@@ -52,8 +52,8 @@ record PartArrivals(ItemMoves moves, Joins joins) {
       JoinRecord after = before.plus(report.ending().isCompleted());
       joins.put(hash, after);
 
-      new ChainWriter(moves).insert(dueAt, report.encode(), moves.now, ChainWriter.NO_EXPIRY, 0);
-      moves.memory.chains.watches.changed(head.position());
+      new ChainWriter(moves).insert(dueAt, report.encode(), moves.now(), ChainWriter.NO_EXPIRY, 0);
+      moves.memory().chains.watches.changed(head.position());
       if (after.ended() == after.total()) {
         complete.add(head);
       }

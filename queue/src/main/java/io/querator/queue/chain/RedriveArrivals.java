@@ -38,7 +38,7 @@ public final class RedriveArrivals {
     this.moves = moves;
     this.incoming = incoming;
     this.targets = targets;
-    here = moves.memory.key();
+    here = moves.memory().key();
     deaths = new KeptDeaths(moves);
   }
 
@@ -65,7 +65,7 @@ public final class RedriveArrivals {
   public boolean accepts(TransferItem item) {
     ItemExtra job = ItemExtra.decode(item.content().extra());
     return !job.chain().hasProgress()
-        || (moves.settings.keeping().keeps()
+        || (moves.settings().keeping().keeps()
             && deaths.of(job.origin()).stream().anyMatch(kept -> hasProgress(kept, job.chain())));
   }
 
@@ -84,14 +84,14 @@ public final class RedriveArrivals {
     ItemExtra job = ItemExtra.decode(item.content().extra());
     ItemChain chain = job.chain();
     if (chain.part() != null) {
-      moves.memory.chains.use();
+      moves.memory().chains.use();
     }
-    if (!moves.settings.keeping().keeps() && chain.events().isEmpty()) {
+    if (!moves.settings().keeping().keeps() && chain.events().isEmpty()) {
       return incoming.addTransferred(item);
     }
     ItemChain after =
         new JobHistory(withDeath(chain.resumed(), deaths.of(job.origin())))
-            .redriven(moves.now, chain.hasProgress());
+            .redriven(moves.now(), chain.hasProgress());
     ItemHead added =
         incoming.addTransferred(
             new TransferItem(item.sourceId(), item.content().with(job.with(after))));
@@ -109,7 +109,7 @@ public final class RedriveArrivals {
       return chain;
     }
     KeptDeaths.Row last = records.getLast();
-    return history.died(last.head().placedAt() - moves.memory.clockOffset, last.reason(), here);
+    return history.died(last.head().placedAt() - moves.memory().clockOffset, last.reason(), here);
   }
 
   private void replace(KeptDeaths.Row kept, ItemExtra job) {
@@ -117,15 +117,15 @@ public final class RedriveArrivals {
     if (hasProgress(kept, job.chain())) {
       moves.useJobFormat();
       // The join belongs to the running job again, so it must not be deleted with the kept row.
-      moves.changes.removeKey(KeptJoinRecord.hash(kept.head().position()));
+      moves.changes().removeKey(KeptJoinRecord.hash(kept.head().position()));
     }
   }
 
   private void notifyFormerPartition(ItemExtra job) {
-    if (!moves.settings.keeping().keeps()) {
+    if (!moves.settings().keeping().keeps()) {
       return;
     }
-    String queue = moves.settings.queue();
+    String queue = moves.settings().queue();
     partitionOf(
             job,
             key ->
@@ -145,7 +145,7 @@ public final class RedriveArrivals {
     for (RedriveNotice notice : notices) {
       deaths.of(notice.origin()).stream()
           .filter(kept -> kept.diedAt() <= notice.diedAt())
-          .forEach(kept -> moves.chain.deleteKept(kept.head()));
+          .forEach(kept -> moves.chain().deleteKept(kept.head()));
     }
   }
 }

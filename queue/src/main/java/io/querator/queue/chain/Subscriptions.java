@@ -222,17 +222,17 @@ final class Subscriptions {
   /// Creates and deletes cursors as the queue's definition says, and copies the next pages. May
   /// block.
   void step(ItemMoves moves, ChainReader reader, TransferTargets targets) {
-    List<Subscription> subscriptions = moves.settings.keeping().subscriptions();
+    List<Subscription> subscriptions = moves.settings().keeping().subscriptions();
     if (subscriptions.isEmpty() && cursors.isEmpty()) {
       return;
     }
-    if (!moves.memory.damage.hasRebuiltSummary()) {
-      removeOthers(subscriptions, moves.changes);
+    if (!moves.memory().damage.hasRebuiltSummary()) {
+      removeOthers(subscriptions, moves.changes());
     }
     Set<Long> duePages = duePages(moves);
     KeptPages pages = new KeptPages(moves, reader);
     for (Subscription subscription : subscriptions) {
-      if (moves.memory.damage.holds(subscription)) {
+      if (moves.memory().damage.holds(subscription)) {
         continue;
       }
       Cursor known = cursors.get(subscription.id());
@@ -240,19 +240,21 @@ final class Subscriptions {
       Cursor cursor = known == null ? start(subscription, moves) : known;
       applyEnd(subscription, cursor, moves);
       copyRepaired(subscription, cursor, pages, moves, targets);
-      if (cursor.after < moves.memory.chains.lastKept && cursor.behindSince == 0 && !cursor.ended) {
-        cursor.behindSince = moves.now + moves.memory.clockOffset;
+      if (cursor.after < moves.memory().chains.lastKept
+          && cursor.behindSince == 0
+          && !cursor.ended) {
+        cursor.behindSince = moves.now() + moves.memory().clockOffset;
       }
       boolean sharesPage =
           duePages.contains(cursor.after)
               && cursor.earlierPending == 0
-              && cursor.isAwake(moves.now);
-      if ((sharesPage || nextStep(subscription, cursor, moves.memory) <= moves.now)
+              && cursor.isAwake(moves.now());
+      if ((sharesPage || nextStep(subscription, cursor, moves.memory()) <= moves.now())
           && pages.copiedBytes < TURN_BYTES) {
         copy(subscription, cursor, pages, moves, targets);
       }
       if (!cursor.record().equals(before)) {
-        moves.changes.putState(cursor.record().encode());
+        moves.changes().putState(cursor.record().encode());
       }
     }
   }
@@ -261,7 +263,7 @@ final class Subscriptions {
   private static void applyEnd(Subscription subscription, Cursor cursor, ItemMoves moves) {
     if (cursor.ended && cursor.until != null) {
       cursor.ended = subscription.isOver(cursor.until);
-    } else if (cursor.ended && moves.memory.chains.kept > 0) {
+    } else if (cursor.ended && moves.memory().chains.kept > 0) {
       // Versions before 0.5.0 left the cursor after its last page, including the rows beyond
       // `until`.
       cursor.after = Math.min(cursor.after, firstEndedFrom(until(subscription), moves) - 1);
@@ -273,9 +275,9 @@ final class Subscriptions {
   /// Returns the places of the cursors that are ready for their next page.
   private Set<Long> duePages(ItemMoves moves) {
     return cursors.values().stream()
-        .filter(cursor -> cursor.pending == 0 && cursor.isAwake(moves.now))
+        .filter(cursor -> cursor.pending == 0 && cursor.isAwake(moves.now()))
         .map(cursor -> cursor.after)
-        .filter(after -> after < moves.memory.chains.lastKept)
+        .filter(after -> after < moves.memory().chains.lastKept)
         .collect(Collectors.toSet());
   }
 
@@ -289,7 +291,7 @@ final class Subscriptions {
 
   /// Creates a cursor before the first row that has ended at or after `since`, or after all rows.
   private Cursor start(Subscription subscription, ItemMoves moves) {
-    ChainMemory chains = moves.memory.chains;
+    ChainMemory chains = moves.memory().chains;
     long after =
         subscription.since() == null || chains.kept == 0
             ? chains.lastKept
@@ -304,8 +306,8 @@ final class Subscriptions {
 
   /// Returns the position number that separates the rows that ended before `since` from the others.
   private static long firstEndedFrom(long since, ItemMoves moves) {
-    long high = moves.memory.chains.lastKept + 1;
-    long low = moves.memory.chains.keptFrom;
+    long high = moves.memory().chains.lastKept + 1;
+    long low = moves.memory().chains.keptFrom;
     while (low < high) {
       long middle = (low + high) >>> 1;
       List<ItemHead> first =
@@ -327,12 +329,12 @@ final class Subscriptions {
       KeptPages pages,
       ItemMoves moves,
       TransferTargets targets) {
-    long lastKept = moves.memory.chains.lastKept;
+    long lastKept = moves.memory().chains.lastKept;
     if (cursor.after < lastKept) {
       int partition =
           targets.partitionForCopies(subscription.to(), new PartitionKey(subscription.anchor()));
       if (partition < 0) {
-        cursor.retryAt = moves.now + RETRY_MICROS;
+        cursor.retryAt = moves.now() + RETRY_MICROS;
         return;
       }
       cursor.timer.progressed();
@@ -342,7 +344,7 @@ final class Subscriptions {
       }
     }
     cursor.ended |=
-        cursor.after >= lastKept && moves.now + moves.memory.clockOffset >= until(subscription);
+        cursor.after >= lastKept && moves.now() + moves.memory().clockOffset >= until(subscription);
   }
 
   /// Copies one row that was damaged when the cursor passed it. The copy is written even if the
@@ -353,7 +355,7 @@ final class Subscriptions {
       KeptPages pages,
       ItemMoves moves,
       TransferTargets targets) {
-    Optional<Long> repaired = cursor.repaired(moves.memory.damage);
+    Optional<Long> repaired = cursor.repaired(moves.memory().damage);
     if (repaired.isEmpty() || pages.copiedBytes >= TURN_BYTES) {
       return;
     }
@@ -373,14 +375,14 @@ final class Subscriptions {
 
   private static void writeCopy(
       StoredItem row, ItemChain.Send send, Cursor cursor, KeptPages pages, ItemMoves moves) {
-    ItemContent copy = copyOf(row, pages.extra(row), moves.settings.queue(), send);
+    ItemContent copy = copyOf(row, pages.extra(row), moves.settings().queue(), send);
     cursor.pending =
         new ChainWriter(moves).send(send.anchor(), copy, ChainWriter.NO_EXPIRY).position();
     cursor.copied++;
-    moves.totals.copied++;
+    moves.totals().copied++;
     pages.copiedBytes += copy.sizeBytes();
     // The copy outlives its page, and the commit encodes it once more.
-    moves.budget.reserve(2 * copy.sizeBytes());
+    moves.budget().reserve(2 * copy.sizeBytes());
   }
 
   private static ItemContent copyOf(
@@ -435,20 +437,20 @@ final class Subscriptions {
   long skipUpTo(long last, ItemMoves moves, ChainReader reader) {
     long passed = last;
     KeptPages pages = new KeptPages(moves, reader);
-    for (Subscription subscription : moves.settings.keeping().subscriptions()) {
+    for (Subscription subscription : moves.settings().keeping().subscriptions()) {
       Cursor cursor = requireNonNull(cursors.get(subscription.id()));
       if (cursor.ended || cursor.after >= last) {
         continue;
       }
       int missed = advance(subscription, cursor, pages, last).size();
       cursor.missed += missed;
-      moves.totals.missed += missed;
-      moves.changes.putState(cursor.record().encode());
+      moves.totals().missed += missed;
+      moves.changes().putState(cursor.record().encode());
       passed = cursor.ended ? passed : Math.min(passed, cursor.after);
-      if (missed > 0 && moves.now - warnedAt > WARNING_MICROS) {
-        warnedAt = moves.now;
+      if (missed > 0 && moves.now() - warnedAt > WARNING_MICROS) {
+        warnedAt = moves.now();
         log.atWarn()
-            .addKeyValue("queue", moves.settings.queue())
+            .addKeyValue("queue", moves.settings().queue())
             .addKeyValue("subscription", subscription.name())
             .addKeyValue("missed", cursor.missed)
             .log(

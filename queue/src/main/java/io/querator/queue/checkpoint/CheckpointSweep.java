@@ -52,9 +52,9 @@ final class CheckpointSweep {
   /// Blocks.
   void addHidden(CheckpointIndex index, ItemMoves moves) {
     KeyHash hash = discard(index.origin(), index.generation()).hash();
-    if (moves.changes.removes(hash)
+    if (moves.changes().removes(hash)
         || moves.rows().keysFrom(KeyEntry.KEPT, Set.of(hash)).isEmpty()) {
-      add(index.origin(), index.generation(), moves.changes);
+      add(index.origin(), index.generation(), moves.changes());
     }
   }
 
@@ -69,7 +69,7 @@ final class CheckpointSweep {
 
   /// Deletes one page. Must be called before the turn changes any checkpoint. Blocks.
   void step(ItemMoves moves, TurnRecords records) {
-    Damage damage = moves.memory.damage;
+    Damage damage = moves.memory().damage;
     List<DiscardRecord> jobs =
         discards.first(JOBS_MAX + damage.size(), moves.rows()).stream()
             .filter(DiscardRecord::is)
@@ -79,7 +79,7 @@ final class CheckpointSweep {
             .toList();
     records.prefetchIndexes(jobs.stream().map(CheckpointSweep::origin).toList());
     List<Slice> slices = new ArrayList<>();
-    int room = Math.min(CHECKPOINTS_MAX, moves.memory.limits.chunkItems());
+    int room = Math.min(CHECKPOINTS_MAX, moves.memory().limits.chunkItems());
     hasWork = jobs.size() == JOBS_MAX;
     for (DiscardRecord job : jobs) {
       CheckpointIndex stored = records.index(origin(job));
@@ -93,10 +93,10 @@ final class CheckpointSweep {
         hasWork = true;
         break;
       }
-      moves.changes.removeKey(job.encode().hash());
+      moves.changes().removeKey(job.encode().hash());
     }
-    delete(slices, records.reader, moves.changes);
-    notBefore = hasWork ? Long.MIN_VALUE : moves.now + PAUSE_MICROS;
+    delete(slices, records.reader, moves.changes());
+    notBefore = hasWork ? Long.MIN_VALUE : moves.now() + PAUSE_MICROS;
   }
 
   private static void delete(List<Slice> slices, CheckpointReader reader, TurnChanges changes) {

@@ -53,7 +53,7 @@ public final class CheckpointTurn {
 
   public CheckpointTurn(PartitionStore store, ItemMoves moves) {
     this.moves = moves;
-    memory = moves.memory;
+    memory = moves.memory();
     records = new TurnRecords(store, moves);
     writer = new CheckpointWriter(moves, records);
   }
@@ -96,7 +96,7 @@ public final class CheckpointTurn {
     records.prefetchIndexes(jobs);
     records.prefetch(names);
     recipients = moves.rows().heads(positions);
-    released = moves.chain.extras(List.copyOf(toCheck));
+    released = moves.chain().extras(List.copyOf(toCheck));
   }
 
   private static Stream<ItemId> leaseIds(Command<?> command) {
@@ -186,7 +186,7 @@ public final class CheckpointTurn {
   public List<ItemHead> toWake() {
     List<ItemHead> delayed = signalled.keySet().stream().filter(moves.rows()::isDelayed).toList();
     Map<Long, ItemExtra> extras =
-        moves.chain.extras(delayed.stream().map(ItemHead::position).toList());
+        moves.chain().extras(delayed.stream().map(ItemHead::position).toList());
     return delayed.stream()
         .filter(head -> isAwaited(head, requireNonNull(extras.get(head.position()))))
         .toList();
@@ -230,16 +230,16 @@ public final class CheckpointTurn {
   public void discard(Collection<String> origins) {
     for (String origin : existFor(origins)) {
       // A command always has room to hide them at once. After a large deletion, the sweep does it.
-      if (moves.changes.hasRoomForState()) {
+      if (moves.changes().hasRoomForState()) {
         records.put(records.index(origin).discarded());
       }
-      memory.checkpoints.sweep.add(origin, writer.nextNumber(), moves.changes);
+      memory.checkpoints.sweep.add(origin, writer.nextNumber(), moves.changes());
     }
   }
 
   /// Discards the checkpoints that a job had when it ended, because its kept row is deleted.
   public void discardKept(String origin, ItemHead kept) {
-    memory.checkpoints.sweep.add(origin, Position.number(kept.position()), moves.changes);
+    memory.checkpoints.sweep.add(origin, Position.number(kept.position()), moves.changes());
   }
 
   /// Deletes a page of discarded checkpoints. Must be called before the turn's commands.

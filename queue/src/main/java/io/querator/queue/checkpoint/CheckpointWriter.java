@@ -83,7 +83,7 @@ record CheckpointWriter(ItemMoves moves, TurnRecords records) {
     if (round.isLoop() && !round.finished()) {
       index = index.withRound(checkpoint.name(), round.number());
     }
-    CheckpointRecord stored = checkpoint.storedAt(moves.now);
+    CheckpointRecord stored = checkpoint.storedAt(moves.now());
     records.put(index.recordKey(id), stored);
     records.put(index);
     return new WriteResult.Stored(stored, true);
@@ -91,6 +91,6 @@ record CheckpointWriter(ItemMoves moves, TurnRecords records) {
 
   /// Returns a number that is higher than every generation so far.
   long nextNumber() {
-    return Position.number(moves.memory.nextNotReady());
+    return Position.number(moves.memory().nextNotReady());
   }
 }

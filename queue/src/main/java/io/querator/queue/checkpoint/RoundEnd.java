@@ -22,7 +22,7 @@ record RoundEnd(ItemMoves moves, TurnRecords records) {
   Optional<CheckpointIndex> discard(CheckpointIndex index, OpenLoop loop) {
     int from = Math.max(index.first(), loop.from());
     boolean atOnce =
-        index.end() - from <= Math.min(DELETED_AT_ONCE_MAX, moves.memory.limits.chunkItems());
+        index.end() - from <= Math.min(DELETED_AT_ONCE_MAX, moves.memory().limits.chunkItems());
     int start = atOnce ? from : index.first();
     int pageStart = start - start % CheckpointIndex.PAGE_IDS;
     List<String> ids = records.idsFrom(index, pageStart);
@@ -37,18 +37,18 @@ record RoundEnd(ItemMoves moves, TurnRecords records) {
     }
     if (atOnce) {
       tail.removeIf(loop::hasStep);
-      steps.forEach(id -> index.keysToDelete(id).forEach(moves.changes::deleteState));
+      steps.forEach(id -> index.keysToDelete(id).forEach(moves.changes()::deleteState));
     } else {
       tail.sort(Comparator.comparing(id -> !loop.hasStep(id)));
       rest = rest.discardedBelow(start + steps.size());
-      moves.memory.checkpoints.sweep.addHidden(rest, moves);
+      moves.memory().checkpoints.sweep.addHidden(rest, moves);
     }
     return Optional.of(withIds(rest, pageStart, ids));
   }
 
   /// Replaces the ids from `pageStart` on.
   private CheckpointIndex withIds(CheckpointIndex before, int pageStart, List<String> ids) {
-    before.pageKeys(pageStart, before.end()).forEach(moves.changes::deleteState);
+    before.pageKeys(pageStart, before.end()).forEach(moves.changes()::deleteState);
     CheckpointIndex index = before.truncated(pageStart);
     for (String id : ids) {
       index = index.plus(id, records::putPage);

@@ -50,8 +50,8 @@ final class TurnRecords {
 
   TurnRecords(PartitionStore store, ItemMoves moves) {
     this.moves = moves;
-    cache = moves.memory.checkpoints;
-    reader = new CheckpointReader(store, moves.memory.opened());
+    cache = moves.memory().checkpoints;
+    reader = new CheckpointReader(store, moves.memory().opened());
   }
 
   void prefetchOrigins(List<ItemId> leased) {
@@ -102,7 +102,7 @@ final class TurnRecords {
       }
     }
     if (bytes > UNRESERVED_BYTES_MAX) {
-      moves.budget.reserve(MemoryPool.costOf(bytes));
+      moves.budget().reserve(MemoryPool.costOf(bytes));
     }
     keys.forEach(key -> records.put(key, null));
     reader.read(keys).forEach((key, entry) -> records.put(key, CheckpointRecord.decode(entry)));
@@ -137,26 +137,26 @@ final class TurnRecords {
 
   void putPage(StateEntry page) {
     pages.put(page.key(), page);
-    moves.changes.putState(page);
+    moves.changes().putState(page);
   }
 
   void put(StateKey key, CheckpointRecord checkpoint) {
     moves.useJobFormat();
-    moves.chain.trackDepartures();
+    moves.chain().trackDepartures();
     cache.inUse = true;
     if (!cache.usesLoopFormat() && (checkpoint.isLarge() || checkpoint.round().isLoop())) {
       cache.markLoopFormat();
-      moves.changes.putState(JobFormatMark.LOOPS);
+      moves.changes().putState(JobFormatMark.LOOPS);
     }
     CheckpointRecord replaced = records.put(key, checkpoint);
     if (checkpoint.isLarge()) {
-      moves.changes.putContent(checkpoint.encode(CheckpointRecord.largeKey(key)));
-      moves.changes.putContent(checkpoint.withoutValue(key).encode(key));
+      moves.changes().putContent(checkpoint.encode(CheckpointRecord.largeKey(key)));
+      moves.changes().putContent(checkpoint.withoutValue(key).encode(key));
       return;
     }
-    moves.changes.putContent(checkpoint.encode(key));
+    moves.changes().putContent(checkpoint.encode(key));
     if (replaced != null && replaced.isLarge()) {
-      moves.changes.deleteState(CheckpointRecord.largeKey(key));
+      moves.changes().deleteState(CheckpointRecord.largeKey(key));
     }
   }
 
@@ -164,9 +164,9 @@ final class TurnRecords {
   void put(CheckpointIndex index) {
     boolean isNeeded = index.deleted() < index.end();
     if (isNeeded) {
-      moves.changes.putState(index.encode());
+      moves.changes().putState(index.encode());
     } else {
-      moves.changes.deleteState(CheckpointIndex.key(index.origin()));
+      moves.changes().deleteState(CheckpointIndex.key(index.origin()));
     }
     CheckpointIndex stored = isNeeded ? index : CheckpointIndex.none(index.origin());
     indexes.put(index.origin(), stored);

@@ -61,10 +61,10 @@ public final class CronTurn {
     this.afterCommit = afterCommit;
     this.context = context;
     this.moves = moves;
-    memory = moves.memory;
+    memory = moves.memory();
     cron = memory.cron;
     items = new RunItems(moves, incoming);
-    now = moves.now + memory.clockOffset;
+    now = moves.now() + memory.clockOffset;
   }
 
   /// Runs the schedules that are due, up to the limits of one turn.
@@ -72,12 +72,12 @@ public final class CronTurn {
     int runs = 0;
     int steps = 0;
     long bytes = 0;
-    while (cron.nextStep() <= moves.now
+    while (cron.nextStep() <= moves.now()
         && runs < RUNS_MAX
         && steps < STEPS_MAX
         && bytes < BYTES_MAX) {
       if (!takesItem()) {
-        cron.postpone(moves.now + RETRY_MICROS);
+        cron.postpone(moves.now() + RETRY_MICROS);
         return;
       }
       Entry entry = cron.next();
@@ -94,7 +94,7 @@ public final class CronTurn {
   private boolean takesItem() {
     return memory.lanes.redriven.isComplete()
         && !context.full().getAsBoolean()
-        && context.runs().admits(moves.settings.queue());
+        && context.runs().admits(moves.settings().queue());
   }
 
   private void runNewest(Entry entry, RunTimes.Passed passed) {
@@ -120,7 +120,7 @@ public final class CronTurn {
     afterCommit.add(() -> {
       context.observer().missed(count);
       log.atWarn()
-          .addKeyValue("queue", moves.settings.queue())
+          .addKeyValue("queue", moves.settings().queue())
           .addKeyValue("schedule", entry.name())
           .addKeyValue("runs", count)
           .addKeyValue("latest", Micros.instant(latest))
@@ -199,7 +199,7 @@ public final class CronTurn {
     Entry entry = cron.find(name);
     if (entry == null) {
       // Force a commit, because only the fence proves that no newer owner has created the schedule.
-      moves.changes.lowWater(memory.lowWater());
+      moves.changes().lowWater(memory.lowWater());
       return false;
     }
     remove(entry);
@@ -218,7 +218,7 @@ public final class CronTurn {
   /// Returns the whole definition of a schedule that this turn writes again. May block.
   private ScheduleDefinition definition(Entry entry) {
     if (entry.isWhole()) {
-      moves.budget.reserve(MemoryPool.costOf(entry.sizeBytes()));
+      moves.budget().reserve(MemoryPool.costOf(entry.sizeBytes()));
       return entry.definition();
     }
     return whole(List.of(entry)).getFirst().definition();
@@ -228,7 +228,7 @@ public final class CronTurn {
   private List<StoredSchedule> whole(List<Entry> entries) {
     List<ItemHead> unread =
         entries.stream().filter(entry -> !entry.isWhole()).map(Entry::head).toList();
-    moves.budget.reserve(MemoryPool.costOf(unread));
+    moves.budget().reserve(MemoryPool.costOf(unread));
     Iterator<StoredItem> rows =
         moves
             .rows()
@@ -249,7 +249,7 @@ public final class CronTurn {
 
   private void remove(Entry entry) {
     cron.remove(entry);
-    moves.changes.remove(entry.head());
+    moves.changes().remove(entry.head());
   }
 
   private void insert(StoredSchedule stored, RunTimes times) {
@@ -259,15 +259,15 @@ public final class CronTurn {
     ItemHead head =
         new ItemHead(
             memory.nextNotReady(),
-            memory.placedAt(moves.now),
-            moves.now,
-            moves.now,
+            memory.placedAt(moves.now()),
+            moves.now(),
+            moves.now(),
             Subqueue.SCHEDULES,
             0,
             0,
             "");
     StoredItem row = new StoredItem(head, stored.encode());
-    moves.changes.insert(row);
+    moves.changes().insert(row);
     cron.add(row.head(), stored, times);
   }
 }

@@ -31,13 +31,13 @@ public record RunItems(ItemMoves moves, IncomingItems incoming) {
   /// @param time the run's due time
   CronRun begin(ScheduleDefinition schedule, long time, RunTargets targets) {
     ItemExtra extra = extra(schedule, time);
-    Optional<String> target = targets.target(moves.settings.queue(), extra.flow());
+    Optional<String> target = targets.target(moves.settings().queue(), extra.flow());
     if (target.isEmpty()
         && Subqueue.isKeyed(extra.flow().subqueue())
-        && !moves.memory.layout.isFirst()) {
+        && !moves.memory().layout.isFirst()) {
       // The partition count has changed, but this node may not know that yet. Transfer the item, so
       // that it is routed like any other.
-      target = Optional.of(moves.settings.queue());
+      target = Optional.of(moves.settings().queue());
     }
     return target.isEmpty()
         ? add(schedule.item().with(extra), schedule.overlap())
@@ -70,7 +70,8 @@ public record RunItems(ItemMoves moves, IncomingItems incoming) {
           case ALLOW -> null;
         };
     Command.NewItem item = new Command.NewItem(content, Command.AT_ONCE, unique);
-    Produced produced = incoming.produce(new Command.Produce(List.of(item), moves.now, null, true));
+    Produced produced =
+        incoming.produce(new Command.Produce(List.of(item), moves.now(), null, true));
     return new CronRun.Ended(produced.ids().getFirst(), !produced.duplicates().isEmpty());
   }
 
@@ -78,17 +79,17 @@ public record RunItems(ItemMoves moves, IncomingItems incoming) {
   /// time.
   private CronRun.Sent send(
       ScheduleDefinition schedule, long time, ItemExtra extra, String target) {
-    PartitionMemory memory = moves.memory;
+    PartitionMemory memory = moves.memory();
     long position = memory.nextNotReady();
-    long placedAt = memory.placedAt(moves.now);
+    long placedAt = memory.placedAt(moves.now());
     String row = ItemId.of(memory.key(), placedAt, position).toString();
     String sourceId = new RunLabel(schedule.overlap(), row, schedule.name()).sourceId();
-    long expireAt = moves.now + moves.settings.expireMicros();
+    long expireAt = moves.now() + moves.settings().expireMicros();
     ItemContent content = schedule.item().with(extra.redriven(target));
     ItemHead head =
         new ItemHead(position, placedAt, time, expireAt, ItemHead.REDRIVEN, 0, 0, sourceId)
             .sizedFor(content);
-    moves.changes.insert(new StoredItem(head, content));
+    moves.changes().insert(new StoredItem(head, content));
     memory.counts.addScheduled(head);
     moves.queueForTransfer(head);
     return new CronRun.Sent(position);

@@ -36,7 +36,7 @@ public final class GroupSearch {
   /// Runs the search. Blocks if rows of `groups` are not cached.
   public GroupSearch(ItemMoves moves, Set<ItemFlow> groups) {
     this.moves = moves;
-    flow = moves.memory.flow();
+    flow = moves.memory().flow();
     List<DueRange> unknown = new ArrayList<>();
     for (long key :
         groups.stream()
@@ -54,7 +54,7 @@ public final class GroupSearch {
     candidates.sort(Comparator.comparingLong(ItemHead::subqueue));
     for (ItemHead head : candidates) {
       ItemFlow group = group(names.getOrDefault(head.position(), ItemFlow.PLAIN));
-      (moves.memory.leases.holds(head.position()) ? leased : waiting).putIfAbsent(group, head);
+      (moves.memory().leases.holds(head.position()) ? leased : waiting).putIfAbsent(group, head);
     }
   }
 
@@ -68,7 +68,7 @@ public final class GroupSearch {
   private void lookUp(long number, List<DueRange> unknown) {
     flow.groups.leasedBehind(number, Long.MIN_VALUE).stream()
         .limit(1)
-        .forEach(position -> candidates.add(moves.memory.leases.get(position).head(position)));
+        .forEach(position -> candidates.add(moves.memory().leases.get(position).head(position)));
     SubqueueWindow subqueue = flow.subqueues.find(number);
     if (subqueue == null && flow.subqueues.knows(number)) {
       return;
@@ -81,7 +81,7 @@ public final class GroupSearch {
                 .map(GroupHeadMarker::head)
                 .filter(head -> head.subqueue() == number);
     if (!takeFirst(known) && (subqueue == null || subqueue.more)) {
-      unknown.add(new DueRange(new Due(number, moves.memory.marks().subqueues()), number));
+      unknown.add(new DueRange(new Due(number, moves.memory().marks().subqueues()), number));
     }
   }
 

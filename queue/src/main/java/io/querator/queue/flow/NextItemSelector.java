@@ -35,10 +35,10 @@ public final class NextItemSelector {
 
   public NextItemSelector(ItemMoves moves) {
     this.moves = moves;
-    memory = moves.memory;
+    memory = moves.memory();
     flow = memory.flow();
     rows = moves.rows();
-    overdueBefore = moves.now + memory.clockOffset - moves.settings.flow().patienceMicros();
+    overdueBefore = moves.now() + memory.clockOffset - moves.settings().flow().patienceMicros();
   }
 
   /// Returns the next item for a lease request without taking it, or null. The item may have

@@ -59,7 +59,7 @@ public final class ParkedJobs {
 
   public ParkedJobs(ItemMoves moves) {
     this.moves = moves;
-    memory = moves.memory;
+    memory = moves.memory();
   }
 
   /// Whether the partition may have stored records.
@@ -109,11 +109,11 @@ public final class ParkedJobs {
     }
     if (wasBlocking && row.isQueued()) {
       // At the limit on markers, only a group that has one is served.
-      memory.flow().moveForward(row, place, moves.changes);
+      memory.flow().moveForward(row, place, moves.changes());
     } else {
-      KeyHash free = moves.changes.removes(group) ? group.twin() : group;
+      KeyHash free = moves.changes().removes(group) ? group.twin() : group;
       KeyEntry key = new ParkedJobRecord(row.position(), place).encode(free);
-      moves.changes.addKey(key);
+      moves.changes().addKey(key);
       records.put(group, key);
     }
   }
@@ -139,7 +139,7 @@ public final class ParkedJobs {
     }
     if (job.isQueued() && !memory.damage.has(job.position())) {
       delete(group);
-      memory.flow().moveForward(job, stored.place(), moves.changes);
+      memory.flow().moveForward(job, stored.place(), moves.changes());
     } else {
       memory.flow().block(candidate.subqueue(), job);
     }
@@ -164,7 +164,7 @@ public final class ParkedJobs {
         Stream.concat(
                 positionsIn(items.stream().map(ParkedJobRecord::hash).toList()),
                 parking.keySet().stream())
-            .map(moves.chain::currentPosition)
+            .map(moves.chain()::currentPosition)
             .toList();
     Map<Long, ItemFlow> flows = moves.rows().flows(positions);
     Map<ItemFlow, ItemHead> found = new HashMap<>();
@@ -204,7 +204,7 @@ public final class ParkedJobs {
   private void delete(KeyHash group) {
     KeyEntry key = records.put(group, null);
     if (key != null) {
-      moves.changes.removeKey(key.hash());
+      moves.changes().removeKey(key.hash());
     }
   }
 }

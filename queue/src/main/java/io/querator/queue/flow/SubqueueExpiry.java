@@ -33,17 +33,17 @@ public final class SubqueueExpiry {
 
   /// Scans one page if that is due. Must be called before the turn writes any row.
   public void step(ItemMoves moves) {
-    if (moves.now < sweep.nextStep()) {
+    if (moves.now() < sweep.nextStep()) {
       return;
     }
     if (sweep.begin()) {
-      rest = new PositionRange(moves.memory.marks().subqueues(), moves.memory.nextNotReady());
-      after = moves.memory.chains.hasKeptItems() ? Due.FIRST_SUBQUEUE : null;
+      rest = new PositionRange(moves.memory().marks().subqueues(), moves.memory().nextNotReady());
+      after = moves.memory().chains.hasKeptItems() ? Due.FIRST_SUBQUEUE : null;
     }
-    int max = Math.min(PAGE_ROWS, moves.memory.limits.chunkItems());
+    int max = Math.min(PAGE_ROWS, moves.memory().limits.chunkItems());
     List<ItemHead> page =
         after == null ? moves.rows().heads(rest, max) : pageAfter(after, max, moves);
-    if (!moves.settings.pauses().tenants().isEmpty()) {
+    if (!moves.settings().pauses().tenants().isEmpty()) {
       moves.rows().tenants().readNames(page.stream().filter(moves.rows()::waits).toList());
     }
     boolean found = false;
@@ -57,7 +57,7 @@ public final class SubqueueExpiry {
       }
       rest = new PositionRange(head.position() + 1, rest.to());
     }
-    sweep.end(page.size() < max, found, moves.now);
+    sweep.end(page.size() < max, found, moves.now());
   }
 
   private List<ItemHead> pageAfter(Due from, int max, ItemMoves moves) {
@@ -80,11 +80,13 @@ public final class SubqueueExpiry {
   ///
   /// @return whether the row was dead-lettered
   static boolean deadLetterIfExpired(ItemHead head, ItemMoves moves) {
-    if (!moves.isExpired(head) || moves.changes.writes(head.position()) || moves.changes.isFull()) {
+    if (!moves.isExpired(head)
+        || moves.changes().writes(head.position())
+        || moves.changes().isFull()) {
       return false;
     }
-    moves.memory.flow().remove(head);
-    moves.totals.expired++;
+    moves.memory().flow().remove(head);
+    moves.totals().expired++;
     moves.deadLetter(head, DropReason.EXPIRED);
     return true;
   }

@@ -29,7 +29,7 @@ public final class FlowInspector {
   /// @param moves the current turn of a partition that [has flow control][PartitionMemory#hasFlow]
   FlowInspector(ItemMoves moves) {
     this.moves = moves;
-    flow = moves.memory.flow();
+    flow = moves.memory().flow();
     tenants = new TenantInspector(moves, flow);
     groups = new GroupInspector(moves, flow);
   }
@@ -52,8 +52,8 @@ public final class FlowInspector {
   /// Returns the queue limit that blocks leases. A partition without a part of the limits has a
   /// paused throttle, which is reported as the limit itself.
   private Brake queueBrake() {
-    Brake brake = Brake.of(flow.throttle, moves.now);
-    Cause limit = moves.settings.flow().limit().maxLeased() > 0 ? Cause.MAX_LEASED : Cause.RATE;
+    Brake brake = Brake.of(flow.throttle, moves.now());
+    Cause limit = moves.settings().flow().limit().maxLeased() > 0 ? Cause.MAX_LEASED : Cause.RATE;
     return brake.cause() == Cause.PAUSED ? new Brake(limit, 0) : brake;
   }
 

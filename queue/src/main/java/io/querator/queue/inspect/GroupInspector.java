@@ -63,7 +63,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
         .flatMap(subqueue -> flow.groups.leasedBehind(subqueue, Long.MIN_VALUE).stream())
         .min(Comparator.comparingLong(flow.groups::place))
         .map(position -> {
-          Lease lease = moves.memory.leases.get(position);
+          Lease lease = moves.memory().leases.get(position);
           ItemHead head = lease.head(position);
           return new Blocker(key, head, head.attempts(), lease.client, lease.deadline);
         });
@@ -71,7 +71,7 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
 
   private Optional<Blocker> delayed(long key) {
     return flow.groups.markers(Subqueue.of(Subqueue.PRIORITY_NORMAL, key)).stream()
-        .filter(marker -> marker.until() > moves.now)
+        .filter(marker -> marker.until() > moves.now())
         .max(Comparator.comparingLong(GroupHeadMarker::until))
         .map(marker ->
             new Blocker(key, marker.head(), marker.head().attempts() + 1, null, marker.until()));
@@ -89,10 +89,10 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
     return new GroupWait(
         names.tenant(),
         names.group(),
-        ItemId.of(moves.memory.key(), blocker.head),
+        ItemId.of(moves.memory().key(), blocker.head),
         blocker.attempt,
         blocker.client,
-        Math.max(0, blocker.until - moves.now),
+        Math.max(0, blocker.until - moves.now()),
         new Tally(behind, waiting.more()),
         suspension(blocker.head));
   }
@@ -102,7 +102,8 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
     return head.isQueued()
         ? flow.groups.suspended.at(position)
         : Suspension.of(
-            requireNonNull(moves.chain.extras(List.of(position)).get(position)).chain(), position);
+            requireNonNull(moves.chain().extras(List.of(position)).get(position)).chain(),
+            position);
   }
 
   /// Counts the waiting rows of a subqueue.

@@ -27,9 +27,9 @@ public final class PartitionInspector {
 
   public PartitionInspector(ItemMoves moves) {
     this.moves = moves;
-    memory = moves.memory;
-    settings = moves.settings;
-    now = moves.now;
+    memory = moves.memory();
+    settings = moves.settings();
+    now = moves.now();
   }
 
   /// Returns the clients that have leases, the one with the oldest lease first.

@@ -110,7 +110,7 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
     }
     return tenant.throttle.room() > 0
         ? new Brake(Cause.GROUPS, 0)
-        : Brake.of(tenant.throttle, moves.now);
+        : Brake.of(tenant.throttle, moves.now());
   }
 
   private Tally tally(TenantBacklog backlog) {
@@ -121,7 +121,7 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
     if (!backlog.hasPlain) {
       return tally;
     }
-    PriorityBacklog plain = moves.memory.backlogs.of(Subqueue.of(backlog.priority));
+    PriorityBacklog plain = moves.memory().backlogs.of(Subqueue.of(backlog.priority));
     return tally.and(new Tally(plain.window.size(), plain.hasBeyond()));
   }
 
@@ -164,7 +164,7 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
             .filter(backlog -> brake(backlog.tenant).cause() == Cause.MAX_LEASED)
             .map(backlog -> backlog.tenant.key)
             .collect(Collectors.toSet());
-    LeaseTable leases = moves.memory.leases;
+    LeaseTable leases = moves.memory().leases;
     if (full.isEmpty() || leases.items() > LEASED_MAX) {
       return Map.of();
     }
@@ -176,7 +176,7 @@ record TenantInspector(ItemMoves moves, FlowControl flow) {
         Lease lease = leases.get(head.position());
         longest.merge(
             tenant,
-            new Holder(lease.client, moves.now - inspector.since(lease)),
+            new Holder(lease.client, moves.now() - inspector.since(lease)),
             (one, other) -> one.heldMicros() < other.heldMicros() ? other : one);
       }
     });

@@ -45,11 +45,11 @@ public final class VersionRecord {
   public long write(long newVersion, ItemMoves moves) {
     version = newVersion;
     if (id != NOT_STORED) {
-      moves.changes.endLease(id);
+      moves.changes().endLease(id);
     }
-    long spare = moves.memory.nextLease();
-    id = moves.memory.nextLease();
-    moves.changes.lease(new LeaseRecord.Version(id, kind, spare, version).encode());
+    long spare = moves.memory().nextLease();
+    id = moves.memory().nextLease();
+    moves.changes().lease(new LeaseRecord.Version(id, kind, spare, version).encode());
     return id;
   }
 }

@@ -37,31 +37,31 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
 
   /// @return the decision about the sender's latest batch, which may be a later one
   public BatchDecision accept(Command.Accept command) {
-    Map<TransferSender, TransferReceipt> receipts = moves.memory.transfers.receipts;
+    Map<TransferSender, TransferReceipt> receipts = moves.memory().transfers.receipts;
     TransferReceipt latest = receipts.get(command.sender());
     if (latest != null && isDecided(command.batch(), latest.decision())) {
       return latest.decision();
     }
-    long now = moves.now + moves.memory.clockOffset;
+    long now = moves.now() + moves.memory().clockOffset;
     if (latest == null) {
-      removeOrphans(receipts, now - moves.memory.clock.hold().ignoredAt(moves.now));
+      removeOrphans(receipts, now - moves.memory().clock.hold().ignoredAt(moves.now()));
     }
     TransferReceipt receipt = new TransferReceipt(command.sender(), decide(command), now);
     receipts.put(command.sender(), receipt);
-    moves.changes.putState(receipt.encode());
+    moves.changes().putState(receipt.encode());
     return receipt.decision();
   }
 
   /// @return the decision about the outbox's latest batch, which may be a later one
   public BatchDecision accept(Command.AcceptOutbox command) {
-    Map<String, BatchDecision> receipts = moves.memory.transfers.outboxReceipts;
+    Map<String, BatchDecision> receipts = moves.memory().transfers.outboxReceipts;
     BatchDecision latest = receipts.get(command.outbox());
     if (latest != null && isDecided(command.batch(), latest)) {
       return latest;
     }
     BatchDecision decision = decide(command);
     receipts.put(command.outbox(), decision);
-    moves.changes.putState(new OutboxReceipt(command.outbox(), decision).encode());
+    moves.changes().putState(new OutboxReceipt(command.outbox(), decision).encode());
     return decision;
   }
 
@@ -105,7 +105,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
 
   private BatchDecision add(Command.Accept command) {
     List<Transfer> transfers = command.transfers();
-    moves.cancels.parts().arriving(transfers);
+    moves.cancels().parts().arriving(transfers);
     incoming.prepare(transfers.stream().map(transfer -> transfer.item().content()));
     RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
     redriven.prefetch(
@@ -119,7 +119,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     List<Command.NewItem> followUps = new ArrayList<>();
     for (int i = 0; i < transfers.size(); i++) {
       TransferItem item = transfers.get(i).item();
-      if (!moves.memory.usesJobFormat() && ItemChain.needsJobFormat(item.content().extra())) {
+      if (!moves.memory().usesJobFormat() && ItemChain.needsJobFormat(item.content().extra())) {
         moves.useJobFormat();
       }
       switch (transfers.get(i).reason()) {
@@ -140,7 +140,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
           if (RedriveNotice.is(item.content())) {
             notices.add(RedriveNotice.decode(item.content()));
           } else {
-            moves.chain.arrived(PartReport.decode(item.content()));
+            moves.chain().arrived(PartReport.decode(item.content()));
           }
         }
         case CRON_RUN -> {
@@ -150,10 +150,10 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
       }
     }
     if (!followUps.isEmpty()) {
-      moves.chain.arrived(followUps, incoming);
+      moves.chain().arrived(followUps, incoming);
     }
     redriven.arrivedElsewhere(notices);
-    if (moves.memory.checkpoints.isInUse()) {
+    if (moves.memory().checkpoints.isInUse()) {
       discardCheckpoints(added);
     }
     return new BatchDecision(command.batch(), true, runs, refused);
@@ -182,7 +182,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
             .toList();
     for (TransferReceipt orphan : orphans) {
       receipts.remove(orphan.sender());
-      moves.changes.deleteState(orphan.key());
+      moves.changes().deleteState(orphan.key());
     }
   }
 }

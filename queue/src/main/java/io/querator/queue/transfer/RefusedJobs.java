@@ -31,7 +31,7 @@ final class RefusedJobs {
   void add(OpenBatch batch, int index) {
     ItemHead row = batch.rows.remove(batch.stored.positions().get(index));
     // A row that the lane has not loaded since a restart is sent and refused once more.
-    if (row != null && moves.memory.lanes.redriven.get(row.position()) != null) {
+    if (row != null && moves.memory().lanes.redriven.get(row.position()) != null) {
       targets.put(row, batch.stored.target());
     }
   }
@@ -44,10 +44,11 @@ final class RefusedJobs {
     List<ItemHead> rows =
         targets.keySet().stream().sorted(Comparator.comparingLong(ItemHead::position)).toList();
     Map<Long, ItemExtra> extras =
-        moves.chain.extras(rows.stream().map(ItemHead::position).toList());
+        moves.chain().extras(rows.stream().map(ItemHead::position).toList());
     // Earlier rows may be left from a redrive that was stopped.
     String redrive = redriveOf(requireNonNull(extras.get(rows.getLast().position())));
-    Kept counts = RefusedResumes.read(moves.chain.reader().store(), moves.memory.opened(), redrive);
+    Kept counts =
+        RefusedResumes.read(moves.chain().reader().store(), moves.memory().opened(), redrive);
     for (ItemHead row : rows) {
       ItemExtra extra = requireNonNull(extras.get(row.position()));
       if (redriveOf(extra).equals(redrive)) {
@@ -56,8 +57,8 @@ final class RefusedJobs {
         counts = counts.plus(returned ? Kept.ONE_EXPIRED : Kept.ONE_DISPLACED);
       }
     }
-    if (!moves.memory.damage.has(RefusedResumes.KEY)) {
-      moves.changes.putState(new RefusedResumes(redrive, counts).encode());
+    if (!moves.memory().damage.has(RefusedResumes.KEY)) {
+      moves.changes().putState(new RefusedResumes(redrive, counts).encode());
     }
     time.refused(rows);
     targets.clear();

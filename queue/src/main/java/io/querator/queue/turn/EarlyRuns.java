@@ -30,7 +30,7 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
         skipped.add(id);
       }
     }
-    List<ItemHead> first = Heads.first(scheduled, moves.changes.movableByCommand());
+    List<ItemHead> first = Heads.first(scheduled, moves.changes().movableByCommand());
     moves.hasDeferred |= first.size() < scheduled.size();
     wake(first);
     return skipped;
@@ -43,23 +43,24 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
     delayed.stream().filter(ItemHead::isQueued).forEach(this::endGroupDelay);
     List<ItemHead> scheduled = delayed.stream().filter(ItemHead::isScheduled).toList();
     if (scheduled.size() > 1
-        && Heads.sizeBytes(scheduled) > moves.memory.limits.turnSize().bytes()) {
-      moves.changes.markTooLarge();
+        && Heads.sizeBytes(scheduled) > moves.memory().limits.turnSize().bytes()) {
+      moves.changes().markTooLarge();
     }
     wake(scheduled);
   }
 
   private @Nullable ItemHead find(ItemId id) {
-    ItemHead head = id.partition().equals(moves.memory.key()) ? rows.unleased(id.position()) : null;
+    ItemHead head =
+        id.partition().equals(moves.memory().key()) ? rows.unleased(id.position()) : null;
     return head != null && id.names(head) ? head : null;
   }
 
   /// @return whether the item had delayed its group
   private boolean endGroupDelay(ItemHead head) {
-    PartitionMemory memory = moves.memory;
+    PartitionMemory memory = moves.memory();
     GroupHeadMarker delay = memory.hasFlow() ? memory.flow().groups.delayOf(head.position()) : null;
     if (delay != null) {
-      memory.flow().endDelay(delay, moves.changes);
+      memory.flow().endDelay(delay, moves.changes());
       memory.chains.watches.changed(head.position());
     }
     return delay != null;
@@ -70,11 +71,11 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
         turn.subqueuesOf(() -> scheduled.stream().mapToLong(ItemHead::position).sorted().toArray());
     Set<Long> ahead = suspendedAheadOfClock(scheduled);
     for (ItemHead head : scheduled) {
-      if (moves.memory.delayed.remove(head.position()) == null) {
-        moves.memory.touchRange();
+      if (moves.memory().delayed.remove(head.position()) == null) {
+        moves.memory().touchRange();
       }
       turn.time()
-          .wake(ahead.contains(head.position()) ? head.withExpireAt(moves.now) : head, subqueues);
+          .wake(ahead.contains(head.position()) ? head.withExpireAt(moves.now()) : head, subqueues);
     }
   }
 
@@ -82,24 +83,26 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
   /// suspended item stores the start of its wait as its expiry time, and gets a new expiry time
   /// only if that has passed. May block.
   private Set<Long> suspendedAheadOfClock(List<ItemHead> scheduled) {
-    if (!moves.memory.chains.isInUse()) {
+    if (!moves.memory().chains.isInUse()) {
       return Set.of();
     }
     List<ItemHead> candidates =
         scheduled.stream()
             .filter(head ->
                 head.attempts() == 0
-                    && moves.now < head.expireAt()
+                    && moves.now() < head.expireAt()
                     && head.expireAt() <= head.delayedUntil())
             .toList();
     Set<Long> positions = new HashSet<>();
-    moves.chain.withExtras(
-        candidates,
-        (head, extra) -> {
-          if (Suspension.of(extra.chain(), head.position()) != null) {
-            positions.add(head.position());
-          }
-        });
+    moves
+        .chain()
+        .withExtras(
+            candidates,
+            (head, extra) -> {
+              if (Suspension.of(extra.chain(), head.position()) != null) {
+                positions.add(head.position());
+              }
+            });
     return positions;
   }
 }

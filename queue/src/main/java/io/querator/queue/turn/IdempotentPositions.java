@@ -25,11 +25,11 @@ public final class IdempotentPositions {
     return IdempotencyRecord.encode(
         key.key(),
         key.request(),
-        moves.memory.keyMinute(moves.now),
+        moves.memory().keyMinute(moves.now()),
         first,
         items.size(),
         delayed(items, scheduled),
-        moves.memory.placedAt(moves.now));
+        moves.memory().placedAt(moves.now()));
   }
 
   /// If the time of some items had already come, the record cannot say which ones were delayed.

@@ -48,18 +48,18 @@ public final class IncomingItems {
 
   IncomingItems(ItemMoves moves, TurnPrefetch prefetch) {
     this.moves = moves;
-    this.memory = moves.memory;
+    this.memory = moves.memory();
     this.prefetch = prefetch;
   }
 
   /// Returns the key with this hash, including this turn's changes, or null. A stored key is found
   /// only if it was prefetched.
   public @Nullable KeyEntry known(KeyHash hash) {
-    KeyEntry added = moves.changes.added(hash);
+    KeyEntry added = moves.changes().added(hash);
     if (added != null) {
       return added;
     }
-    return moves.changes.removes(hash) ? null : prefetch.keys().get(hash);
+    return moves.changes().removes(hash) ? null : prefetch.keys().get(hash);
   }
 
   public ItemIdentity identity(NewItem item) {
@@ -76,7 +76,7 @@ public final class IncomingItems {
     List<NewItem> items = produce.newItems();
     prepare(items.stream().map(NewItem::content));
     List<ItemId> ids = produce.wantsIds() ? new ArrayList<>(items.size()) : List.of();
-    long createdAt = Math.max(moves.now, produce.arrivedAt());
+    long createdAt = Math.max(moves.now(), produce.arrivedAt());
     if (produce.hasUnique()) {
       UniqueProduce unique = new UniqueProduce(moves, this, items);
       Produced answer = unique.add(createdAt);
@@ -86,7 +86,7 @@ public final class IncomingItems {
       }
       return answer;
     }
-    long placedAt = memory.placedAt(moves.now);
+    long placedAt = memory.placedAt(moves.now());
     long first = 0;
     int scheduled = 0;
     for (NewItem item : items) {
@@ -97,9 +97,9 @@ public final class IncomingItems {
         ids.add(ItemId.of(memory.key(), placedAt, position));
       }
     }
-    moves.totals.produced += items.size();
+    moves.totals().produced += items.size();
     if (key != null) {
-      moves.changes.addKey(IdempotentPositions.entry(key, items, first, scheduled, moves));
+      moves.changes().addKey(IdempotentPositions.entry(key, items, first, scheduled, moves));
     }
     return produce.wantsIds() ? new Produced(Produced.Result.ADDED, ids) : Produced.ADDED;
   }
@@ -118,7 +118,7 @@ public final class IncomingItems {
   /// scheduled items that are due before it but have not been woken yet. That matters for an
   /// outbox, whose rows can arrive at any point of their delay.
   public Command.Produce behindDueItems(Command.Produce produce) {
-    long earliest = moves.now + ItemMoves.IMMEDIATE_MICROS + 1;
+    long earliest = moves.now() + ItemMoves.IMMEDIATE_MICROS + 1;
     boolean isLoading = memory.delayed.size() == 0 && !memory.delayed.isComplete();
     if (memory.delayed.firstDue() > earliest && !isLoading) {
       return produce;
@@ -135,7 +135,7 @@ public final class IncomingItems {
   }
 
   private boolean isScheduled(NewItem item) {
-    return item.enqueueAt() > moves.now + ItemMoves.IMMEDIATE_MICROS;
+    return item.enqueueAt() > moves.now() + ItemMoves.IMMEDIATE_MICROS;
   }
 
   /// Returns the number of the subqueue in which an item waits in this partition.
@@ -170,29 +170,32 @@ public final class IncomingItems {
   ///
   /// @param createdAt in the past if the item replaces an existing item
   public ItemHead insert(NewItem item, long createdAt) {
-    return moves.chain.aliases.insert(
-        item.content(),
-        createdAt,
-        content -> insertRow(new NewItem(content, item.enqueueAt(), item.unique()), createdAt));
+    return moves
+        .chain()
+        .aliases
+        .insert(
+            item.content(),
+            createdAt,
+            content -> insertRow(new NewItem(content, item.enqueueAt(), item.unique()), createdAt));
   }
 
   private ItemHead insertRow(NewItem item, long createdAt) {
-    long expireMicros = moves.settings.expireMicros();
+    long expireMicros = moves.settings().expireMicros();
     return isScheduled(item)
         ? insertScheduled(item, createdAt, item.enqueueAt() + expireMicros)
         : insertQueued(
-            item.content(), createdAt, Math.max(createdAt, moves.now) + expireMicros, "");
+            item.content(), createdAt, Math.max(createdAt, moves.now()) + expireMicros, "");
   }
 
   private ItemHead insertScheduled(NewItem item, long createdAt, long expireAt) {
     long subqueue = hashedSubqueue(item.content()); // Enables subqueues, for when it is due.
     moves.pin(subqueue, item.enqueueAt(), 0);
     long position = memory.nextNotReady();
-    long placedAt = memory.placedAt(moves.now);
+    long placedAt = memory.placedAt(moves.now());
     ItemHead head =
         new ItemHead(position, placedAt, createdAt, expireAt, item.enqueueAt(), 0, 0, "")
             .sizedFor(item.content());
-    moves.changes.insert(new StoredItem(head, item.content()));
+    moves.changes().insert(new StoredItem(head, item.content()));
     memory.delayed.add(head);
     memory.counts.addScheduled(head);
     rememberUniqueKey(head);
@@ -211,7 +214,7 @@ public final class IncomingItems {
     long dueAt = subqueue(content);
     long before = memory.backlogs.of(dueAt).tail();
     long position = memory.nextPosition(dueAt);
-    long placedAt = memory.placedAt(moves.now);
+    long placedAt = memory.placedAt(moves.now());
     ItemHead head =
         new ItemHead(position, placedAt, createdAt, expireAt, dueAt, 0, 0, sourceId)
             .sizedFor(content);
@@ -222,7 +225,7 @@ public final class IncomingItems {
   /// @param before the tail of the item's priority backlog before `head` got its position
   private void insertQueued(ItemHead head, ItemContent content, long before) {
     StoredItem item = new StoredItem(head, content);
-    moves.changes.insert(item);
+    moves.changes().insert(item);
     memory.counts.add(head);
     if (!head.isKeyed()) {
       memory.backlogs.of(head.subqueue()).append(item, before);
@@ -239,7 +242,7 @@ public final class IncomingItems {
   ///
   /// @return for each item its new row, or empty if it was skipped
   List<Optional<ItemHead>> imported(Command.Import command) {
-    long createdAt = Math.max(moves.now, command.arrivedAt());
+    long createdAt = Math.max(moves.now(), command.arrivedAt());
     List<Optional<ItemHead>> answers = new ArrayList<>(command.imports().size());
     TreeMap<Long, List<ItemHead>> byDeadline = new TreeMap<>();
     prepare(command.imports().stream().map(ImportItem::content));
@@ -250,10 +253,12 @@ public final class IncomingItems {
         continue;
       }
       ItemHead head =
-          moves.chain.aliases.insert(
-              item.content(), createdAt, content -> imported(item, content, createdAt));
+          moves
+              .chain()
+              .aliases
+              .insert(item.content(), createdAt, content -> imported(item, content, createdAt));
       answers.add(Optional.of(head));
-      if (item.leaseDeadline() > moves.now) {
+      if (item.leaseDeadline() > moves.now()) {
         byDeadline.computeIfAbsent(item.leaseDeadline(), _ -> new ArrayList<>()).add(head);
       }
       if (named) {
@@ -262,7 +267,7 @@ public final class IncomingItems {
     }
     byDeadline.forEach((deadline, heads) -> {
       memory.leases.budget().force(heads.size());
-      moves.beginLease(new Lease(memory.nextLease(), "", moves.now, deadline, false, heads));
+      moves.beginLease(new Lease(memory.nextLease(), "", moves.now(), deadline, false, heads));
       if (memory.hasFlow()) {
         heads.forEach(memory.flow()::leased);
       }
@@ -277,18 +282,18 @@ public final class IncomingItems {
     ItemHead head =
         new ItemHead(
                 memory.nextPosition(dueAt),
-                memory.placedAt(moves.now),
+                memory.placedAt(moves.now()),
                 createdAt,
                 item.expireAt() == ImportItem.NOT_GIVEN
-                    ? createdAt + moves.settings.expireMicros()
+                    ? createdAt + moves.settings().expireMicros()
                     : item.expireAt(),
                 dueAt,
                 item.attempts(),
                 item.maxAttempts(),
                 item.sourceId())
             .sizedFor(content);
-    if (item.leaseDeadline() > moves.now) {
-      moves.changes.insert(new StoredItem(head, content));
+    if (item.leaseDeadline() > moves.now()) {
+      moves.changes().insert(new StoredItem(head, content));
       if (!Subqueue.isKeyed(dueAt)) {
         backlog.appendLeased(head.position(), before);
       } else {
@@ -308,17 +313,20 @@ public final class IncomingItems {
     if (known(ItemMoves.sourceKey(item.sourceId())) != null) {
       return null;
     }
-    long expireAt = moves.now + moves.settings.expireMicros();
+    long expireAt = moves.now() + moves.settings().expireMicros();
     ItemHead head =
-        moves.chain.aliases.insert(
-            item.content(),
-            moves.now,
-            content -> insertQueued(content, moves.now, expireAt, item.sourceId()));
+        moves
+            .chain()
+            .aliases
+            .insert(
+                item.content(),
+                moves.now(),
+                content -> insertQueued(content, moves.now(), expireAt, item.sourceId()));
     moves.rememberSource(item.sourceId(), head.position());
     String origin =
-        moves.settings.keeping().keeps() ? ItemExtra.decode(item.content().extra()).origin() : "";
+        moves.settings().keeping().keeps() ? ItemExtra.decode(item.content().extra()).origin() : "";
     if (!origin.isEmpty()) {
-      moves.changes.addKey(new LocationRecord(head.position(), head.placedAt()).encode(origin));
+      moves.changes().addKey(new LocationRecord(head.position(), head.placedAt()).encode(origin));
     }
     return head;
   }

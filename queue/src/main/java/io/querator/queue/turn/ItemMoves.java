@@ -53,19 +53,16 @@ public final class ItemMoves {
   /// A shorter delay than this is treated as no delay.
   static final long IMMEDIATE_MICROS = 100_000;
 
-  public final PartitionMemory memory;
-  public final QueueSettings settings;
-  public final ItemTotals totals;
-  public final TurnChanges changes;
-  public final TurnBudget budget;
-
-  /// The time of the turn, in microseconds since 1970.
-  public final long now;
-
+  private final PartitionMemory memory;
+  private final QueueSettings settings;
+  private final ItemTotals totals;
+  private final TurnChanges changes;
+  private final TurnBudget budget;
+  private final long now;
   final TurnTrail trail;
 
-  public final ChainTurn chain;
-  public final CancelTurn cancels;
+  private final ChainTurn chain;
+  private final CancelTurn cancels;
 
   private @Nullable Map<DropReason, Integer> dropped;
 
@@ -112,6 +109,39 @@ public final class ItemMoves {
     this.now = now;
     chain = new ChainTurn(store, this);
     cancels = new CancelTurn(store, this, context.transfers());
+  }
+
+  public PartitionMemory memory() {
+    return memory;
+  }
+
+  public QueueSettings settings() {
+    return settings;
+  }
+
+  public ItemTotals totals() {
+    return totals;
+  }
+
+  public TurnChanges changes() {
+    return changes;
+  }
+
+  public TurnBudget budget() {
+    return budget;
+  }
+
+  /// Returns the time of the turn, in microseconds since 1970.
+  public long now() {
+    return now;
+  }
+
+  public ChainTurn chain() {
+    return chain;
+  }
+
+  public CancelTurn cancels() {
+    return cancels;
   }
 
   /// Locks version 0.3.0 out, because this turn stores something that it would misread.

@@ -33,7 +33,7 @@ final class LateCommands {
 
   LateCommands(ItemMoves moves, LeaseCommands leases, RemovalCommands removals) {
     this.moves = moves;
-    this.memory = moves.memory;
+    this.memory = moves.memory();
     this.leases = leases;
     this.removals = removals;
   }
@@ -98,7 +98,7 @@ final class LateCommands {
     }
     Lease lease = memory.leases.get(current.position());
     return lease.head(current.position()).hasGroup()
-        && moves.now + extend.leaseMicros() < lease.deadline;
+        && moves.now() + extend.leaseMicros() < lease.deadline;
   }
 
   private List<ItemId> current(List<ItemId> ids) {

@@ -43,7 +43,7 @@ final class LeaseCommands {
   /// @param replies actions that run after the turn is committed
   LeaseCommands(ItemMoves moves, RandomGenerator random, List<Runnable> replies) {
     this.moves = moves;
-    this.memory = moves.memory;
+    this.memory = moves.memory();
     this.random = random;
     this.replies = replies;
   }
@@ -120,7 +120,7 @@ final class LeaseCommands {
   void endCancelled(List<ItemId> ids) {
     for (ItemId id : ids) {
       ItemHead head = find(id);
-      if (head != null && !moves.changes.isFilledByCommand()) {
+      if (head != null && !moves.changes().isFilledByCommand()) {
         moves.endIfCancelled(head);
       }
     }
@@ -160,15 +160,15 @@ final class LeaseCommands {
       return;
     }
     moves.endLease(head);
-    moves.totals.retried++;
-    moves.chain.failed(head, item.error());
+    moves.totals().retried++;
+    moves.chain().failed(head, item.error());
     if (item.dead()) {
       moves.deadLetter(head, DropReason.RETRIED_AS_DEAD, item.error());
-    } else if (moves.settings.isLastAttempt(head.attempts())) {
+    } else if (moves.settings().isLastAttempt(head.attempts())) {
       moves.deadLetter(head, DropReason.ATTEMPTS_EXHAUSTED, item.error());
     } else if (item.retryAt() == RetryItem.BY_QUEUE) {
-      long delay = moves.settings.drawRetryDelay(head.attempts(), random);
-      moves.requeue(head, head.attempts(), moves.now + delay, item.error());
+      long delay = moves.settings().drawRetryDelay(head.attempts(), random);
+      moves.requeue(head, head.attempts(), moves.now() + delay, item.error());
     } else {
       moves.requeue(head, head.attempts(), item.retryAt(), item.error());
     }
@@ -177,7 +177,7 @@ final class LeaseCommands {
   /// A delay that outlasts an item's expiry starts its `expire_timeout` again. A pusher keeps
   /// delaying the items of an endpoint that is down, so they would never expire.
   private void releaseWithinExpiry(ItemHead head, long delayMicros) {
-    long leftMicros = moves.expiry(head) - moves.now - WAKE_MARGIN_MICROS;
+    long leftMicros = moves.expiry(head) - moves.now() - WAKE_MARGIN_MICROS;
     if (leftMicros > 0) {
       release(head, Math.min(delayMicros, leftMicros));
     } else {
@@ -187,10 +187,10 @@ final class LeaseCommands {
   }
 
   private void release(ItemHead head, long delayMicros) {
-    memory.releases.add(head.position(), moves.changes);
+    memory.releases.add(head.position(), moves.changes());
     if (delayMicros > 0) {
       moves.endLease(head);
-      moves.requeue(head, uncounted(head), moves.now + delayMicros, "");
+      moves.requeue(head, uncounted(head), moves.now() + delayMicros, "");
     } else if (!head.hasGroup() && moves.checkpoints().existFor(head)) {
       // A job with checkpoints gets a new id, so that its former worker cannot write any more.
       // Other items of the lease may just have been released in place.
@@ -226,7 +226,7 @@ final class LeaseCommands {
   /// Deletes `lease`. The caller must add new leases for its remaining items.
   private void end(Lease lease) {
     memory.leases.replace(lease);
-    moves.changes.endLease(lease.id);
+    moves.changes().endLease(lease.id);
   }
 
   /// Adds a lease on `heads` with the client and start time of `lease`, and the given `deadline`.
@@ -283,7 +283,7 @@ final class LeaseCommands {
 
   List<Extended> extend(Command.Extend extend) {
     boolean byQueue = extend.leaseMicros() == 0 && !extend.exact();
-    long micros = byQueue ? moves.settings.leaseMicros() : extend.leaseMicros();
+    long micros = byQueue ? moves.settings().leaseMicros() : extend.leaseMicros();
     Set<Long> wanted = new HashSet<>();
     Set<Lease> leases = new LinkedHashSet<>();
     for (ItemId id : extend.ids()) {
@@ -292,7 +292,7 @@ final class LeaseCommands {
         memory.chains.watches.progress(id.position(), extend.progress());
       }
     }
-    leases.forEach(lease -> extend(lease, wanted, moves.now + micros, extend.exact()));
+    leases.forEach(lease -> extend(lease, wanted, moves.now() + micros, extend.exact()));
     return check(extend.ids());
   }
 

@@ -24,14 +24,14 @@ public final class RemovalCommands {
   /// @param stored the rows that were prefetched for the turn's commands, by position
   public RemovalCommands(ItemMoves moves, Map<Long, ItemHead> stored) {
     this.moves = moves;
-    this.memory = moves.memory;
+    this.memory = moves.memory();
     this.stored = stored;
   }
 
   boolean clear(Command.Clear clear) {
     if (clear.ready()) {
       if (clear.leased()) {
-        memory.leases.leases().forEach(lease -> moves.changes.endLease(lease.id));
+        memory.leases.leases().forEach(lease -> moves.changes().endLease(lease.id));
         if (memory.hasFlow()) {
           memory.leases.forEach(head -> memory.flow().ended(head, Lease.BEFORE_MEMORY));
         }
@@ -40,14 +40,14 @@ public final class RemovalCommands {
         memory.chains.watches.leasesCleared();
         memory.cancels.leases.leasesCleared();
       }
-      memory.clearQueued(moves.changes);
+      memory.clearQueued(moves.changes());
     }
     if (clear.scheduled()) {
       memory.clearNotQueued();
       memory.chains.suspended.clearScheduled();
     }
     memory.chains.watches.allChanged();
-    moves.changes.lowWater(memory.lowWater());
+    moves.changes().lowWater(memory.lowWater());
     return true;
   }
 
@@ -59,12 +59,12 @@ public final class RemovalCommands {
         changed = true;
       } else if (memory.leases.holds(id.position())
           ? page.leased()
-          : moves.changes.takes(id.position()) || memory.marks().isLive(head)) {
+          : moves.changes().takes(id.position()) || memory.marks().isLive(head)) {
         delete(id);
         changed = true;
       }
     }
-    return new Command.ClearedPage(changed, memory.placedAt(moves.now));
+    return new Command.ClearedPage(changed, memory.placedAt(moves.now()));
   }
 
   boolean delete(Command.Delete delete) {
@@ -79,8 +79,8 @@ public final class RemovalCommands {
 
   private void deleteDamaged(ItemId id) {
     ItemHead row = memory.damage.find(id);
-    if (row != null && !moves.changes.takes(row.position()) && !moves.defers(row)) {
-      moves.chain.deleteDamaged(row);
+    if (row != null && !moves.changes().takes(row.position()) && !moves.defers(row)) {
+      moves.chain().deleteDamaged(row);
       if (row.isUnfinished()) {
         moves.forgetKeys(row);
       }
@@ -88,7 +88,7 @@ public final class RemovalCommands {
   }
 
   CancelResult cancel(Command.Cancel cancel) {
-    return moves.cancels.cancel(cancel, stored);
+    return moves.cancels().cancel(cancel, stored);
   }
 
   Command.Redriven redrive(Command.Redrive redrive) {
@@ -128,8 +128,8 @@ public final class RemovalCommands {
       return;
     }
 
-    if (row != null && row.isKept() && id.names(row) && !moves.changes.takes(position)) {
-      moves.chain.deleteKept(row);
+    if (row != null && row.isKept() && id.names(row) && !moves.changes().takes(position)) {
+      moves.chain().deleteKept(row);
       return;
     }
     ItemHead head = memory.leases.holds(position) ? null : unleased(position);
@@ -158,9 +158,9 @@ public final class RemovalCommands {
   void completeWaiting(int max) {
     int left = max;
     for (int priority = Subqueue.PRIORITY_FIRST; priority <= Subqueue.PRIORITY_LAST; priority++) {
-      for (; left > 0 && !moves.changes.isFull(); left--) {
+      for (; left > 0 && !moves.changes().isFull(); left--) {
         ItemHead head = memory.flow().first(priority);
-        if (head == null || moves.changes.writes(head.position())) {
+        if (head == null || moves.changes().writes(head.position())) {
           break;
         }
         completeUnleased(head);
@@ -211,7 +211,7 @@ public final class RemovalCommands {
   /// Returns the prefetched item at `position`, or null if it is missing, cleared, or already moved
   /// or deleted by this turn. It does not check whether the row is leased.
   @Nullable ItemHead unleased(long position) {
-    ItemHead head = moves.changes.takes(position) ? null : stored.get(position);
+    ItemHead head = moves.changes().takes(position) ? null : stored.get(position);
     return head != null && memory.marks().isLive(head) ? head : null;
   }
 }

@@ -32,10 +32,10 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
         read(skipped.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());
     Map<KeyHash, KeyEntry> keys =
         UniqueKeys.read(candidates.stream().map(Candidate::flow).toList(), moves);
-    long at = Math.max(command.at(), moves.now);
+    long at = Math.max(command.at(), moves.now());
     for (Candidate item : candidates) {
-      skipped.remove(ItemId.of(moves.memory.key(), item.head));
-      if ((at > moves.now || isDelayed(item.head)) && !moves.defers(item.head)) {
+      skipped.remove(ItemId.of(moves.memory().key(), item.head));
+      if ((at > moves.now() || isDelayed(item.head)) && !moves.defers(item.head)) {
         move(item, at, keys);
       }
     }
@@ -44,7 +44,7 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
 
   private @Nullable ItemHead find(ItemId id) {
     boolean mayWait =
-        id.partition().equals(moves.memory.key()) && !moves.memory.leases.holds(id.position());
+        id.partition().equals(moves.memory().key()) && !moves.memory().leases.holds(id.position());
     ItemHead head = mayWait ? rows.unleased(id.position()) : null;
     return head != null && head.isUnfinished() && id.names(head) ? head : null;
   }
@@ -52,22 +52,24 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
   /// Leaves out the suspended items, because their joins and waits are tied to their positions.
   private List<Candidate> read(List<ItemHead> heads) {
     List<Candidate> candidates = new ArrayList<>();
-    moves.chain.withExtras(
-        heads,
-        (head, extra) -> {
-          boolean wasSuspended = Suspension.of(extra.chain(), head.position()) != null;
-          if (!wasSuspended || !isDelayed(head)) {
-            boolean hasStarted =
-                head.attempts() > 0
-                    || extra.chain().step() > 0
-                    || wasSuspended
-                    || blocksGroup(head);
-            // A dead letter does not wait in its group.
-            ItemFlow flow =
-                extra.death().equals(ItemExtra.Death.NONE) ? extra.flow() : ItemFlow.PLAIN;
-            candidates.add(new Candidate(head, flow, hasStarted));
-          }
-        });
+    moves
+        .chain()
+        .withExtras(
+            heads,
+            (head, extra) -> {
+              boolean wasSuspended = Suspension.of(extra.chain(), head.position()) != null;
+              if (!wasSuspended || !isDelayed(head)) {
+                boolean hasStarted =
+                    head.attempts() > 0
+                        || extra.chain().step() > 0
+                        || wasSuspended
+                        || blocksGroup(head);
+                // A dead letter does not wait in its group.
+                ItemFlow flow =
+                    extra.death().equals(ItemExtra.Death.NONE) ? extra.flow() : ItemFlow.PLAIN;
+                candidates.add(new Candidate(head, flow, hasStarted));
+              }
+            });
     return candidates;
   }
 
@@ -76,13 +78,13 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
   }
 
   private boolean blocksGroup(ItemHead head) {
-    return head.hasGroup() && moves.memory.flow().groups.delayOf(head.position()) != null;
+    return head.hasGroup() && moves.memory().flow().groups.delayOf(head.position()) != null;
   }
 
   private void move(Candidate item, long at, Map<KeyHash, KeyEntry> keys) {
     ItemHead head = item.head;
     boolean hasMarker =
-        head.hasGroup() && moves.memory.flow().groups.place(head.position()) != head.position();
+        head.hasGroup() && moves.memory().flow().groups.place(head.position()) != head.position();
     rows.takeUnleased(head);
     if (hasMarker && item.hasStarted) {
       moves.delayGroup(head, at);

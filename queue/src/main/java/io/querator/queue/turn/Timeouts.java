@@ -31,7 +31,7 @@ public final class Timeouts {
   /// @param rowsMax the most rows that timeouts may change in this turn
   Timeouts(ItemMoves moves, int rowsMax) {
     this.moves = moves;
-    this.memory = moves.memory;
+    this.memory = moves.memory();
     this.rowsMax = rowsMax;
   }
 
@@ -42,7 +42,7 @@ public final class Timeouts {
 
   /// Returns the positions of the rows that [#run] may wake, in ascending order.
   long[] waking() {
-    if (refused.isEmpty() && memory.delayed.firstDue() > moves.now) {
+    if (refused.isEmpty() && memory.delayed.firstDue() > moves.now()) {
       return new long[0];
     }
     return Stream.concat(refused.stream(), due().stream())
@@ -56,13 +56,13 @@ public final class Timeouts {
   /// @param subqueues the target subqueue for each position from [#waking]. A row without an entry
   ///   becomes a ready row
   void run(Map<Long, Long> subqueues) {
-    memory.releases.removeStray(rowsLeft(), moves.changes);
+    memory.releases.removeStray(rowsLeft(), moves.changes());
     expireLeases();
     for (PriorityBacklog backlog : memory.backlogs.all()) {
       expireWindow(backlog);
     }
     refused.forEach(head -> wake(head, subqueues));
-    memory.delayed.takeDue(moves.now, due().size()).forEach(head -> wake(head, subqueues));
+    memory.delayed.takeDue(moves.now(), due().size()).forEach(head -> wake(head, subqueues));
   }
 
   /// Whether this turn has moved due items, or items with expired leases, to a [PriorityBacklog].
@@ -72,26 +72,27 @@ public final class Timeouts {
 
   /// Returns the delayed items that are due and fit into this turn.
   private List<ItemHead> due() {
-    return memory.delayed.firstDue() > moves.now
+    return memory.delayed.firstDue() > moves.now()
         ? List.of()
         : Heads.first(
-            memory.delayed.peekDue(moves.now, rowsLeft()).toList(), moves.changes.movableBytes());
+            memory.delayed.peekDue(moves.now(), rowsLeft()).toList(),
+            moves.changes().movableBytes());
   }
 
   private int rowsLeft() {
-    return moves.changes.isFull() ? 0 : Math.max(0, rowsMax - moves.changes.rows());
+    return moves.changes().isFull() ? 0 : Math.max(0, rowsMax - moves.changes().rows());
   }
 
   void expireLeases() {
-    if (memory.leases.firstExpiry() > moves.now || rowsLeft() == 0) {
+    if (memory.leases.firstExpiry() > moves.now() || rowsLeft() == 0) {
       return;
     }
-    List<ItemHead> lapsed = memory.leases.expired(Math.min(moves.now, sparedAfter), rowsLeft());
+    List<ItemHead> lapsed = memory.leases.expired(Math.min(moves.now(), sparedAfter), rowsLeft());
     Set<Long> notBegun = memory.hasFlow() ? memory.flow().groups.followers(lapsed) : Set.of();
     Set<Long> groups = new HashSet<>();
     for (ItemHead head : lapsed) {
       // The items of a group expire together, because only the first has used an attempt.
-      if (moves.changes.isFull() && !groups.contains(head.subqueue())) {
+      if (moves.changes().isFull() && !groups.contains(head.subqueue())) {
         continue;
       }
       if (head.hasGroup()) {
@@ -100,12 +101,12 @@ public final class Timeouts {
       if (moves.endIfCancelled(head)) {
         continue;
       }
-      moves.totals.leasesExpired++;
+      moves.totals().leasesExpired++;
       moves.endLease(head);
       if (!notBegun.contains(head.position())) {
-        moves.chain.failed(head, LEASE_EXPIRED);
+        moves.chain().failed(head, LEASE_EXPIRED);
       }
-      boolean exhausted = moves.settings.isExhausted(head.attempts());
+      boolean exhausted = moves.settings().isExhausted(head.attempts());
       if (notBegun.contains(head.position())) {
         moves.requeue(head, Math.max(0, head.attempts() - 1));
       } else if (exhausted || moves.isExpired(head)) {
@@ -123,9 +124,9 @@ public final class Timeouts {
     }
     for (StoredItem item :
         backlog.window.takeExpired(
-            moves.now, rowsLeft(), moves.changes.movableBytes(), moves::expiry)) {
+            moves.now(), rowsLeft(), moves.changes().movableBytes(), moves::expiry)) {
       backlog.released(item);
-      moves.totals.expired++;
+      moves.totals().expired++;
       moves.deadLetter(item.head(), DropReason.EXPIRED);
     }
   }
@@ -133,10 +134,10 @@ public final class Timeouts {
   /// Makes a delayed or returned item available. If its expiry time has passed meanwhile, it gets a
   /// full expire timeout again, because it could otherwise never be leased.
   void wake(ItemHead head, Map<Long, Long> subqueues) {
-    long now = moves.now;
+    long now = moves.now();
     long dueAt = subqueues.getOrDefault(head.position(), ItemHead.READY);
     woken |= !Subqueue.isKeyed(dueAt);
-    moves.wake(head, dueAt, head.expireAt() <= now ? now + moves.settings.expireMicros() : null);
+    moves.wake(head, dueAt, head.expireAt() <= now ? now + moves.settings().expireMicros() : null);
   }
 
   /// Dead-letters the expired rows that a background scan found beyond a window.
@@ -145,8 +146,8 @@ public final class Timeouts {
       boolean beyond = head.position() > memory.backlogs.of(head.subqueue()).windowEnd();
       boolean waits = !memory.leases.holds(head.position()) && !memory.isCleared(head);
       // The queue may have been paused since the scan began.
-      if (!moves.changes.isFull() && beyond && waits && moves.isExpired(head)) {
-        moves.totals.expired++;
+      if (!moves.changes().isFull() && beyond && waits && moves.isExpired(head)) {
+        moves.totals().expired++;
         memory.touchRange();
         moves.deadLetter(head, DropReason.EXPIRED);
       }
@@ -156,11 +157,11 @@ public final class Timeouts {
   /// Deletes the rows that were cleared, unless they are leased.
   public void removeGarbage(List<ItemHead> found) {
     for (ItemHead head : found) {
-      if (!moves.changes.isFull()
+      if (!moves.changes().isFull()
           && (memory.isCleared(head) || memory.cron.isObsolete(head))
           && !memory.leases.holds(head.position())) {
-        moves.chain.removed(head);
-        moves.changes.remove(head);
+        moves.chain().removed(head);
+        moves.changes().remove(head);
         moves.forgetKeys(head);
       }
     }
@@ -179,7 +180,7 @@ public final class Timeouts {
   /// Deletes up to `max` dead items, because the queue no longer has a dead-letter queue.
   void removeDead(int max) {
     List<ItemHead> dead = memory.lanes.dead.first(Math.min(max, rowsLeft()));
-    for (ItemHead head : Heads.first(dead, moves.changes.deletableBytes())) {
+    for (ItemHead head : Heads.first(dead, moves.changes().deletableBytes())) {
       memory.lanes.dead.remove(head.position());
       moves.discards(head);
       moves.removeNotReady(head);

@@ -84,19 +84,19 @@ public final class Turn {
   }
 
   public PartitionMemory memory() {
-    return moves.memory;
+    return moves.memory();
   }
 
   QueueSettings settings() {
-    return moves.settings;
+    return moves.settings();
   }
 
   ItemTotals totals() {
-    return moves.totals;
+    return moves.totals();
   }
 
   public TurnChanges changes() {
-    return moves.changes;
+    return moves.changes();
   }
 
   /// Returns how many dead items this turn deletes because there is no dead-letter queue, by
@@ -110,7 +110,7 @@ public final class Turn {
   }
 
   CancelTurn cancels() {
-    return moves.cancels;
+    return moves.cancels();
   }
 
   public CronTurn cron() {
@@ -198,15 +198,15 @@ public final class Turn {
       memory().flow().uniqueKeys.step(moves);
       memory().flow().pins.step(moves);
     }
-    if (memory().checkpoints.nextStep() <= moves.now) {
+    if (memory().checkpoints.nextStep() <= moves.now()) {
       moves.checkpoints().sweep();
     }
-    moves.chain.advanceTime(context.transfers());
+    moves.chain().advanceTime(context.transfers());
     cancelUndelivered();
     time.run(subqueues);
     leased.releaseFollowers();
-    moves.cancels.parts().sweep();
-    if (memory().cron.nextStep() <= moves.now) {
+    moves.cancels().parts().sweep();
+    if (memory().cron.nextStep() <= moves.now()) {
       cron().runDue();
     }
     rewriteOutdatedLeases();
@@ -234,12 +234,12 @@ public final class Turn {
 
   /// See [ChainTurn#finish].
   public void finishChains() {
-    moves.chain.finish(complete -> new EarlyRuns(this, moves, removals).run(complete));
+    moves.chain().finish(complete -> new EarlyRuns(this, moves, removals).run(complete));
   }
 
   /// See [ChainTurn#finishAssignment].
   void finishAssignment() {
-    moves.chain.finishAssignment();
+    moves.chain().finishAssignment();
   }
 
   /// Writes affinity pins and updates which items are leasable. Must be called after the commands.
@@ -280,15 +280,16 @@ public final class Turn {
   void checkDiscardedRows() {
     List<ItemHead> rows = moves.discarded;
     for (int from = 0; from < rows.size(); from += EXTRAS_MAX) {
-      moves.chain.withExtras(
-          rows.subList(from, Math.min(rows.size(), from + EXTRAS_MAX)), (_, _) -> {});
+      moves
+          .chain()
+          .withExtras(rows.subList(from, Math.min(rows.size(), from + EXTRAS_MAX)), (_, _) -> {});
     }
   }
 
   /// Reserves the memory that the store needs for the commit. May block.
   public void reserveForCommit() {
     if (changes().movedBytes() > 0 && !changes().isTooLarge() && store.limits().readsMovedRows()) {
-      moves.budget.reserve(MemoryPool.costOf(changes().movedBytes()));
+      moves.budget().reserve(MemoryPool.costOf(changes().movedBytes()));
     }
   }
 
@@ -319,7 +320,7 @@ public final class Turn {
           case Command.JoinsInGroups _ -> memory().chains.suspended.joinsInGroups();
           case Command.ReportBlocked(var blocked) -> memory().chains.suspended.report(blocked);
           case Command.FailParts(var reports) -> {
-            reports.forEach(moves.chain::arrived);
+            reports.forEach(moves.chain()::arrived);
             yield true;
           }
           case Command.Checkpoints<?>(var request) -> moves.checkpoints().answer(request);
@@ -329,7 +330,7 @@ public final class Turn {
           case Command.Extend extend -> extend(extend);
           case Command.CheckLeases(var ids) -> leased.check(ids);
           case Command.Cancel cancel -> removals.cancel(cancel);
-          case Command.CancelParts parts -> moves.cancels.parts().accept(parts);
+          case Command.CancelParts parts -> moves.cancels().parts().accept(parts);
           case Command.Next next -> leased.next(next);
           case Command.GiveBack lease -> leased.giveBack(lease);
           case Command.Describe describe -> leased.describe(describe);
@@ -344,7 +345,7 @@ public final class Turn {
           case Command.Delete delete -> removals.delete(delete);
           case Command.Redrive redrive -> removals.redrive(redrive);
           case Command.LegacyForgetDead(var keys) -> {
-            keys.forEach(moves.changes::removeKey);
+            keys.forEach(moves.changes()::removeKey);
             yield true;
           }
           case Command.ChangePart(var change) -> memory().limit.change(change, moves);
@@ -367,7 +368,7 @@ public final class Turn {
   }
 
   public void lowWater(LowWater mark) {
-    moves.changes.lowWater(mark);
+    moves.changes().lowWater(mark);
   }
 
   // For the LeaseAssigner
@@ -379,7 +380,7 @@ public final class Turn {
 
   /// See [ChainTurn#withCounts].
   List<StoredItem> withCounts(List<StoredItem> items) {
-    return moves.chain.withCounts(items);
+    return moves.chain().withCounts(items);
   }
 
   /// See [CheckpointTurn#withFlags].
@@ -398,7 +399,7 @@ public final class Turn {
 
   /// Returns the deadline of a lease that starts at `assignedAt`.
   long leaseDeadline(long assignedAt) {
-    return assignedAt + moves.settings.leaseMicros();
+    return assignedAt + moves.settings().leaseMicros();
   }
 
   /// Returns null in a partition without flow control, where the oldest ready row is always next.

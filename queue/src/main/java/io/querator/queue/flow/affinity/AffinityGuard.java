@@ -39,7 +39,7 @@ public final class AffinityGuard {
   public AffinityGuard(ItemMoves moves, IncomingItems incoming) {
     this.moves = moves;
     this.incoming = incoming;
-    memory = moves.memory;
+    memory = moves.memory();
   }
 
   public Optional<Presence> find(Command.FindAffinityKeys question) {
@@ -64,9 +64,9 @@ public final class AffinityGuard {
                   .ifPresent(left -> tokens.put(affinityKey, left)));
       vacated = memory.flow().displacedKeyScan.isVacated(layout, moves);
     }
-    if ((vacated || staying.size() < displacedKeys.size()) && moves.changes.isEmpty()) {
+    if ((vacated || staying.size() < displacedKeys.size()) && moves.changes().isEmpty()) {
       // Force a commit, because only the fence proves that this node is still the owner.
-      moves.changes.lowWater(memory.lowWater());
+      moves.changes().lowWater(memory.lowWater());
     }
     return Optional.of(new Presence(staying, known, tokens, vacated));
   }
@@ -87,8 +87,8 @@ public final class AffinityGuard {
     }
     FlowControl flow = memory.flow();
     boolean withKey = !ArrivalKeys.of(command, 0).isEmpty();
-    flow.displacedKeyScan.follow(layout, moves.now);
-    arriving.forEach(affinityKey -> flow.displacedKeyScan.used(affinityKey, withKey, moves.now));
+    flow.displacedKeyScan.follow(layout, moves.now());
+    arriving.forEach(affinityKey -> flow.displacedKeyScan.used(affinityKey, withKey, moves.now()));
     admission
         .tokens()
         .forEach(

@@ -82,7 +82,7 @@ public final class AffinityPins {
     wanted.forEach((affinityKey, pin) -> {
       KeyEntry old = current.get(affinityKey);
       KeyEntry row =
-          old == null ? create(affinityKey, pin, moves.changes) : extend(old, pin, moves);
+          old == null ? create(affinityKey, pin, moves.changes()) : extend(old, pin, moves);
       cache.put(affinityKey, row);
       watch(AffinityPinRecord.decode(row), moves);
     });
@@ -97,13 +97,13 @@ public final class AffinityPins {
       KeyEntry cached = cache.get(affinityKey);
       if (cached != null) {
         rows.put(affinityKey, cached);
-      } else if (moves.memory.keyFilters.mayHave(AffinityPinRecord.hash(affinityKey))) {
+      } else if (moves.memory().keyFilters.mayHave(AffinityPinRecord.hash(affinityKey))) {
         unknown.add(affinityKey);
       }
     }
     if (!unknown.isEmpty()) {
       rows.putAll(stored(unknown, moves));
-      rows.values().removeIf(row -> moves.changes.removes(row.hash()));
+      rows.values().removeIf(row -> moves.changes().removes(row.hash()));
     }
     return rows;
   }
@@ -122,20 +122,20 @@ public final class AffinityPins {
     if (stored.max(pin).equals(stored)) {
       return old;
     }
-    long period = pin.until() - (moves.now + moves.memory.clockOffset);
+    long period = pin.until() - (moves.now() + moves.memory().clockOffset);
     long until = pin.until() + Math.clamp(period / SLACK_DIVISOR, 0, SLACK_MICROS_MAX);
     KeyEntry row = stored.max(new AffinityPinRecord(pin.dueAt(), until)).encode(old.hash().twin());
-    moves.changes.removeKey(old.hash());
-    moves.changes.addKey(row);
+    moves.changes().removeKey(old.hash());
+    moves.changes().addKey(row);
     return row;
   }
 
   /// Prunes one page of pins if that is due.
   public void step(ItemMoves moves) {
-    if (moves.now < sweep.nextStep()) {
+    if (moves.now() < sweep.nextStep()) {
       return;
     }
-    KeyFilters filters = moves.memory.keyFilters;
+    KeyFilters filters = moves.memory().keyFilters;
     if (sweep.begin()) {
       filters.beginScan(KeyKind.AFFINITY_PIN);
     }
@@ -146,7 +146,7 @@ public final class AffinityPins {
     }
     last = Objects.requireNonNullElse(page.last(), FIRST);
     int removed = PAGE_KEYS - page.lasting().size();
-    sweep.end(page.last() == null, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now);
+    sweep.end(page.last() == null, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now());
   }
 
   /// Reads the page of pins after `after`, and deletes the expired ones.
@@ -159,7 +159,7 @@ public final class AffinityPins {
         lasting.add(AffinityPinRecord.affinityKey(key));
         watch(AffinityPinRecord.decode(key), moves);
       } else {
-        moves.changes.removeKey(key.hash());
+        moves.changes().removeKey(key.hash());
         cache.remove(AffinityPinRecord.affinityKey(key));
       }
     }
@@ -169,8 +169,8 @@ public final class AffinityPins {
   /// Whether a pin is still needed. All pins are kept while items are being redriven, because those
   /// items return to their subqueues if the target queue no longer exists.
   private static boolean lasts(AffinityPinRecord pin, ItemMoves moves) {
-    PartitionMemory memory = moves.memory;
-    return pin.until() > moves.now + memory.clockOffset
+    PartitionMemory memory = moves.memory();
+    return pin.until() > moves.now() + memory.clockOffset
         || memory.delayed.firstDue() <= pin.dueAt()
         || (memory.delayed.size() == 0 && !memory.delayed.isComplete())
         || !memory.lanes.redriven.isEmpty()
@@ -178,7 +178,7 @@ public final class AffinityPins {
   }
 
   private void watch(AffinityPinRecord pin, ItemMoves moves) {
-    sweep.watch(Math.max(pin.dueAt(), pin.until() - moves.memory.clockOffset));
+    sweep.watch(Math.max(pin.dueAt(), pin.until() - moves.memory().clockOffset));
   }
 
   private static Map<AffinityKey, KeyEntry> stored(Set<AffinityKey> affinityKeys, ItemMoves moves) {

@@ -74,22 +74,22 @@ public final class DisplacedKeyScan {
   ///
   /// @param present the newest layout that the partition has seen
   boolean isVacated(Layout present, ItemMoves moves) {
-    follow(present, moves.now);
-    if (moves.now >= notBefore) {
-      notBefore = moves.now + PAGE_PAUSE_MICROS;
+    follow(present, moves.now());
+    if (moves.now() >= notBefore) {
+      notBefore = moves.now() + PAGE_PAUSE_MICROS;
       if (nextPins(moves).stream().anyMatch(present::isDisplacedKey)
           || nextRows(moves).stream().anyMatch(present::isDisplacedKey)) {
-        beginAgain(moves.now + ROUND_PAUSE_MICROS);
+        beginAgain(moves.now() + ROUND_PAUSE_MICROS);
       }
     }
-    return row == null && moves.memory.flow().tenants.areFull(present::isDisplacedKey);
+    return row == null && moves.memory().flow().tenants.areFull(present::isDisplacedKey);
   }
 
   private List<AffinityKey> nextPins(ItemMoves moves) {
     if (pin == null) {
       return List.of();
     }
-    AffinityPins.Page page = moves.memory.flow().pins.prune(pin, moves);
+    AffinityPins.Page page = moves.memory().flow().pins.prune(pin, moves);
     pin = page.last();
     return page.lasting();
   }

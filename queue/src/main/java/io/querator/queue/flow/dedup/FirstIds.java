@@ -21,8 +21,9 @@ record FirstIds(ItemMoves moves) {
   ///
   /// @param key the item's unique key before the move
   void remember(UniqueRecord key, ItemHead woken) {
-    if (moves.settings.keeping().keeps() && key.until() > moves.now + moves.memory.clockOffset) {
-      moves.changes.addKey(key.encode(UniqueRecord.hashOfFirstPlace(woken.position())));
+    if (moves.settings().keeping().keeps()
+        && key.until() > moves.now() + moves.memory().clockOffset) {
+      moves.changes().addKey(key.encode(UniqueRecord.hashOfFirstPlace(woken.position())));
     }
   }
 
@@ -30,12 +31,12 @@ record FirstIds(ItemMoves moves) {
   /// at most two records however often an item is rescheduled.
   void shorten(UniqueRecord key, ItemHead moved) {
     KeyHash hash = UniqueRecord.hashOfFirstPlace(moved.position());
-    if (moves.changes.added(hash) != null) {
+    if (moves.changes().added(hash) != null) {
       moves
           .rows()
           .keysFrom(KeyEntry.KEPT, Set.of(UniqueRecord.hashOfFirstPlace(key.position())))
           .values()
-          .forEach(first -> moves.changes.addKey(UniqueRecord.decode(first).encode(hash)));
+          .forEach(first -> moves.changes().addKey(UniqueRecord.decode(first).encode(hash)));
     }
   }
 
@@ -49,7 +50,7 @@ record FirstIds(ItemMoves moves) {
     Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(KeyEntry.KEPT, hashes);
     Map<ItemId, ItemId> first = new HashMap<>();
     for (ItemId id : ids) {
-      KeyEntry key = stored.getOrDefault(hash(id), moves.changes.added(hash(id)));
+      KeyEntry key = stored.getOrDefault(hash(id), moves.changes().added(hash(id)));
       if (key != null) {
         UniqueRecord place = UniqueRecord.decode(key);
         first.put(id, ItemId.of(id.partition(), place.placedAt(), place.position()));

@@ -66,7 +66,7 @@ public record IdempotentProduce(
         incoming.produce(
             new Command.Produce(items, produce.arrivedAt(), first, produce.wantsIds()));
     KeyEntry entry = Objects.requireNonNull(incoming.known(first.key()));
-    hashes.forEach(hash -> moves.changes.addKey(entry.withHash(hash)));
+    hashes.forEach(hash -> moves.changes().addKey(entry.withHash(hash)));
     return added;
   }
 }

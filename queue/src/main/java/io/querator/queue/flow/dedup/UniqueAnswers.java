@@ -34,16 +34,18 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
     KeyEntry entry =
         IdempotentPositions.entry(key, items, ids.getFirst().position(), scheduled, moves);
     if (answer.duplicates().isEmpty()
-        && IdempotentPositions.ids(IdempotencyRecord.decode(entry), moves.memory.key(), items)
+        && IdempotentPositions.ids(IdempotencyRecord.decode(entry), moves.memory().key(), items)
             .equals(ids)) {
-      moves.changes.addKey(entry);
+      moves.changes().addKey(entry);
       return;
     }
-    long number = moves.memory.nextLease();
+    long number = moves.memory().nextLease();
     int minute = entry.minute();
-    moves.changes.addKey(
-        new IdempotencyRecord(key.request(), minute, number, ids.size(), Delayed.UNKNOWN, 0)
-            .encode(key.key()));
+    moves
+        .changes()
+        .addKey(
+            new IdempotencyRecord(key.request(), minute, number, ids.size(), Delayed.UNKNOWN, 0)
+                .encode(key.key()));
     if (produce.wantsIds()) {
       writePairs(new Produced(answer.result(), ids, answer.duplicates()), hashes(number), minute);
       writeOrigins(answer, number, minute);
@@ -53,10 +55,12 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
   private void writeOrigins(Produced answer, long number, int minute) {
     for (int item : answer.duplicates()) {
       ItemId id = answer.ids().get(item);
-      if (!id.partition().equals(moves.memory.key())) {
-        moves.changes.addKey(
-            new IdPairRecord.Origin(id.second(), id.partition().bits(), id.serial())
-                .encode(IdPairRecord.Origin.hash(number, item), minute));
+      if (!id.partition().equals(moves.memory().key())) {
+        moves
+            .changes()
+            .addKey(
+                new IdPairRecord.Origin(id.second(), id.partition().bits(), id.serial())
+                    .encode(IdPairRecord.Origin.hash(number, item), minute));
       }
     }
   }
@@ -67,7 +71,7 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
     duplicates.forEach(item -> items.put(IdPairRecord.Origin.hash(number, item), item));
     Map<KeyHash, KeyEntry> stored = moves.rows().keysFrom(minute, items.keySet());
     items.forEach((hash, item) -> {
-      KeyEntry row = stored.getOrDefault(hash, moves.changes.added(hash));
+      KeyEntry row = stored.getOrDefault(hash, moves.changes().added(hash));
       if (row != null) {
         IdPairRecord.Origin origin = IdPairRecord.Origin.decode(row);
         ids.set(
@@ -88,13 +92,13 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
           new IdPairRecord(
               new IdPairRecord.Item(even.second(), even.serial(), duplicates[2 * pair]),
               new IdPairRecord.Item(odd.second(), odd.serial(), duplicates[2 * pair + 1]));
-      moves.changes.addKey(stored.encode(hashes.get(pair), minute));
+      moves.changes().addKey(stored.encode(hashes.get(pair), minute));
     }
   }
 
   /// Like [Produced#seen], but also reads the stored ids and duplicates. Blocks.
   public Produced read(KeyEntry entry) {
-    Produced seen = Produced.seen(entry, moves.memory.key(), produce, key);
+    Produced seen = Produced.seen(entry, moves.memory().key(), produce, key);
     IdempotencyRecord request = IdempotencyRecord.decode(entry);
     // The number of items differs if the first request was split differently.
     if (!seen.equals(Produced.REPEATED)
@@ -109,18 +113,18 @@ public record UniqueAnswers(ItemMoves moves, Produce produce, RequestKey key) {
     List<Integer> duplicates = new ArrayList<>();
     for (int item = 0; item < request.items(); item++) {
       KeyHash hash = hashes.get(item / 2);
-      KeyEntry row = stored.containsKey(hash) ? stored.get(hash) : moves.changes.added(hash);
+      KeyEntry row = stored.containsKey(hash) ? stored.get(hash) : moves.changes().added(hash);
       if (row == null) {
         return seen; // The first request did not ask for ids.
       }
       IdPairRecord pair = IdPairRecord.decode(row);
       IdPairRecord.Item answer = item % 2 == 0 ? pair.even() : pair.odd();
-      ids.add(new ItemId(answer.second(), moves.memory.key(), answer.serial()));
+      ids.add(new ItemId(answer.second(), moves.memory().key(), answer.serial()));
       if (answer.duplicate()) {
         duplicates.add(item);
       }
     }
-    if (moves.settings.keeping().keeps() && !duplicates.isEmpty()) {
+    if (moves.settings().keeping().keeps() && !duplicates.isEmpty()) {
       readOrigins(ids, duplicates, request.first(), entry.minute());
     }
     return new Produced(Produced.Result.REPEATED, ids, duplicates);

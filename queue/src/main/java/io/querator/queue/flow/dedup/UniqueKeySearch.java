@@ -23,7 +23,7 @@ final class UniqueKeySearch {
 
   /// Reads the unique keys of the delivered items in the groups of `wanted`, blocking.
   UniqueKeySearch(ItemMoves moves, Collection<ItemFlow> wanted) {
-    Groups groups = moves.memory.flow().groups;
+    Groups groups = moves.memory().flow().groups;
     List<ItemHead> delivered =
         wanted.stream()
             .map(flow -> moves.rows().tenants().subqueue(flow.subqueue(), flow.tenant()))
@@ -41,7 +41,7 @@ final class UniqueKeySearch {
       if (identity.uniqueKey().isEmpty()) {
         continue;
       }
-      if (moves.memory.leases.holds(head.position())) {
+      if (moves.memory().leases.holds(head.position())) {
         leased.put(identity, head);
       } else if (moves.rows().waits(head) && !moves.isExpired(head)) {
         waiting.put(identity, head);

@@ -57,14 +57,14 @@ public final class UniqueKeys {
   /// @return when the period ends, by the database's clock
   public static long remember(
       KeyHash hash, ItemHead head, long windowMicros, ItemMoves moves, IncomingItems incoming) {
-    long now = moves.now + moves.memory.clockOffset;
+    long now = moves.now() + moves.memory().clockOffset;
     KeyEntry old = find(hash, incoming);
     long until =
         old != null && UniqueRecord.decode(old).until() > now
             ? UniqueRecord.decode(old).until()
             : now + windowMicros;
     if (old != null) {
-      moves.changes.removeKey(old.hash());
+      moves.changes().removeKey(old.hash());
       if (isRedriven(head, moves)) {
         new FirstIds(moves).remember(UniqueRecord.decode(old), head);
         new FirstIds(moves).shorten(UniqueRecord.decode(old), head);
@@ -75,7 +75,7 @@ public final class UniqueKeys {
   }
 
   private static boolean isRedriven(ItemHead head, ItemMoves moves) {
-    StoredItem item = head.sourceId().isEmpty() ? null : moves.changes.inserted(head.position());
+    StoredItem item = head.sourceId().isEmpty() ? null : moves.changes().inserted(head.position());
     return item != null && !item.extra().origin().isEmpty();
   }
 
@@ -92,7 +92,7 @@ public final class UniqueKeys {
     return hashes.isEmpty()
         ? Map.of()
         : moves.rows().keysFrom(KeyEntry.KEPT, hashes).values().stream()
-            .filter(key -> !moves.changes.removes(key.hash()))
+            .filter(key -> !moves.changes().removes(key.hash()))
             .collect(Collectors.toMap(key -> UniqueRecord.decode(key).position(), key -> key));
   }
 
@@ -119,9 +119,9 @@ public final class UniqueKeys {
     List<KeyHash> hashes = UniqueRecord.hashes(flow);
     KeyEntry key =
         hashes.stream()
-            .filter(hash -> !moves.changes.removes(hash))
+            .filter(hash -> !moves.changes().removes(hash))
             .flatMap(
-                hash -> Stream.ofNullable(stored.getOrDefault(hash, moves.changes.added(hash))))
+                hash -> Stream.ofNullable(stored.getOrDefault(hash, moves.changes().added(hash))))
             .findFirst()
             .orElse(null);
     if (key != null && UniqueRecord.decode(key).position() == before.position()) {
@@ -129,35 +129,35 @@ public final class UniqueKeys {
       new FirstIds(moves).shorten(UniqueRecord.decode(key), after);
     } else if (before.isQueued() && (key == null || isObsolete(UniqueRecord.decode(key), moves))) {
       if (key != null) {
-        moves.changes.removeKey(key.hash());
+        moves.changes().removeKey(key.hash());
       }
-      write(hashes.getFirst(), after, moves.now + moves.memory.clockOffset, moves);
+      write(hashes.getFirst(), after, moves.now() + moves.memory().clockOffset, moves);
     }
   }
 
   /// Whether the next scan would delete the key. May block.
   private static boolean isObsolete(UniqueRecord key, ItemMoves moves) {
-    return key.until() <= moves.now + moves.memory.clockOffset
-        && !moves.changes.writes(key.position())
+    return key.until() <= moves.now() + moves.memory().clockOffset
+        && !moves.changes().writes(key.position())
         && moves.rows().heads(List.of(key.position())).values().stream()
             .noneMatch(moves.rows()::waits);
   }
 
   /// Points a stored key to the new position of its item.
   public static void follow(KeyEntry key, ItemHead moved, ItemMoves moves) {
-    moves.changes.removeKey(key.hash());
+    moves.changes().removeKey(key.hash());
     write(key.hash(), moved, UniqueRecord.decode(key).until(), moves);
     new FirstIds(moves).remember(UniqueRecord.decode(key), moved);
   }
 
   /// @param hash either of the key's two hashes
   private static void write(KeyHash hash, ItemHead head, long until, ItemMoves moves) {
-    KeyHash free = moves.changes.removes(hash) ? hash.twin() : hash;
-    moves.changes.addKey(new UniqueRecord(head.position(), head.placedAt(), until).encode(free));
-    FlowControl flow = moves.memory.flow();
+    KeyHash free = moves.changes().removes(hash) ? hash.twin() : hash;
+    moves.changes().addKey(new UniqueRecord(head.position(), head.placedAt(), until).encode(free));
+    FlowControl flow = moves.memory().flow();
     UniqueKeys keys = KeyKind.UNIQUE_GROUP.isPrefixOf(hash) ? flow.groupKeys : flow.uniqueKeys;
-    long periodEnd = until - moves.memory.clockOffset;
-    if (periodEnd > moves.now) {
+    long periodEnd = until - moves.memory().clockOffset;
+    if (periodEnd > moves.now()) {
       keys.watch(periodEnd);
     } else {
       keys.watchItem(head);
@@ -198,10 +198,10 @@ public final class UniqueKeys {
   /// Scans one page of keys if that is due, and deletes those that are no longer needed. Must be
   /// called before the turn's commands.
   public void step(ItemMoves moves) {
-    if (moves.now < sweep.nextStep()) {
+    if (moves.now() < sweep.nextStep()) {
       return;
     }
-    KeyFilters filters = moves.memory.keyFilters;
+    KeyFilters filters = moves.memory().keyFilters;
     if (sweep.begin()) {
       filters.beginScan(kind);
       last = kind.start();
@@ -214,7 +214,7 @@ public final class UniqueKeys {
     int removed = prune(page.stream().filter(UniqueRecord::is).toList(), moves);
     page.stream()
         .map(KeyEntry::hash)
-        .filter(hash -> !moves.changes.removes(hash))
+        .filter(hash -> !moves.changes().removes(hash))
         .forEach(filters::retain);
     boolean isLastPage = page.size() < PAGE_KEYS;
     if (isLastPage) {
@@ -222,7 +222,7 @@ public final class UniqueKeys {
     } else {
       last = page.getLast();
     }
-    sweep.end(isLastPage, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now);
+    sweep.end(isLastPage, ExpirySweep.isWorthwhile(removed, PAGE_KEYS), moves.now());
   }
 
   /// Deletes the `keys` that are no longer needed, and returns their number. A key's item is read
@@ -230,8 +230,8 @@ public final class UniqueKeys {
   private int prune(List<KeyEntry> keys, ItemMoves moves) {
     List<KeyEntry> ended = new ArrayList<>();
     for (KeyEntry key : keys) {
-      long periodEnd = moves.memory.deletableAt(UniqueRecord.decode(key).until());
-      if (periodEnd > moves.now) {
+      long periodEnd = moves.memory().deletableAt(UniqueRecord.decode(key).until());
+      if (periodEnd > moves.now()) {
         sweep.watch(periodEnd);
       } else {
         ended.add(key);
@@ -245,7 +245,7 @@ public final class UniqueKeys {
       if (head != null && neededUntil(head) != 0 && moves.rows().waits(head)) {
         watchItem(head);
       } else {
-        moves.changes.removeKey(key.hash());
+        moves.changes().removeKey(key.hash());
         removed++;
       }
     }

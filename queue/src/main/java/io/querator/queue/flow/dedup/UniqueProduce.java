@@ -54,7 +54,7 @@ public final class UniqueProduce {
     this.moves = moves;
     this.incoming = incoming;
     this.items = items;
-    memory = moves.memory;
+    memory = moves.memory();
     identities = items.stream().map(incoming::identity).toList();
     Set<ItemFlow> byGroup = new HashSet<>();
     Set<ItemFlow> byKey = new HashSet<>();
@@ -84,7 +84,7 @@ public final class UniqueProduce {
     followKeys(wanted);
     // A cancelled item will not be completed, so it must not take the place of a new one.
     leased.values().removeIf(head -> memory.cancels.leases.isCancelled(head.position()));
-    waiting.values().removeIf(head -> moves.cancels.isCancelled(StoredItem.withoutContent(head)));
+    waiting.values().removeIf(head -> moves.cancels().isCancelled(StoredItem.withoutContent(head)));
   }
 
   private void addParked(ItemFlow flow, ItemHead job) {
@@ -128,14 +128,14 @@ public final class UniqueProduce {
         ids.add(original);
       }
     }
-    moves.totals.produced += items.size() - duplicates.size();
-    if (moves.settings.keeping().keeps() && !duplicates.isEmpty()) {
+    moves.totals().produced += items.size() - duplicates.size();
+    if (moves.settings().keeping().keeps() && !duplicates.isEmpty()) {
       useFirstIds();
     }
-    if (moves.changes.isEmpty()) {
+    if (moves.changes().isEmpty()) {
       // Force a commit, because only the fence proves that this node is still the owner and its
       // memory is current.
-      moves.changes.lowWater(memory.lowWater());
+      moves.changes().lowWater(memory.lowWater());
     }
     return new Produced(Produced.Result.ADDED, ids, duplicates);
   }
@@ -169,7 +169,7 @@ public final class UniqueProduce {
       for (KeyHash hash : identity.keys()) {
         KeyEntry key = UniqueKeys.find(hash, incoming);
         UniqueRecord last = key == null ? null : UniqueRecord.decode(key);
-        if (last != null && last.until() > moves.now + memory.clockOffset) {
+        if (last != null && last.until() > moves.now() + memory.clockOffset) {
           return ItemId.of(memory.key(), last.placedAt(), last.position());
         }
       }
@@ -200,7 +200,7 @@ public final class UniqueProduce {
         && head.subqueue() == old.subqueue()
         && flow.groups.hasSpareMarkers()) {
       flow.subqueues.remove(head);
-      flow.addMarker(head, place, Command.AT_ONCE, moves.changes);
+      flow.addMarker(head, place, Command.AT_ONCE, moves.changes());
       flow.add(head);
     }
     return head;

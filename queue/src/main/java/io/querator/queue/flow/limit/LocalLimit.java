@@ -75,20 +75,20 @@ public final class LocalLimit {
     if (mode != Mode.PART) {
       return new PartAnswer(PartAnswer.NO_TICKET, 0, FlowStats.NONE);
     }
-    Throttle throttle = moves.memory.flow().throttle;
+    Throttle throttle = moves.memory().flow().throttle;
     switch (change) {
       case PartChange.Lower(var version, var atMost) -> {
-        if (version == moves.settings.scope().version()) {
+        if (version == moves.settings().scope().version()) {
           part = part.min(atMost);
           ticket = versionRecord.write(version, moves);
-          return new PartAnswer(ticket, throttle.resize(current(), 0, moves.now), stats(moves));
+          return new PartAnswer(ticket, throttle.resize(current(), 0, moves.now()), stats(moves));
         }
       }
       case PartChange.Raise(var shown, var atLeast, var tokens) -> {
         if (shown == ticket && ticket != PartAnswer.NO_TICKET) {
           part = part.max(atLeast);
           ticket = PartAnswer.NO_TICKET;
-          throttle.resize(current(), tokens, moves.now);
+          throttle.resize(current(), tokens, moves.now());
         }
       }
     }
@@ -96,6 +96,6 @@ public final class LocalLimit {
   }
 
   private static FlowStats stats(ItemMoves moves) {
-    return FlowStats.of(moves.memory, LeaseOffer.of(moves.memory).priority(), moves.totals);
+    return FlowStats.of(moves.memory(), LeaseOffer.of(moves.memory()).priority(), moves.totals());
   }
 }

@@ -34,7 +34,7 @@ public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTa
 
   /// This protocol does not say why an item is sent. That matters only in a queue with `keep`.
   private boolean isRedriven(TransferItem item) {
-    if (!moves.settings.keeping().keeps()) {
+    if (!moves.settings().keeping().keeps()) {
       return false;
     }
     ItemExtra extra = ItemExtra.decode(item.content().extra());
@@ -54,8 +54,8 @@ public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTa
   }
 
   private void addKeys(TransferItem item, ReceivedRecord received) {
-    int minute = moves.memory.keyMinute(moves.now);
-    received.encode(item.sourceId(), minute).forEach(moves.changes::addKey);
+    int minute = moves.memory().keyMinute(moves.now());
+    received.encode(item.sourceId(), minute).forEach(moves.changes()::addKey);
   }
 
   /// Reads the result of a cron run from one of its keys.
