@@ -27,8 +27,10 @@ import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.api.Caller;
 import io.querator.api.Wiring;
+import io.querator.queue.Command;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -106,6 +108,7 @@ final class ArchitectureTest {
               STORAGE + ".alarm",
               STORAGE + ".catalog",
               STORAGE + ".item",
+              STORAGE + ".job",
               STORAGE + ".state..",
               STORAGE + ".setting",
               "java..",
@@ -150,6 +153,29 @@ final class ArchitectureTest {
           .resideOutsideOfPackage(STORAGE + "..")
           .should()
           .accessTargetWhere(member(ItemHead.class, "dueAt"));
+
+  /// Views get a `JobPhase`, and must not derive a state of their own from what it is made of.
+  @ArchTest
+  static final ArchRule ONLY_JOB_PHASE_DERIVES_THE_STATE_THAT_CLIENTS_SEE =
+      noClasses()
+          .that()
+          .resideInAnyPackage(API, CONNECTORS, NODE, "io.querator.service.job")
+          .should()
+          .accessTargetWhere(
+              member(ItemHead.class, "state|isRetrying")
+                  .or(member(ItemChain.Ending.class, "CANCELLED"))
+                  .or(member(Command.Description.class, "groupDelays"))
+                  .or(member(Command.LeaseState.class, "cancelling")));
+
+  /// `CheckpointTurn` reads the names of the awaited signals, and `Rescheduling` asks whether a
+  /// wait has just ended.
+  @ArchTest
+  static final ArchRule ONLY_JOB_PHASE_DECIDES_WHETHER_A_JOB_IS_SUSPENDED =
+      noClasses()
+          .that()
+          .haveNameNotMatching(".*[.](JobPhase|CheckpointTurn|Rescheduling)")
+          .should()
+          .accessTargetWhere(member(ItemChain.class, "waitAt"));
 
   @ArchTest
   static final ArchRule ITEM_MOVES_HAS_NO_PUBLIC_FIELDS =

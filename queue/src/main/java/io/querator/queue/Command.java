@@ -24,8 +24,11 @@ import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.AffinityKey;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.job.JobPhase;
+import io.querator.storage.job.JobPhase.Hold;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.BatchId;
 import io.querator.storage.state.KeyEntry;
@@ -40,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A request that a partition loop executes in a turn; see [Partition#call]. `R` is the type of the
@@ -791,6 +795,29 @@ public sealed interface Command<R> {
       leases = List.copyOf(leases);
       releases = Map.copyOf(releases);
       groupDelays = Map.copyOf(groupDelays);
+    }
+
+    /// Returns the phase of a job whose position was described.
+    ///
+    /// @param lease the row's entry in `leases`, or null
+    public JobPhase phase(ItemHead row, ItemChain chain, @Nullable LeaseState lease) {
+      Hold hold;
+      if (lease != null) {
+        hold = lease.cancelling() ? Hold.CANCELLED_LEASE : Hold.LEASE;
+      } else {
+        hold = groupDelays.containsKey(row.position()) ? Hold.GROUP_DELAY : Hold.NONE;
+      }
+      return JobPhase.of(row, chain, hold);
+    }
+
+    /// Returns when the delay of a row ends, with or without a group, or null if it has none.
+    public @Nullable Long delayedUntil(ItemHead row) {
+      return row.isScheduled() ? Long.valueOf(row.delayedUntil()) : groupDelays.get(row.position());
+    }
+
+    public Map<Long, LeaseState> leasesByPosition() {
+      return leases.stream()
+          .collect(Collectors.toMap(LeaseState::position, lease -> lease, (first, _) -> first));
     }
   }
 

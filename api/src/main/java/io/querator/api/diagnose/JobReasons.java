@@ -2,17 +2,19 @@ package io.querator.api.diagnose;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.api.job.JobMessages;
 import io.querator.client.message.ItemEvent;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItem;
+import io.querator.queue.Command;
 import io.querator.queue.suspend.Suspension;
 import io.querator.service.browse.ListedItem;
 import io.querator.storage.Micros;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.job.JobPhase;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -29,27 +31,29 @@ final class JobReasons {
   /// Returns empty for an ordinary item, which [ItemReason] explains.
   static Optional<QueueReason> of(ListedItem listed, long now) {
     ItemExtra extra = listed.item().extra();
-    String status = JobMessages.status(listed);
-    ItemChain.Ending ending = extra.chain().ending();
-    if (ending != null) {
-      String ago = span(now - listed.item().head().placedAt());
-      return Optional.of(
-          status.equals("cancelled") ? cancelled(extra.error(), ago) : ended(ending, ago));
-    }
-    if (listed.lease() != null && status.equals("cancelling")) {
-      return Optional.of(
-          Reasons.reason(
-              status,
-              0,
-              "It was cancelled, but %s still holds it. It ends with that lease, which has %s left."
-                  .formatted(
-                      Words.quoted(listed.lease().client()),
-                      span(listed.lease().leaseDeadline() - now)),
-              "It will not be delivered again. If the handler does not stop, stop the worker."));
-    }
-    return Optional.ofNullable(listed.suspension())
-        .map(kind ->
-            suspended(kind, extra.chain(), span(requireNonNull(listed.suspendedUntil()) - now)));
+    ItemChain chain = extra.chain();
+    String ago = span(now - listed.item().head().placedAt());
+    String left = span(Objects.requireNonNullElse(listed.delayedUntil(), now) - now);
+    return Optional.ofNullable(
+        switch (listed.phase()) {
+          case COMPLETED -> completed(ago);
+          case DEAD -> died(requireNonNull(chain.ending()).reason(), ago);
+          case CANCELLED -> cancelled(extra.error(), ago);
+          case CANCELLING -> cancelling(requireNonNull(listed.lease()), now);
+          case WAITING_FOR_PARTS -> forParts(requireNonNull(chain.split()), left);
+          case WAITING_FOR_SIGNAL -> forSignals(requireNonNull(chain.lastWait()).signals(), left);
+          case SLEEPING -> sleeping(left);
+          case WAITING, DELAYED, RETRYING, LEASED, DEAD_LETTERING, REDRIVING -> null;
+        });
+  }
+
+  private static QueueReason cancelling(Command.LeaseState lease, long now) {
+    return Reasons.reason(
+        JobPhase.CANCELLING.text(),
+        0,
+        "It was cancelled, but %s still holds it. It ends with that lease, which has %s left."
+            .formatted(Words.quoted(lease.client()), span(lease.leaseDeadline() - now)),
+        "It will not be delivered again. If the handler does not stop, stop the worker.");
   }
 
   private static QueueReason cancelled(String reason, String ago) {
@@ -61,28 +65,25 @@ final class JobReasons {
         "Produce it again if the work is still needed.");
   }
 
-  private static QueueReason ended(ItemChain.Ending ending, String ago) {
-    return ending.isCompleted()
-        ? Reasons.reason(
-            "completed", 0, "It was completed " + ago + " ago.", "queue.wait returns its result.")
-        : Reasons.reason(
-            "died",
-            0,
-            "It died %s ago (%s).".formatted(ago, ending.reason()),
-            "See its failures. If the queue has a dead-letter queue, redrive it from there.");
+  private static QueueReason completed(String ago) {
+    return Reasons.reason(
+        "completed", 0, "It was completed " + ago + " ago.", "queue.wait returns its result.");
   }
 
-  private static QueueReason suspended(Suspension kind, ItemChain chain, String left) {
-    return switch (kind) {
-      case PARTS -> forParts(requireNonNull(chain.split()), left);
-      case SIGNAL -> forSignals(requireNonNull(chain.lastWait()).signals(), left);
-      case SLEEP ->
-          Reasons.reason(
-              kind.text(),
-              0,
-              "It sleeps between two steps, and continues in " + left + ".",
-              "It needs no worker until then.");
-    };
+  private static QueueReason died(String reason, String ago) {
+    return Reasons.reason(
+        "died",
+        0,
+        "It died %s ago (%s).".formatted(ago, reason),
+        "See its failures. If the queue has a dead-letter queue, redrive it from there.");
+  }
+
+  private static QueueReason sleeping(String left) {
+    return Reasons.reason(
+        JobPhase.SLEEPING.text(),
+        0,
+        "It sleeps between two steps, and continues in " + left + ".",
+        "It needs no worker until then.");
   }
 
   private static QueueReason forParts(ItemChain.Split split, String left) {

@@ -20,10 +20,10 @@ import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Micros;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ErrorCause;
-import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.job.JobPhase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -192,25 +192,29 @@ record ItemQuery(
 
   /// @param listed an item from the listing that [#list] names
   boolean hasState(ListedItem listed) {
-    Suspension suspension = listed.suspension();
-    if (suspension != null && (state == State.SUSPENDED || request.getExclusive())) {
-      return suspension.text().equals(request.getState());
-    }
-    return switch (state) {
-      case SUSPENDED -> false;
-      case WAITING, SCHEDULED, KEPT -> listed.lease() == null;
-      case LEASED -> listed.lease() != null;
-      case RETRYING -> listed.retryAt() != null;
-      case DELAYED -> listed.retryAt() == null;
+    return switch (listed.phase()) {
+      case WAITING -> state == State.WAITING;
+      case LEASED, CANCELLING -> state == State.LEASED;
+      case DELAYED, DEAD_LETTERING, REDRIVING -> wantsWholeList() || state == State.DELAYED;
+      case RETRYING -> wantsWholeList() || state == State.RETRYING;
+      case WAITING_FOR_PARTS, WAITING_FOR_SIGNAL, SLEEPING ->
+          state == State.SUSPENDED || request.getExclusive()
+              ? listed.phase().text().equals(request.getState())
+              : wantsWholeList() || state == State.DELAYED;
+      case COMPLETED, DEAD, CANCELLED -> state == State.KEPT;
     };
+  }
+
+  /// Whether the request asks for all items of its listing that are not leased.
+  private boolean wantsWholeList() {
+    return state == State.WAITING || state == State.SCHEDULED;
   }
 
   boolean matches(ListedItem listed) {
     StoredItem item = listed.item();
     ItemExtra extra = item.extra();
     return hasAge(item.head())
-        && (!request.getState().equals("cancelled")
-            || ItemChain.Ending.CANCELLED.equals(extra.chain().ending()))
+        && (!request.getState().equals("cancelled") || listed.phase() == JobPhase.CANCELLED)
         && item.content().kind().contains(request.getKind())
         && item.content().reference().contains(request.getReference())
         && ErrorCause.contains(extra.error(), request.getError())

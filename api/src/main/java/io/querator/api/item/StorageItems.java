@@ -18,6 +18,7 @@ import io.querator.service.browse.ListedItem;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.job.JobPhase;
 import io.querator.storage.state.redrive.JobHistory;
 import java.util.Comparator;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class StorageItems {
     }
     ItemExtra extra = listed.item().extra();
     if (head.isKept()) {
-      item.setEndedAt(Timestamps.of(endedAt(head, extra.chain())));
+      item.setEndedAt(Timestamps.of(endedAt(listed, extra.chain())));
     }
     if (lease != null) {
       item.setProgress(lease.progress());
@@ -115,20 +116,18 @@ public final class StorageItems {
 
   /// A row has the database's time, and a failure has the node's. A death must not appear to come
   /// before the attempt that caused it.
-  private static long endedAt(ItemHead kept, ItemChain chain) {
-    return requireNonNull(chain.ending()).isCompleted()
-        ? kept.placedAt()
-        : new JobHistory(chain).next(kept.placedAt());
+  private static long endedAt(ListedItem kept, ItemChain chain) {
+    long placedAt = kept.item().head().placedAt();
+    return kept.phase() == JobPhase.COMPLETED ? placedAt : new JobHistory(chain).next(placedAt);
   }
 
   /// Returns the item's state if it is one that clients before version 0.4.0 do not know.
   public static Optional<String> status(ListedItem item) {
-    if (ItemChain.Ending.CANCELLED.equals(item.item().extra().chain().ending())) {
-      return Optional.of("cancelled");
-    }
-    if (item.lease() != null && item.lease().cancelling()) {
-      return Optional.of("cancelling");
-    }
-    return Optional.ofNullable(item.suspension()).map(Suspension::text);
+    return switch (item.phase()) {
+      case CANCELLING, CANCELLED, WAITING_FOR_PARTS, WAITING_FOR_SIGNAL, SLEEPING ->
+          Optional.of(item.phase().text());
+      case WAITING, DELAYED, RETRYING, LEASED, DEAD_LETTERING, REDRIVING, COMPLETED, DEAD ->
+          Optional.empty();
+    };
   }
 }

@@ -7,9 +7,7 @@ import io.querator.client.message.QueueItem;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.routing.PartitionSlot;
-import io.querator.storage.item.ItemChain;
-import io.querator.storage.item.ItemHead;
-import io.querator.storage.item.RowState;
+import io.querator.storage.job.JobPhase;
 
 /// Converts a job to the response of `storage/items.find` and `queue.wait`.
 public final class JobMessages {
@@ -30,30 +28,28 @@ public final class JobMessages {
     return StorageItems.status(item).orElseGet(() -> state(item));
   }
 
-  /// A kept record has no payload if the item went to the dead-letter queue.
   private static boolean isDeadLettered(ServedQueue queue, ListedItem item) {
-    ItemChain.Ending ending = item.item().extra().chain().ending();
-    if (ending == null) {
-      return item.item().head().state() == RowState.DEAD;
+    if (item.phase() != JobPhase.DEAD) {
+      return item.phase() == JobPhase.DEAD_LETTERING;
     }
-    boolean isDropped = ending.reason().equals("expired") && queue.settings().dropsExpired();
-    return status(item).equals("dead") && !isDropped && item.item().content().payload().length == 0;
+    String reason = requireNonNull(item.item().extra().chain().ending()).reason();
+    boolean isDropped = reason.equals("expired") && queue.settings().dropsExpired();
+    // A kept record has no payload if the item went to the dead-letter queue.
+    return !isDropped && item.item().content().payload().length == 0;
   }
 
+  /// The state is older than the phase, and names the listing that has the item. An item that
+  /// delays its group is listed among the waiting items.
   private static String state(ListedItem item) {
-    ItemHead head = item.item().head();
-    if (item.partsUntil() != null) {
-      return "split";
-    }
-    return switch (head.state()) {
-      case KEPT ->
-          requireNonNull(item.item().extra().chain().ending()).isCompleted() ? "completed" : "dead";
-      case QUEUED -> item.lease() == null ? "waiting" : "leased";
-      case DELAYED -> "scheduled";
-      case REDRIVEN -> "redriven";
-      case DEAD -> "dead";
-      case OUTGOING, PART_RESULT, CRON_SCHEDULE ->
-          throw new IllegalStateException("expected an item but found " + head);
+    return switch (item.phase()) {
+      case WAITING -> "waiting";
+      case DELAYED, RETRYING, WAITING_FOR_SIGNAL, SLEEPING ->
+          item.item().head().isScheduled() ? "scheduled" : "waiting";
+      case LEASED, CANCELLING -> "leased";
+      case WAITING_FOR_PARTS -> "split";
+      case REDRIVING -> "redriven";
+      case COMPLETED -> "completed";
+      case DEAD_LETTERING, DEAD, CANCELLED -> "dead";
     };
   }
 }

@@ -101,9 +101,8 @@ record GroupInspector(ItemMoves moves, FlowControl flow) {
     long position = head.position();
     return head.isQueued()
         ? flow.groups.suspended.at(position)
-        : Suspension.of(
-            requireNonNull(moves.chain().extras(List.of(position)).get(position)).chain(),
-            position);
+        : Suspension.ofDelayed(
+            head, requireNonNull(moves.chain().extras(List.of(position)).get(position)).chain());
   }
 
   /// Counts the waiting rows of a subqueue.

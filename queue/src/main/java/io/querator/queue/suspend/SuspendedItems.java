@@ -86,10 +86,12 @@ public final class SuspendedItems {
 
   /// Counts a row if it is a suspended item.
   public void add(ItemHead row, ItemChain chain) {
-    Suspension kind = Suspension.of(chain, row.position());
     if (isCounted(row)) {
-      scheduled = scheduled.plus(kind, 1);
-    } else if (kind != null && delaysGroup(row)) {
+      scheduled = scheduled.plus(Suspension.ofDelayed(row, chain), 1);
+      return;
+    }
+    Suspension kind = delaysGroup(row) ? Suspension.ofDelayed(row, chain) : null;
+    if (kind != null) {
       memory.flow().groups.suspended.add(row.position(), kind);
     }
   }
@@ -97,7 +99,7 @@ public final class SuspendedItems {
   /// Records that a row leaves its position. An item of a group is counted until its delay ends.
   public void remove(ItemHead row, ItemChain chain) {
     if (isCounted(row)) {
-      scheduled = scheduled.plus(Suspension.of(chain, row.position()), -1);
+      scheduled = scheduled.plus(Suspension.ofDelayed(row, chain), -1);
     }
   }
 

@@ -99,7 +99,7 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
         .withExtras(
             candidates,
             (head, extra) -> {
-              if (Suspension.of(extra.chain(), head.position()) != null) {
+              if (Suspension.ofDelayed(head, extra.chain()) != null) {
                 positions.add(head.position());
               }
             });

@@ -166,6 +166,10 @@ public final class ItemMoves {
     return parked;
   }
 
+  public TurnPhases phases() {
+    return new TurnPhases(this);
+  }
+
   public TurnRows rows() {
     if (rows == null) {
       rows = new TurnRows(store, memory, changes);

@@ -57,12 +57,11 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
         .withExtras(
             heads,
             (head, extra) -> {
-              boolean wasSuspended = Suspension.of(extra.chain(), head.position()) != null;
-              if (!wasSuspended || !isDelayed(head)) {
+              if (Suspension.of(moves.phases().of(head, extra.chain())) == null) {
                 boolean hasStarted =
                     head.attempts() > 0
                         || extra.chain().step() > 0
-                        || wasSuspended
+                        || extra.chain().waitAt(head.position()) != null
                         || blocksGroup(head);
                 // A dead letter does not wait in its group.
                 ItemFlow flow =

@@ -15,7 +15,6 @@ import io.querator.queue.budget.Reservation;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.checkpoint.CheckpointReader;
 import io.querator.queue.inspect.ItemLocation;
-import io.querator.queue.suspend.Suspension;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
@@ -27,11 +26,13 @@ import io.querator.storage.StorageException;
 import io.querator.storage.alarm.LimitedWait;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.item.Heads;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.PageLimit;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.job.JobPhase;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -281,7 +282,7 @@ public final class ItemReader {
     long expiry = pauses.expiry(item.head(), tenant, Micros.of(clock.calendar().instant()));
     StoredItem shown = new StoredItem(item.head().withExpireAt(expiry), item.content());
     return new ListedItem(
-        listed.id(), shown, listed.lease(), listed.retryAt(), listed.suspendedUntil());
+        listed.id(), shown, listed.phase(), listed.lease(), listed.delayedUntil());
   }
 
   static <T> Outcome<T> failed(Outcome<?> outcome) {
@@ -293,7 +294,7 @@ public final class ItemReader {
   /// Combines rows with their lease state. Rows are left out if they are below a low-water mark.
   private static List<ListedItem> overlaid(
       List<StoredItem> rows, Description now, PartitionKey key, Partition partition) {
-    Map<Long, LeaseState> leases = byPosition(now);
+    Map<Long, LeaseState> leases = now.leasesByPosition();
 
     List<ListedItem> items = new ArrayList<>(rows.size());
     List<StoredItem> flagged =
@@ -309,35 +310,18 @@ public final class ItemReader {
             new ListedItem(
                 ItemId.of(key, row.head()),
                 item,
+                phase(row, lease, now),
                 lease,
-                retryAt(row.head(), now),
-                suspendedUntil(row, now)));
+                now.delayedUntil(row.head())));
       }
     }
     return items;
   }
 
-  private static @Nullable Long suspendedUntil(StoredItem row, Description now) {
-    Long until =
-        row.head().isScheduled()
-            ? Long.valueOf(row.head().delayedUntil())
-            : now.groupDelays().get(row.position());
-    return until != null && Suspension.of(row.extra().chain(), row.position()) != null
-        ? until
-        : null;
-  }
-
-  private static @Nullable Long retryAt(ItemHead head, Description now) {
-    if (head.isRetrying()) {
-      return head.delayedUntil();
-    }
-    return head.attempts() > 0 ? now.groupDelays().get(head.position()) : null;
-  }
-
-  private static Map<Long, LeaseState> byPosition(Description description) {
-    Map<Long, LeaseState> leases = new HashMap<>();
-    description.leases().forEach(lease -> leases.put(lease.position(), lease));
-    return leases;
+  private static JobPhase phase(StoredItem row, @Nullable LeaseState lease, Description now) {
+    // The `extra` of a queued row is decoded only if the row delays its group.
+    boolean isPlain = row.head().isQueued() && now.delayedUntil(row.head()) == null;
+    return now.phase(row.head(), isPlain ? ItemChain.NONE : row.extra().chain(), lease);
   }
 
   /// Finds out where an item is within its partition, for example waiting, leased or scheduled.
@@ -367,13 +351,19 @@ public final class ItemReader {
             .flatMap(head -> stored(head, beyond)));
   }
 
+  /// A row that is not cached is neither leased nor delaying its group. An [ItemLocation] treats
+  /// all delays alike, so the row's `extra` is not needed.
   private static Optional<ItemLocation> stored(ItemHead head, ItemLocation.NotInMemory beyond) {
-    return switch (head.state()) {
-      case QUEUED -> Optional.of(beyond.waiting(head.priority()));
-      case DELAYED -> Optional.of(new ItemLocation.Scheduled(head.delayedUntil(), head.attempts()));
-      case REDRIVEN -> Optional.of(new ItemLocation.Redriven());
-      case DEAD -> Optional.of(new ItemLocation.Dying());
-      case OUTGOING, PART_RESULT, KEPT, CRON_SCHEDULE -> Optional.empty();
+    if (!head.isItem()) {
+      return Optional.empty();
+    }
+    return switch (JobPhase.of(head, ItemChain.NONE, JobPhase.Hold.NONE)) {
+      case WAITING -> Optional.of(beyond.waiting(head.priority()));
+      case DELAYED, RETRYING, WAITING_FOR_PARTS, WAITING_FOR_SIGNAL, SLEEPING ->
+          Optional.of(new ItemLocation.Scheduled(head.delayedUntil(), head.attempts()));
+      case REDRIVING -> Optional.of(new ItemLocation.Redriven());
+      case DEAD_LETTERING -> Optional.of(new ItemLocation.Dying());
+      case LEASED, CANCELLING, COMPLETED, DEAD, CANCELLED -> Optional.empty();
     };
   }
 
@@ -402,7 +392,7 @@ public final class ItemReader {
     if (there == null) {
       return new NotExecuted<>(Reason.TIMEOUT);
     }
-    Map<Long, LeaseState> leases = byPosition(description);
+    Map<Long, LeaseState> leases = description.leasesByPosition();
     Map<Long, ItemHead> heads = new HashMap<>();
     there.forEach(head -> heads.put(head.position(), head));
     return new Done<>(ids.stream().map(id -> state(id, slot, heads, leases, description)).toList());

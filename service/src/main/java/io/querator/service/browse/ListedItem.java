@@ -6,30 +6,36 @@ import io.querator.queue.Command.LeaseState;
 import io.querator.queue.ItemId;
 import io.querator.queue.suspend.Suspension;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.job.JobPhase;
 import org.jspecify.annotations.Nullable;
 
 /// An item in a listing.
 ///
 /// @param lease the item's active lease, or null if it is not leased
-/// @param retryAt when its backoff ends, in microseconds since 1970, or null unless it is retrying
-/// @param suspendedUntil when its [Suspension] ends at the latest, or null if it has none
+/// @param delayedUntil when its delay, back-off or wait ends, in microseconds since 1970, or null
 public record ListedItem(
     ItemId id,
     StoredItem item,
+    JobPhase phase,
     @Nullable LeaseState lease,
-    @Nullable Long retryAt,
-    @Nullable Long suspendedUntil) {
+    @Nullable Long delayedUntil) {
   public ListedItem {
     requireNonNull(id, "id");
     requireNonNull(item, "item");
+    requireNonNull(phase, "phase");
   }
 
   public @Nullable Suspension suspension() {
-    return suspendedUntil == null ? null : Suspension.of(item.extra().chain(), item.position());
+    return Suspension.of(phase);
   }
 
-  /// Returns until when the item waits for its parts, or null unless it does.
-  public @Nullable Long partsUntil() {
-    return suspension() == Suspension.PARTS ? suspendedUntil : null;
+  /// Returns when the item's back-off ends, or null unless it is retrying.
+  public @Nullable Long retryAt() {
+    return phase == JobPhase.RETRYING ? delayedUntil : null;
+  }
+
+  /// Returns when the item's [Suspension] ends at the latest, or null if it has none.
+  public @Nullable Long suspendedUntil() {
+    return suspension() == null ? null : delayedUntil;
   }
 }

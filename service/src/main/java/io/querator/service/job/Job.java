@@ -2,6 +2,7 @@ package io.querator.service.job;
 
 import io.querator.queue.ItemId;
 import io.querator.service.routing.PartitionSlot;
+import io.querator.storage.job.JobPhase;
 import java.util.Comparator;
 
 /// The row that a lookup has found for a job. The job may have moved again since.
@@ -20,6 +21,7 @@ public record Job(
           .thenComparingLong(Job::placedAt)
           .thenComparing(Job::id);
 
+  /// The part of a job's [JobPhase] that lookups need, and that nodes exchange.
   public enum Stage {
     /// The job is waiting, delayed or leased.
     UNFINISHED,
@@ -29,7 +31,26 @@ public record Job(
     DYING,
     COMPLETED,
     DEAD,
-    CANCELLED
+    CANCELLED;
+
+    static Stage of(JobPhase phase) {
+      return switch (phase) {
+        case WAITING,
+            DELAYED,
+            RETRYING,
+            LEASED,
+            CANCELLING,
+            WAITING_FOR_PARTS,
+            WAITING_FOR_SIGNAL,
+            SLEEPING ->
+            UNFINISHED;
+        case REDRIVING -> REDRIVEN;
+        case DEAD_LETTERING -> DYING;
+        case COMPLETED -> COMPLETED;
+        case DEAD -> DEAD;
+        case CANCELLED -> CANCELLED;
+      };
+    }
   }
 
   /// Returns the newer of two jobs with one alias, or the row that shows a job's current state.

@@ -1,7 +1,5 @@
 package io.querator.service.job;
 
-import static java.util.Objects.requireNonNull;
-
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
@@ -17,16 +15,15 @@ import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.Heads;
-import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
+import io.querator.storage.job.JobPhase;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.BiFunction;
 import java.util.stream.Gatherers;
 
 /// Reads rows of a partition that is open on this node, and determines which jobs they belong to.
@@ -113,22 +110,26 @@ final class JobRows {
       return List.of();
     }
     Command.Description now = describe(Heads.positions(heads));
-    Set<Long> leased =
-        now.leases().stream().map(Command.LeaseState::position).collect(Collectors.toSet());
+    Map<Long, Command.LeaseState> leases = now.leasesByPosition();
     if (heads.stream().anyMatch(head -> head.isKept() && !isOwnWrite(head))) {
       awaitReplicas();
     }
     List<ItemHead> rows =
         heads.stream()
             .filter(head ->
-                head.isKept() || now.marks().isLive(head) || leased.contains(head.position()))
+                head.isKept() || now.marks().isLive(head) || leases.containsKey(head.position()))
             .toList();
     return Heads.pages(rows, PAGE_BYTES).stream()
-        .flatMap(page -> withExtras(page).stream())
+        .flatMap(page ->
+            withExtras(
+                page,
+                (head, extra) ->
+                    job(head, extra, now.phase(head, extra.chain(), leases.get(head.position()))))
+                .stream())
         .toList();
   }
 
-  private List<Job> withExtras(List<ItemHead> page) {
+  private List<Job> withExtras(List<ItemHead> page, BiFunction<ItemHead, ItemExtra, Job> job) {
     long bytes = page.stream().mapToLong(head -> Math.min(head.sizeBytes(), EXTRA_BYTES)).sum();
     try (Reservation memory = pool.open(queue.account())) {
       if (!memory.grow(MemoryPool.costOf(bytes), MEMORY_TIMEOUT)) {
@@ -137,31 +138,15 @@ final class JobRows {
       Map<Long, byte[]> extras = store.extras(opened, Heads.positions(page));
       return page.stream()
           .filter(head -> !head.isKept() || extras.containsKey(head.position()))
-          .map(head -> job(head, ItemExtra.decode(extras.get(head.position()))))
+          .map(head -> job.apply(head, ItemExtra.decode(extras.get(head.position()))))
           .toList();
     }
   }
 
-  private Job job(ItemHead head, ItemExtra extra) {
+  private Job job(ItemHead head, ItemExtra extra, JobPhase phase) {
     ItemId id = ItemId.of(slot.key(), head);
     ItemId origin = extra.origin().isEmpty() ? id : ItemId.parse(extra.origin());
-    Job.Stage stage =
-        switch (head.state()) {
-          case QUEUED, DELAYED -> Job.Stage.UNFINISHED;
-          case REDRIVEN -> Job.Stage.REDRIVEN;
-          case DEAD -> Job.Stage.DYING;
-          case KEPT -> stage(requireNonNull(extra.chain().ending()));
-          case OUTGOING, PART_RESULT, CRON_SCHEDULE ->
-              throw new IllegalStateException("expected an item but found " + head);
-        };
-    return new Job(slot, id, origin, stage, head.placedAt(), 0);
-  }
-
-  private static Job.Stage stage(ItemChain.Ending ending) {
-    if (ending.isCompleted()) {
-      return Job.Stage.COMPLETED;
-    }
-    return ending.equals(ItemChain.Ending.CANCELLED) ? Job.Stage.CANCELLED : Job.Stage.DEAD;
+    return new Job(slot, id, origin, Job.Stage.of(phase), head.placedAt(), 0);
   }
 
   /// Waits until a kept row that was just read is durable.

@@ -1,7 +1,5 @@
 package io.querator.service.job;
 
-import static java.util.Objects.requireNonNull;
-
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
@@ -16,6 +14,7 @@ import io.querator.service.routing.Placed;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.job.JobPhase;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -172,10 +171,14 @@ public final class PartitionJobs {
         new ChainReader(rows.store, rows.opened)
             .kept(id)
             .filter(row ->
-                row.hasContent() && requireNonNull(row.extra().chain().ending()).isCompleted());
+                row.hasContent()
+                    && JobPhase.of(row.head(), row.extra().chain(), JobPhase.Hold.NONE)
+                        == JobPhase.COMPLETED);
     kept.ifPresent(row -> rows.confirm(row.head()));
     return kept.flatMap(row -> rows.value(items.withContent(rows.queue, rows.partition, row)))
-        .map(row -> new ListedItem(ItemId.of(rows.slot.key(), row.head()), row, null, null, null))
+        .map(row ->
+            new ListedItem(
+                ItemId.of(rows.slot.key(), row.head()), row, JobPhase.COMPLETED, null, null))
         .map(item -> new Watched(item, new CompletableFuture<>()));
   }
 

@@ -119,7 +119,7 @@ final class JoinRound {
         page ->
             page.stream()
                 .filter(row ->
-                    Suspension.of(row.extra().chain(), row.head().position()) == Suspension.PARTS)
+                    Suspension.ofDelayed(row.head(), row.extra().chain()) == Suspension.PARTS)
                 .forEach(this::visit));
   }
 

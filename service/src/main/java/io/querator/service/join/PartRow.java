@@ -2,12 +2,13 @@ package io.querator.service.join;
 
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
-import io.querator.queue.suspend.Suspension;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.RowState;
+import io.querator.storage.job.JobPhase;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Interprets the row of a part, together with what the partition loop knows about it.
@@ -19,27 +20,27 @@ record PartRow(
       return PartState.OUTGOING;
     }
     boolean cleared = lease == null && now.marks().isCleared(head);
+    JobPhase phase = now.phase(head, extra.chain(), lease);
     if (isDeadLetter()) {
-      return stateOfDeadLetter(cleared);
+      return stateOfDeadLetter(phase, cleared);
     }
-    if (cleared || head.state() == RowState.REDRIVEN) {
+    if (cleared) {
       return PartState.REPORTING;
     }
-    if (lease != null) {
-      return lease.cancelling() ? PartState.CANCELLING : PartState.LEASED;
-    }
-    if (until() == 0) {
-      return PartState.WAITING;
-    }
-    return switch (Suspension.of(extra.chain(), head.position())) {
-      case PARTS -> PartState.WAITING_FOR_PARTS;
-      case SIGNAL -> PartState.WAITING_FOR_SIGNAL;
-      case SLEEP -> PartState.SLEEPING;
-      case null -> head.attempts() > 0 ? PartState.RETRYING : PartState.DELAYED;
+    return switch (phase) {
+      case WAITING -> PartState.WAITING;
+      case DELAYED -> PartState.DELAYED;
+      case RETRYING -> PartState.RETRYING;
+      case LEASED -> PartState.LEASED;
+      case CANCELLING -> PartState.CANCELLING;
+      case WAITING_FOR_PARTS -> PartState.WAITING_FOR_PARTS;
+      case WAITING_FOR_SIGNAL -> PartState.WAITING_FOR_SIGNAL;
+      case SLEEPING -> PartState.SLEEPING;
+      case DEAD_LETTERING, REDRIVING, COMPLETED, DEAD, CANCELLED -> PartState.REPORTING;
     };
   }
 
-  private PartState stateOfDeadLetter(boolean cleared) {
+  private PartState stateOfDeadLetter(JobPhase phase, boolean cleared) {
     ItemChain.Part part = extra.chain().part();
     if (part == null || !part.required()) {
       return PartState.REPORTING;
@@ -47,7 +48,7 @@ record PartRow(
     if (cleared) {
       return PartState.MISSING;
     }
-    return head.state() == RowState.REDRIVEN ? PartState.OUTGOING : PartState.DEAD;
+    return phase == JobPhase.REDRIVING ? PartState.OUTGOING : PartState.DEAD;
   }
 
   private boolean isDeadLetter() {
@@ -59,9 +60,7 @@ record PartRow(
     if (lease != null) {
       return lease.leaseDeadline();
     }
-    return head.isScheduled()
-        ? head.delayedUntil()
-        : now.groupDelays().getOrDefault(head.position(), 0L);
+    return Objects.requireNonNullElse(now.delayedUntil(head), 0L);
   }
 
   String origin(PartitionKey partition) {
