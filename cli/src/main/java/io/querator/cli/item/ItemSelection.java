@@ -17,6 +17,8 @@ import io.querator.client.message.QueueOverview;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
+import io.querator.storage.job.JobPhase;
+import io.querator.storage.job.JobRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -169,11 +171,12 @@ final class ItemSelection {
     return cursors(client).stream().flatMap(ItemCursor::remaining).filter(this::isExported);
   }
 
-  /// A cancelled job is listed until its lease ends, and an import would run it again.
   private boolean isExported(QueueItem found) {
+    // A node before 0.5.0 sends no phase, and one before 0.4.0 has no status either.
+    StorageItem item = found.getItem();
+    String phase = item.getPhase().isEmpty() ? item.getStatus() : item.getPhase();
     return matches(found)
-        && (state == State.CANCELLING
-            || !found.getItem().getStatus().equals(State.CANCELLING.toString()));
+        && (state == State.CANCELLING || JobPhase.named(phase).map(JobRules::export).orElse(true));
   }
 
   private boolean print(

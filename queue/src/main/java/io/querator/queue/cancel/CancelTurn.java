@@ -16,6 +16,7 @@ import io.querator.storage.item.Move;
 import io.querator.storage.item.PartQueues;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.job.JobRules;
 import io.querator.storage.state.cancel.CancelMark;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -119,16 +120,21 @@ public final class CancelTurn {
           "row " + row.position() + " was written by a newer owner of partition " + memory.key(),
           null);
     }
-    if (memory.leases.holds(row.position())) {
-      return CancelResult.State.CANCELLING;
+    if (!row.isItem() && !row.isKept()) {
+      return CancelResult.State.MOVED;
     }
-    if (row.isUnfinished() && moves.rows().waits(row) && !moves.defers(row)) {
-      endWaiting(row, reason);
-      return CancelResult.State.CANCELLED;
-    }
-    return row.isKept() && ItemChain.Ending.CANCELLED.equals(extra.chain().ending())
-        ? CancelResult.State.CANCELLED
-        : CancelResult.State.MOVED;
+    return switch (JobRules.cancel(moves.phases().of(row, extra.chain()))) {
+      case END -> {
+        if (!moves.rows().waits(row) || moves.defers(row)) {
+          yield CancelResult.State.MOVED;
+        }
+        endWaiting(row, reason);
+        yield CancelResult.State.CANCELLED;
+      }
+      case MARK -> CancelResult.State.CANCELLING;
+      case REPEAT -> CancelResult.State.CANCELLED;
+      case TOO_LATE -> CancelResult.State.MOVED;
+    };
   }
 
   private void endWaiting(ItemHead head, String reason) {

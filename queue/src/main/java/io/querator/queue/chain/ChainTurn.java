@@ -153,6 +153,29 @@ public final class ChainTurn {
     return departure == null || departure.move == null ? position : departure.move.to();
   }
 
+  /// Returns the chains of `rows` by position, including the waits and joins that this turn's
+  /// commands have begun. Blocks unless `rows` is empty.
+  public Map<Long, ItemChain> chains(List<ItemHead> rows) {
+    if (rows.isEmpty()) {
+      return Map.of();
+    }
+    long reserved = reserveExtras(rows.stream());
+    Map<Long, ItemChain> stored =
+        moves.rows().chains(rows.stream().map(ItemHead::position).toList());
+    if (reserved > 0) {
+      moves.budget().release(reserved);
+    }
+    Map<Long, ItemChain> current = new HashMap<>();
+    for (ItemHead row : rows) {
+      ItemChain chain = stored.getOrDefault(row.position(), ItemChain.NONE);
+      Move move = moves.changes().movedTo(row.position());
+      Departure departure = move == null ? null : departures.get(move.from());
+      SplitRequest split = departure == null ? null : departure.split;
+      current.put(row.position(), split == null ? chain : split.begunAt(row.position(), chain));
+    }
+    return current;
+  }
+
   // Rows of this package
 
   /// Deletes an outgoing row that its target has stored.

@@ -1,5 +1,7 @@
 package io.querator.queue.chain;
 
+import io.querator.storage.item.ItemChain;
+import io.querator.storage.item.PartTargets;
 import java.util.List;
 
 /// How a worker splits an item.
@@ -30,6 +32,25 @@ public record SplitRequest(
   /// Whether this is a wait, which leaves the item's step, memo and last join unchanged.
   public boolean isWait() {
     return sleep || !until.isEmpty();
+  }
+
+  /// Returns `chain` with as much of this request as shows the phase of the item at `position`.
+  /// [DepartureEffects] writes the whole record at the end of the turn.
+  ItemChain begunAt(long position, ItemChain chain) {
+    return isWait()
+        ? chain.with(new ItemChain.Wait(position, until))
+        : chain.with(
+            new ItemChain.Split(
+                chain.step() + 1,
+                memo,
+                position,
+                parts.size(),
+                0,
+                0,
+                List.of(),
+                requireSuccess,
+                gather,
+                PartTargets.UNKNOWN));
   }
 
   public long bytes() {

@@ -13,6 +13,7 @@ import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.job.JobRules;
 import io.querator.storage.state.checkpoint.CheckpointIndex;
 import io.querator.storage.state.checkpoint.CheckpointRecord;
 import io.querator.storage.state.checkpoint.Round;
@@ -44,6 +45,9 @@ public final class CheckpointTurn {
 
   /// The rows for which the turn's commands have signals, by position.
   private Map<Long, ItemHead> recipients = Map.of();
+
+  /// The chains of those recipients whose phase depends on it.
+  private Map<Long, ItemChain> chainsOfRecipients = Map.of();
 
   /// The rows that [#needsReleaseCheck] is true for, by position.
   private Map<Long, ItemExtra> released = Map.of();
@@ -96,6 +100,13 @@ public final class CheckpointTurn {
     records.prefetchIndexes(jobs);
     records.prefetch(names);
     recipients = moves.rows().heads(positions);
+    chainsOfRecipients =
+        moves
+            .chain()
+            .chains(
+                recipients.values().stream()
+                    .filter(row -> row.isKept() || moves.rows().isDelayed(row))
+                    .toList());
     released = moves.chain().extras(List.copyOf(toCheck));
   }
 
@@ -155,8 +166,8 @@ public final class CheckpointTurn {
     ItemHead head = recipients.get(signal.id().position());
     if (head == null
         || !signal.id().names(head)
-        || !head.isUnfinished()
-        || !(isLeased(signal.id()) || moves.rows().waits(head))) {
+        || !isPresent(head)
+        || !JobRules.signal(moves.phases().of(head, chainOf(head)))) {
       return WriteResult.Refused.OUTDATED_ID;
     }
     WriteResult result = writer.write(signal.origin(), signal.checkpoint(), false);
@@ -164,6 +175,17 @@ public final class CheckpointTurn {
       signalled.computeIfAbsent(head, _ -> new HashSet<>()).add(signal.checkpoint().name());
     }
     return result;
+  }
+
+  /// Whether a recipient is still at its position.
+  private boolean isPresent(ItemHead row) {
+    return row.isKept()
+        ? !moves.changes().takes(row.position())
+        : memory.leases.holds(row.position()) || moves.rows().waits(row);
+  }
+
+  private ItemChain chainOf(ItemHead recipient) {
+    return chainsOfRecipients.getOrDefault(recipient.position(), ItemChain.NONE);
   }
 
   // Waiting
@@ -184,16 +206,14 @@ public final class CheckpointTurn {
   /// Returns the jobs that wait for a signal which this turn has stored. Must be called after the
   /// turn's commands.
   public List<ItemHead> toWake() {
-    List<ItemHead> delayed = signalled.keySet().stream().filter(moves.rows()::isDelayed).toList();
-    Map<Long, ItemExtra> extras =
-        moves.chain().extras(delayed.stream().map(ItemHead::position).toList());
-    return delayed.stream()
-        .filter(head -> isAwaited(head, requireNonNull(extras.get(head.position()))))
+    return signalled.keySet().stream()
+        .filter(moves.rows()::isDelayed)
+        .filter(this::isAwaited)
         .toList();
   }
 
-  private boolean isAwaited(ItemHead head, ItemExtra extra) {
-    ItemChain.Wait wait = extra.chain().waitAt(head.position());
+  private boolean isAwaited(ItemHead head) {
+    ItemChain.Wait wait = chainOf(head).waitAt(head.position());
     return wait != null && !Collections.disjoint(wait.signals(), signalled.get(head));
   }
 

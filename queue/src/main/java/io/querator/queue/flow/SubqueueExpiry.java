@@ -1,6 +1,5 @@
 package io.querator.queue.flow;
 
-import io.querator.queue.DropReason;
 import io.querator.queue.loop.ExpirySweep;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.storage.item.Due;
@@ -80,14 +79,13 @@ public final class SubqueueExpiry {
   ///
   /// @return whether the row was dead-lettered
   static boolean deadLetterIfExpired(ItemHead head, ItemMoves moves) {
-    if (!moves.isExpired(head)
-        || moves.changes().writes(head.position())
-        || moves.changes().isFull()) {
+    if (moves.changes().writes(head.position())
+        || moves.changes().isFull()
+        || !moves.diesOfExpiry(head)) {
       return false;
     }
     moves.memory().flow().remove(head);
-    moves.totals().expired++;
-    moves.deadLetter(head, DropReason.EXPIRED);
+    moves.expire(head);
     return true;
   }
 }

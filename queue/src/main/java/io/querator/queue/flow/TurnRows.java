@@ -9,6 +9,7 @@ import io.querator.storage.PartitionStore;
 import io.querator.storage.StorageException;
 import io.querator.storage.item.Due;
 import io.querator.storage.item.DueRange;
+import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
@@ -194,6 +195,22 @@ public final class TurnRows {
                 .extras(memory.opened(), page)
                 .forEach((at, extra) -> flows.put(stored.get(at), ItemExtra.decode(extra).flow())));
     return flows;
+  }
+
+  /// Returns the chains of the rows at `positions`, by position, without this turn's additions. It
+  /// is missing for a row without an `extra`.
+  public Map<Long, ItemChain> chains(Collection<Long> positions) {
+    Map<Long, ItemChain> chains = new HashMap<>();
+    Map<Long, Long> stored =
+        storedAt(positions, (position, item) -> chains.put(position, item.extra().chain()));
+    inPages(
+        stored.keySet(),
+        page ->
+            store
+                .extras(memory.opened(), page)
+                .forEach(
+                    (at, extra) -> chains.put(stored.get(at), ItemExtra.decode(extra).chain())));
+    return chains;
   }
 
   /// Returns the [ItemExtra#origin] of the rows at `positions`, by position. It is missing or empty

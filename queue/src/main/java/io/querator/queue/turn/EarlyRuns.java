@@ -1,5 +1,7 @@
 package io.querator.queue.turn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.GroupHeadMarker;
@@ -7,12 +9,15 @@ import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.suspend.Suspension;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.job.JobPhase;
+import io.querator.storage.job.JobRules;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes [Command.RunNow]: an item is treated as if its delay had just ended. Owned by the
@@ -22,12 +27,17 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
   List<ItemId> run(Command.RunNow command) {
     List<ItemId> skipped = new ArrayList<>();
     List<ItemHead> scheduled = new ArrayList<>();
-    for (ItemId id : new LinkedHashSet<>(command.ids())) {
+    Set<ItemId> ids = new LinkedHashSet<>(command.ids());
+    Map<Long, JobPhase> phases =
+        moves.phases().of(ids.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());
+    for (ItemId id : ids) {
       ItemHead head = find(id);
-      if (head != null && head.isScheduled()) {
-        scheduled.add(head);
-      } else if (head == null || !endGroupDelay(head)) {
+      if (head == null || !JobRules.runNow(requireNonNull(phases.get(head.position())))) {
         skipped.add(id);
+      } else if (head.isScheduled()) {
+        scheduled.add(head);
+      } else {
+        endGroupDelay(head);
       }
     }
     List<ItemHead> first = Heads.first(scheduled, moves.changes().movableByCommand());
@@ -55,15 +65,13 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
     return head != null && id.names(head) ? head : null;
   }
 
-  /// @return whether the item had delayed its group
-  private boolean endGroupDelay(ItemHead head) {
+  private void endGroupDelay(ItemHead head) {
     PartitionMemory memory = moves.memory();
     GroupHeadMarker delay = memory.hasFlow() ? memory.flow().groups.delayOf(head.position()) : null;
     if (delay != null) {
       memory.flow().endDelay(delay, moves.changes());
       memory.chains.watches.changed(head.position());
     }
-    return delay != null;
   }
 
   private void wake(List<ItemHead> scheduled) {

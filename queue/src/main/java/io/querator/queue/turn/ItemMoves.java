@@ -29,6 +29,7 @@ import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.Subqueue;
+import io.querator.storage.job.JobRules;
 import io.querator.storage.state.ImportRecord;
 import io.querator.storage.state.JobFormatMark;
 import io.querator.storage.state.KeyEntry;
@@ -203,6 +204,17 @@ public final class ItemMoves {
 
   public boolean isExpired(ItemHead head) {
     return head.expireAt() <= now && expiry(head) <= now;
+  }
+
+  /// Whether a queued row has expired, and dies of that now. May block.
+  public boolean diesOfExpiry(ItemHead head) {
+    return isExpired(head) && JobRules.expire(phases().of(head), head.hasGroup());
+  }
+
+  /// Dead-letters an expired item that the caller has taken from its window.
+  public void expire(ItemHead head) {
+    totals.expired++;
+    deadLetter(head, DropReason.EXPIRED);
   }
 
   /// Returns how many dead items this turn deletes because there is no dead-letter queue, by

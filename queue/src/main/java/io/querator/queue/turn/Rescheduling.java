@@ -3,10 +3,10 @@ package io.querator.queue.turn;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.flow.dedup.UniqueKeys;
-import io.querator.queue.suspend.Suspension;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
+import io.querator.storage.job.JobRules;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import java.util.ArrayList;
@@ -43,13 +43,12 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
   }
 
   private @Nullable ItemHead find(ItemId id) {
-    boolean mayWait =
-        id.partition().equals(moves.memory().key()) && !moves.memory().leases.holds(id.position());
-    ItemHead head = mayWait ? rows.unleased(id.position()) : null;
-    return head != null && head.isUnfinished() && id.names(head) ? head : null;
+    ItemHead head =
+        id.partition().equals(moves.memory().key()) ? rows.unleased(id.position()) : null;
+    return head != null && id.names(head) ? head : null;
   }
 
-  /// Leaves out the suspended items, because their joins and waits are tied to their positions.
+  /// Leaves out the items that cannot be moved.
   private List<Candidate> read(List<ItemHead> heads) {
     List<Candidate> candidates = new ArrayList<>();
     moves
@@ -57,7 +56,7 @@ record Rescheduling(ItemMoves moves, RemovalCommands rows) {
         .withExtras(
             heads,
             (head, extra) -> {
-              if (Suspension.of(moves.phases().of(head, extra.chain())) == null) {
+              if (JobRules.reschedule(moves.phases().of(head, extra.chain()))) {
                 boolean hasStarted =
                     head.attempts() > 0
                         || extra.chain().step() > 0

@@ -126,8 +126,7 @@ public final class Timeouts {
         backlog.window.takeExpired(
             moves.now(), rowsLeft(), moves.changes().movableBytes(), moves::expiry)) {
       backlog.released(item);
-      moves.totals().expired++;
-      moves.deadLetter(item.head(), DropReason.EXPIRED);
+      moves.expire(item.head());
     }
   }
 
@@ -144,12 +143,13 @@ public final class Timeouts {
   public void expireBeyond(List<ItemHead> found) {
     for (ItemHead head : found) {
       boolean beyond = head.position() > memory.backlogs.of(head.subqueue()).windowEnd();
-      boolean waits = !memory.leases.holds(head.position()) && !memory.isCleared(head);
       // The queue may have been paused since the scan began.
-      if (!moves.changes().isFull() && beyond && waits && moves.isExpired(head)) {
-        moves.totals().expired++;
+      if (!moves.changes().isFull()
+          && beyond
+          && !memory.isCleared(head)
+          && moves.diesOfExpiry(head)) {
         memory.touchRange();
-        moves.deadLetter(head, DropReason.EXPIRED);
+        moves.expire(head);
       }
     }
   }

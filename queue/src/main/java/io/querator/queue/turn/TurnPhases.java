@@ -1,10 +1,15 @@
 package io.querator.queue.turn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.job.JobPhase;
 import io.querator.storage.job.JobPhase.Hold;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /// Returns the phases of jobs as the current turn sees them. Owned by the partition loop; lives for
 /// one turn.
@@ -14,6 +19,29 @@ public record TurnPhases(ItemMoves moves) {
   /// For a row whose `extra` the caller has read.
   public JobPhase of(ItemHead row, ItemChain chain) {
     return JobPhase.of(row, chain, hold(row));
+  }
+
+  /// Like [#of(List)], for one row.
+  public JobPhase of(ItemHead row) {
+    return requireNonNull(of(List.of(row)).get(row.position()));
+  }
+
+  /// Returns the phases by position. Blocks if one of them depends on a row's `extra`.
+  public Map<Long, JobPhase> of(List<ItemHead> rows) {
+    boolean maySuspend = moves.memory().chains.isInUse();
+    Map<Long, ItemChain> chains =
+        moves
+            .chain()
+            .chains(
+                rows.stream()
+                    .filter(row ->
+                        (maySuspend || row.isKept()) && JobPhase.dependsOnChain(row, hold(row)))
+                    .toList());
+    Map<Long, JobPhase> phases = new HashMap<>();
+    for (ItemHead row : rows) {
+      phases.put(row.position(), of(row, chains.getOrDefault(row.position(), ItemChain.NONE)));
+    }
+    return phases;
   }
 
   private Hold hold(ItemHead row) {

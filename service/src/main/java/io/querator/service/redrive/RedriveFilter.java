@@ -18,6 +18,7 @@ import io.querator.storage.catalog.Redrive.Kept;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.StoredItem;
+import io.querator.storage.job.JobRules;
 import io.querator.storage.state.redrive.JobHistory;
 import java.time.InstantSource;
 import java.util.Set;
@@ -75,9 +76,14 @@ record RedriveFilter(
     if (!isOld(listed) || !redrive.selection().matches(listed.id().toString(), listed.item())) {
       return new Fate.Other();
     }
-    if (listed.lease() != null) {
-      return new Fate.Stays(Kept.ONE_LEASED);
-    }
+    return switch (JobRules.redrive(listed.phase(), listed.item().head().hasGroup())) {
+      case SEND -> send(listed);
+      case REPORT_LEASED -> new Fate.Stays(Kept.ONE_LEASED);
+      case IGNORE -> new Fate.Other();
+    };
+  }
+
+  private Fate send(ListedItem listed) {
     String to = queueOf(listed.item());
     ServedQueue queue = to.isEmpty() || to.equals(deadQueue) ? null : queues.find(to);
     if (queue == null || !takes(queue)) {

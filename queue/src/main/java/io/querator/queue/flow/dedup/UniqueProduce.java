@@ -16,6 +16,7 @@ import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
+import io.querator.storage.job.JobRules;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.UniqueRecord;
@@ -82,8 +83,9 @@ public final class UniqueProduce {
       moves.parked().find(wanted).forEach(this::addParked);
     }
     followKeys(wanted);
-    // A cancelled item will not be completed, so it must not take the place of a new one.
-    leased.values().removeIf(head -> memory.cancels.leases.isCancelled(head.position()));
+    leased
+        .values()
+        .removeIf(head -> JobRules.duplicate(moves.phases().of(head)) == JobRules.Duplicate.NONE);
     waiting.values().removeIf(head -> moves.cancels().isCancelled(StoredItem.withoutContent(head)));
   }
 
