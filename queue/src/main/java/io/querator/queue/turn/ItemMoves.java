@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// gives it a new id. For example, a retry with a delay replaces the row with one that has a due
 /// time, and [#wake] later replaces that row with one at the tail of the queue.
 ///
-/// Before an item is moved or deleted, the caller must remove it from its window or lease.
+/// Before an item is moved or deleted, the caller must remove it from its window. A leased item
+/// goes through [Attempts#end] instead.
 public final class ItemMoves {
   /// A shorter delay than this is treated as no delay.
   static final long IMMEDIATE_MICROS = 100_000;
@@ -64,6 +65,7 @@ public final class ItemMoves {
 
   private final ChainTurn chain;
   private final CancelTurn cancels;
+  private final Attempts attempts;
 
   private @Nullable Map<DropReason, Integer> dropped;
 
@@ -110,6 +112,7 @@ public final class ItemMoves {
     this.now = now;
     chain = new ChainTurn(store, this);
     cancels = new CancelTurn(store, this, context.transfers());
+    attempts = new Attempts(this, context.random());
   }
 
   public PartitionMemory memory() {
@@ -165,6 +168,10 @@ public final class ItemMoves {
       parked = new ParkedJobs(this);
     }
     return parked;
+  }
+
+  Attempts attempts() {
+    return attempts;
   }
 
   public TurnPhases phases() {
@@ -228,56 +235,6 @@ public final class ItemMoves {
   void beginLease(Lease lease) {
     memory.leases.add(lease);
     changes.lease(lease.stored(memory.clock.storedDeadline(lease.deadline)));
-  }
-
-  /// Ends the lease of an item that will be deleted or moved. The lease's row can be deleted later.
-  void endLease(ItemHead head) {
-    Lease ended = release(head);
-    if (ended != null && !changes.dropLease(ended.id)) {
-      memory.endedLeases.add(ended.id, now);
-    }
-  }
-
-  /// Ends the lease of an item that keeps its position. If this was the lease's last item, the
-  /// lease's row is deleted in this turn, because a reload would otherwise treat the item as
-  /// leased.
-  void endLeaseInPlace(ItemHead head) {
-    Lease ended = release(head);
-    if (ended != null) {
-      changes.endLease(ended.id);
-    }
-  }
-
-  /// Ends a leased item if it has been cancelled. Everything that ends a lease must call this
-  /// first, unless it deletes the item.
-  boolean endIfCancelled(ItemHead head) {
-    String reason = memory.cancels.leases.reason(head.position());
-    if (reason != null) {
-      endLeaseInPlace(head); // Other items of the lease may just have been released in place.
-      cancel(head, reason);
-    }
-    return reason != null;
-  }
-
-  /// Removes an item from its lease in memory.
-  ///
-  /// @return the lease if this was its last item, otherwise null
-  private @Nullable Lease release(ItemHead head) {
-    if (memory.isCleared(head) || isBeyondItsWindow(head)) {
-      memory.touchRange();
-    }
-    Lease lease = memory.leases.get(head.position());
-    trail.leaseEnded(head, lease);
-    memory.chains.watches.leaseEnded(head.position());
-    memory.cancels.leases.leaseEnded(head.position());
-    if (memory.hasFlow()) {
-      memory.flow().ended(head, lease.since);
-    }
-    return memory.leases.release(head.position());
-  }
-
-  private boolean isBeyondItsWindow(ItemHead head) {
-    return !head.isKeyed() && head.position() > memory.backlogs.of(head.subqueue()).windowEnd();
   }
 
   /// Makes an item wait again under a new id. It goes to the tail, unless it has a group, in which

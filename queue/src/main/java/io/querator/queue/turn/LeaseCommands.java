@@ -3,7 +3,6 @@ package io.querator.queue.turn;
 import io.querator.queue.Command;
 import io.querator.queue.Command.Extended;
 import io.querator.queue.Command.RetryItem;
-import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.flow.GroupHeadMarker;
@@ -17,7 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,23 +26,16 @@ final class LeaseCommands {
   /// Later changes to single items then rewrite only a small row.
   private static final int REST_MAX = 32;
 
-  /// The beginning of the client ids of push delivery.
-  private static final String PUSHER = "push@";
-
-  /// An item that a pusher defers wakes at least this long before it expires.
-  private static final long WAKE_MARGIN_MICROS = 1_000_000;
-
   private final ItemMoves moves;
   private final PartitionMemory memory;
-  private final RandomGenerator random;
+  private final Attempts attempts;
   private final List<Runnable> replies;
 
-  /// @param random for the back-off of retried items
   /// @param replies actions that run after the turn is committed
-  LeaseCommands(ItemMoves moves, RandomGenerator random, List<Runnable> replies) {
+  LeaseCommands(ItemMoves moves, List<Runnable> replies) {
     this.moves = moves;
     this.memory = moves.memory();
-    this.random = random;
+    this.attempts = moves.attempts();
     this.replies = replies;
   }
 
@@ -72,16 +63,8 @@ final class LeaseCommands {
     for (ItemId id : release.ids()) {
       ItemHead head = find(id);
       if (head != null && !moves.defers(head)) {
-        Lease lease = memory.leases.get(head.position());
-        named.add(lease);
-        if (moves.endIfCancelled(head)) {
-          continue;
-        }
-        if (release.delayMicros() > 0 && lease.client.startsWith(PUSHER)) {
-          releaseWithinExpiry(head, release.delayMicros());
-        } else {
-          release(head, release.delayMicros());
-        }
+        named.add(memory.leases.get(head.position()));
+        attempts.end(head, new AttemptEnd.Released(release.delayMicros()));
       }
     }
     if (release.delayMicros() == 0) {
@@ -120,8 +103,8 @@ final class LeaseCommands {
   void endCancelled(List<ItemId> ids) {
     for (ItemId id : ids) {
       ItemHead head = find(id);
-      if (head != null && !moves.changes().isFilledByCommand()) {
-        moves.endIfCancelled(head);
+      if (head != null && !mayComplete(id) && !moves.changes().isFilledByCommand()) {
+        attempts.end(head, new AttemptEnd.Completed(Completion.NONE));
       }
     }
   }
@@ -135,69 +118,26 @@ final class LeaseCommands {
     for (ItemId id : ids) {
       ItemHead head = find(id);
       // There is no head if the lease has ended, or if the command lists the id twice.
-      if (head != null && !moves.defers(head) && !moves.endIfCancelled(head)) {
-        moves.endLease(head);
-        moves.complete(head, completions.getOrDefault(id, Completion.NONE));
+      if (head != null && !moves.defers(head)) {
+        attempts.end(head, new AttemptEnd.Completed(completions.getOrDefault(id, Completion.NONE)));
       }
     }
   }
 
   boolean split(Command.Split split) {
     ItemHead head = find(split.id());
-    if (head != null && moves.endIfCancelled(head)) {
-      return false;
-    }
-    if (head != null) {
-      moves.endLease(head);
-      moves.split(head, split.request());
-    }
-    return head != null;
+    return head != null
+        && attempts.end(head, new AttemptEnd.Split(split.request())) != Attempts.Fate.CANCELLED;
   }
 
   private void retry(RetryItem item) {
     ItemHead head = find(item.id());
-    if (head == null || moves.defers(head) || moves.endIfCancelled(head)) {
-      return;
-    }
-    moves.endLease(head);
-    moves.totals().retried++;
-    moves.chain().failed(head, item.error());
-    if (item.dead()) {
-      moves.deadLetter(head, DropReason.RETRIED_AS_DEAD, item.error());
-    } else if (moves.settings().isLastAttempt(head.attempts())) {
-      moves.deadLetter(head, DropReason.ATTEMPTS_EXHAUSTED, item.error());
-    } else if (item.retryAt() == RetryItem.BY_QUEUE) {
-      long delay = moves.settings().drawRetryDelay(head.attempts(), random);
-      moves.requeue(head, head.attempts(), moves.now() + delay, item.error());
-    } else {
-      moves.requeue(head, head.attempts(), item.retryAt(), item.error());
-    }
-  }
-
-  /// A delay that outlasts an item's expiry starts its `expire_timeout` again. A pusher keeps
-  /// delaying the items of an endpoint that is down, so they would never expire.
-  private void releaseWithinExpiry(ItemHead head, long delayMicros) {
-    long leftMicros = moves.expiry(head) - moves.now() - WAKE_MARGIN_MICROS;
-    if (leftMicros > 0) {
-      release(head, Math.min(delayMicros, leftMicros));
-    } else {
-      moves.endLease(head);
-      moves.deadLetter(head.withAttempts(uncounted(head)), DropReason.EXPIRED);
-    }
-  }
-
-  private void release(ItemHead head, long delayMicros) {
-    memory.releases.add(head.position(), moves.changes());
-    if (delayMicros > 0) {
-      moves.endLease(head);
-      moves.requeue(head, uncounted(head), moves.now() + delayMicros, "");
-    } else if (!head.hasGroup() && moves.checkpoints().existFor(head)) {
-      // A job with checkpoints gets a new id, so that its former worker cannot write any more.
-      // Other items of the lease may just have been released in place.
-      moves.endLeaseInPlace(head);
-      moves.requeue(head, uncounted(head));
-    } else {
-      putBack(head);
+    if (head != null && !moves.defers(head)) {
+      attempts.end(
+          head,
+          item.dead()
+              ? new AttemptEnd.Rejected(item.error())
+              : new AttemptEnd.Failed(item.retryAt(), item.error()));
     }
   }
 
@@ -248,34 +188,11 @@ final class LeaseCommands {
     }
   }
 
-  /// Returns an item's attempts without the current lease. An imported lease may have 0 attempts.
-  private static int uncounted(ItemHead head) {
-    return Math.max(0, head.attempts() - 1);
-  }
-
-  /// Ends the lease of an item without counting the attempt. Leasing does not change a row, so the
-  /// item normally just becomes ready at its old position. Two kinds of items are moved instead: an
-  /// item that was leased during a clear, whose position now counts as cleared, and an item of a
-  /// group, which needs a new id.
-  private void putBack(ItemHead head) {
-    if (moves.endIfCancelled(head)) {
-      return;
-    }
-    moves.endLeaseInPlace(head);
-    if (memory.isCleared(head) || head.hasGroup()) {
-      moves.requeue(head, uncounted(head));
-    } else if (head.isKeyed()) {
-      memory.flow().add(head.withAttempts(uncounted(head)));
-    } else {
-      memory.backlogs.of(head.subqueue()).returned(head);
-    }
-  }
-
   /// Releases the leased items that follow a requeued item of their group, so that they cannot be
   /// completed before it.
   void releaseFollowers() {
     for (long position : moves.takeFollowers()) {
-      release(memory.leases.get(position).head(position), 0);
+      attempts.end(memory.leases.get(position).head(position), new AttemptEnd.Released(0));
     }
   }
 
@@ -400,7 +317,7 @@ final class LeaseCommands {
       if (memory.hasFlow()) {
         memory.flow().notDelivered(head, lease.since);
       }
-      putBack(head);
+      attempts.end(head, new AttemptEnd.Undelivered());
     }
     replies.add(() -> memory.undelivered.settled(lease));
   }

@@ -123,8 +123,7 @@ public final class RemovalCommands {
     }
     ItemHead leased = memory.leases.find(id);
     if (leased != null) {
-      moves.endLease(leased);
-      moves.removeReady(leased);
+      moves.attempts().end(leased, new AttemptEnd.Deleted());
       return;
     }
 

@@ -18,9 +18,6 @@ import java.util.stream.Stream;
 /// available, and deletes cleared rows. Owned by the partition loop; lives for one turn.
 public final class Timeouts {
 
-  /// The error in the history of an attempt whose lease has expired.
-  private static final String LEASE_EXPIRED = "the lease ran out";
-
   private final ItemMoves moves;
   private final PartitionMemory memory;
   private final int rowsMax;
@@ -98,23 +95,10 @@ public final class Timeouts {
       if (head.hasGroup()) {
         groups.add(head.subqueue());
       }
-      if (moves.endIfCancelled(head)) {
-        continue;
-      }
-      moves.totals().leasesExpired++;
-      moves.endLease(head);
-      if (!notBegun.contains(head.position())) {
-        moves.chain().failed(head, LEASE_EXPIRED);
-      }
-      boolean exhausted = moves.settings().isExhausted(head.attempts());
-      if (notBegun.contains(head.position())) {
-        moves.requeue(head, Math.max(0, head.attempts() - 1));
-      } else if (exhausted || moves.isExpired(head)) {
-        moves.deadLetter(head, exhausted ? DropReason.ATTEMPTS_EXHAUSTED : DropReason.EXPIRED);
-      } else {
-        moves.requeueAfterExpiredLease(head);
-        woken |= !head.isKeyed();
-      }
+      AttemptEnd end =
+          notBegun.contains(head.position()) ? new AttemptEnd.NotBegun() : new AttemptEnd.Expired();
+      boolean isRequeued = moves.attempts().end(head, end) == Attempts.Fate.STAYS;
+      woken |= isRequeued && !head.isKeyed();
     }
   }
 

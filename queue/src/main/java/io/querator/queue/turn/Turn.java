@@ -79,7 +79,7 @@ public final class Turn {
     moves = new ItemMoves(store, memory, settings, totals, context, budget, now);
     time = new Timeouts(moves, rowsMax);
     incoming = new IncomingItems(moves, prefetch);
-    leased = new LeaseCommands(moves, context.random(), replies);
+    leased = new LeaseCommands(moves, replies);
     removals = new RemovalCommands(moves, prefetch.heads());
   }
 

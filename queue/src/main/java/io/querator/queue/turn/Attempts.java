@@ -1,0 +1,246 @@
+package io.querator.queue.turn;
+
+import io.querator.queue.Command;
+import io.querator.queue.DropReason;
+import io.querator.queue.chain.Completion;
+import io.querator.queue.chain.SplitRequest;
+import io.querator.queue.memory.Lease;
+import io.querator.queue.memory.PartitionMemory;
+import io.querator.storage.item.ItemHead;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Ends leases. Every lease of an item ends in [#end], which alone checks for a cancel and counts
+/// attempts. The only exception is a clear, which drops all leases of the partition at once. Owned
+/// by the partition loop; lives for one turn.
+///
+/// For example, a worker's retry is an [AttemptEnd.Failed]. If the job was cancelled meanwhile, it
+/// ends as cancelled. Otherwise it waits for its next attempt, or dies if this was its last one.
+final class Attempts {
+  /// The beginning of the client ids of push delivery.
+  private static final String PUSHER = "push@";
+
+  /// An item that a pusher defers wakes at least this long before it expires.
+  private static final long WAKE_MARGIN_MICROS = 1_000_000;
+
+  /// The error in the history of an attempt whose lease has expired.
+  private static final String LEASE_EXPIRED = "the lease ran out";
+
+  private final ItemMoves moves;
+  private final PartitionMemory memory;
+  private final RandomGenerator random;
+
+  /// What has become of a job whose lease has ended.
+  enum Fate {
+    /// The job is still in the queue.
+    STAYS,
+    ENDED,
+    /// The job has ended as cancelled, whatever the [AttemptEnd] was.
+    CANCELLED
+  }
+
+  /// @param random for the back-off of retried items
+  Attempts(ItemMoves moves, RandomGenerator random) {
+    this.moves = moves;
+    this.memory = moves.memory();
+    this.random = random;
+  }
+
+  /// Ends the lease of `head`, and moves or deletes the item accordingly.
+  Fate end(ItemHead head, AttemptEnd end) {
+    String cancelReason = memory.cancels.leases.reason(head.position());
+    if (cancelReason != null && yieldsToCancel(end)) {
+      endLeaseInPlace(head); // Other items of the lease may just have been released in place.
+      moves.cancel(head, cancelReason);
+      return Fate.CANCELLED;
+    }
+    return switch (end) {
+      case AttemptEnd.Completed(var completion) -> complete(head, completion);
+      case AttemptEnd.Split(var request) -> split(head, request);
+      case AttemptEnd.Failed(var retryAt, var error) -> fail(head, retryAt, error);
+      case AttemptEnd.Rejected(var error) -> reject(head, error);
+      case AttemptEnd.Released(var delayMicros) ->
+          delayMicros > 0 && isPushed(head)
+              ? releaseWithinExpiry(head, delayMicros)
+              : release(head, delayMicros);
+      case AttemptEnd.Expired() -> expire(head);
+      case AttemptEnd.NotBegun() -> expireUncounted(head);
+      case AttemptEnd.Undelivered() -> putBack(head);
+      case AttemptEnd.Deleted() -> delete(head);
+    };
+  }
+
+  private static boolean yieldsToCancel(AttemptEnd end) {
+    return switch (end) {
+      case AttemptEnd.Completed _,
+          AttemptEnd.Split _,
+          AttemptEnd.Failed _,
+          AttemptEnd.Rejected _,
+          AttemptEnd.Released _,
+          AttemptEnd.Expired _,
+          AttemptEnd.NotBegun _,
+          AttemptEnd.Undelivered _ ->
+          true;
+      case AttemptEnd.Deleted _ -> false;
+    };
+  }
+
+  private Fate complete(ItemHead head, Completion completion) {
+    endLease(head);
+    moves.complete(head, completion);
+    return Fate.ENDED;
+  }
+
+  private Fate split(ItemHead head, SplitRequest request) {
+    endLease(head);
+    moves.split(head, request);
+    return Fate.STAYS;
+  }
+
+  private Fate fail(ItemHead head, long retryAt, String error) {
+    endFailedLease(head, error);
+    if (moves.settings().isLastAttempt(head.attempts())) {
+      return die(head, DropReason.ATTEMPTS_EXHAUSTED, error);
+    }
+    long readyAt =
+        retryAt == Command.RetryItem.BY_QUEUE
+            ? moves.now() + moves.settings().drawRetryDelay(head.attempts(), random)
+            : retryAt;
+    moves.requeue(head, head.attempts(), readyAt, error);
+    return Fate.STAYS;
+  }
+
+  private Fate reject(ItemHead head, String error) {
+    endFailedLease(head, error);
+    return die(head, DropReason.RETRIED_AS_DEAD, error);
+  }
+
+  private void endFailedLease(ItemHead head, String error) {
+    endLease(head);
+    moves.totals().retried++;
+    moves.chain().failed(head, error);
+  }
+
+  private Fate expire(ItemHead head) {
+    endLease(head);
+    moves.totals().leasesExpired++;
+    moves.chain().failed(head, LEASE_EXPIRED);
+    if (moves.settings().isExhausted(head.attempts())) {
+      return die(head, DropReason.ATTEMPTS_EXHAUSTED, "");
+    }
+    if (moves.isExpired(head)) {
+      return die(head, DropReason.EXPIRED, "");
+    }
+    moves.requeueAfterExpiredLease(head);
+    return Fate.STAYS;
+  }
+
+  private Fate expireUncounted(ItemHead head) {
+    endLease(head);
+    moves.totals().leasesExpired++;
+    moves.requeue(head, uncounted(head));
+    return Fate.STAYS;
+  }
+
+  private boolean isPushed(ItemHead head) {
+    return memory.leases.get(head.position()).client.startsWith(PUSHER);
+  }
+
+  /// A delay that outlasts an item's expiry starts its `expire_timeout` again. A pusher keeps
+  /// delaying the items of an endpoint that is down, so they would never expire.
+  private Fate releaseWithinExpiry(ItemHead head, long delayMicros) {
+    long leftMicros = moves.expiry(head) - moves.now() - WAKE_MARGIN_MICROS;
+    if (leftMicros > 0) {
+      return release(head, Math.min(delayMicros, leftMicros));
+    }
+    endLease(head);
+    return die(head.withAttempts(uncounted(head)), DropReason.EXPIRED, "");
+  }
+
+  private Fate release(ItemHead head, long delayMicros) {
+    memory.releases.add(head.position(), moves.changes());
+    if (delayMicros > 0) {
+      endLease(head);
+      moves.requeue(head, uncounted(head), moves.now() + delayMicros, "");
+    } else if (!head.hasGroup() && moves.checkpoints().existFor(head)) {
+      // A job with checkpoints gets a new id, so that its former worker cannot write any more.
+      // Other items of the lease may just have been released in place.
+      endLeaseInPlace(head);
+      moves.requeue(head, uncounted(head));
+    } else {
+      return putBack(head);
+    }
+    return Fate.STAYS;
+  }
+
+  /// Ends the lease of an item without counting the attempt. Leasing does not change a row, so the
+  /// item normally just becomes ready at its old position. Two kinds of items are moved instead: an
+  /// item that was leased during a clear, whose position now counts as cleared, and an item of a
+  /// group, which needs a new id.
+  private Fate putBack(ItemHead head) {
+    endLeaseInPlace(head);
+    if (memory.isCleared(head) || head.hasGroup()) {
+      moves.requeue(head, uncounted(head));
+    } else if (head.isKeyed()) {
+      memory.flow().add(head.withAttempts(uncounted(head)));
+    } else {
+      memory.backlogs.of(head.subqueue()).returned(head);
+    }
+    return Fate.STAYS;
+  }
+
+  private Fate delete(ItemHead head) {
+    endLease(head);
+    moves.removeReady(head);
+    return Fate.ENDED;
+  }
+
+  private Fate die(ItemHead head, DropReason reason, String error) {
+    moves.deadLetter(head, reason, error);
+    return Fate.ENDED;
+  }
+
+  /// Returns an item's attempts without the current lease. An imported lease may have 0 attempts.
+  private static int uncounted(ItemHead head) {
+    return Math.max(0, head.attempts() - 1);
+  }
+
+  /// Ends the lease of an item that will be deleted or moved. The lease's row can be deleted later.
+  private void endLease(ItemHead head) {
+    Lease ended = leave(head);
+    if (ended != null && !moves.changes().dropLease(ended.id)) {
+      memory.endedLeases.add(ended.id, moves.now());
+    }
+  }
+
+  /// Ends the lease of an item that keeps its position. If this was the lease's last item, the
+  /// lease's row is deleted in this turn, because a reload would otherwise treat the item as
+  /// leased.
+  private void endLeaseInPlace(ItemHead head) {
+    Lease ended = leave(head);
+    if (ended != null) {
+      moves.changes().endLease(ended.id);
+    }
+  }
+
+  /// Removes an item from its lease in memory.
+  ///
+  /// @return the lease if this was its last item, otherwise null
+  private @Nullable Lease leave(ItemHead head) {
+    if (memory.isCleared(head) || isBeyondItsWindow(head)) {
+      memory.touchRange();
+    }
+    Lease lease = memory.leases.get(head.position());
+    moves.trail.leaseEnded(head, lease);
+    memory.chains.watches.leaseEnded(head.position());
+    memory.cancels.leases.leaseEnded(head.position());
+    if (memory.hasFlow()) {
+      memory.flow().ended(head, lease.since);
+    }
+    return memory.leases.release(head.position());
+  }
+
+  private boolean isBeyondItsWindow(ItemHead head) {
+    return !head.isKeyed() && head.position() > memory.backlogs.of(head.subqueue()).windowEnd();
+  }
+}
