@@ -2,6 +2,7 @@ package io.querator.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.storage.item.Position;
 import io.querator.storage.state.LowWater;
 import java.time.Instant;
 
@@ -38,6 +39,12 @@ public sealed interface OpenResult {
       requireNonNull(databaseTime, "databaseTime");
       requireNonNull(lowWater, "lowWater");
       requireNonNull(server, "server");
+    }
+
+    /// Whether the row at `position` was written under a later epoch. An owner that has been
+    /// replaced can still read such rows, until its next commit is rejected.
+    public boolean isOfNewerOwner(long position) {
+      return Position.epoch(position).compareTo(epoch) > 0;
     }
 
     /// An opening in a store that has only one server.

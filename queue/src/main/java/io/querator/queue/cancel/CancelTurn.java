@@ -8,13 +8,11 @@ import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RemovalCommands;
 import io.querator.storage.PartitionStore;
-import io.querator.storage.StorageException;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.PartQueues;
-import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.job.JobRules;
 import io.querator.storage.state.cancel.CancelMark;
@@ -113,12 +111,6 @@ public final class CancelTurn {
   private CancelResult.State cancel(ItemHead row, ItemExtra extra, String reason) {
     if (extra.chain().part() != null && extra.chain().part().required()) {
       memory.chains.use(); // In a dead-letter queue, this may be the first item that must report.
-    }
-    if (Position.number(row.position()) > memory.lastNumber()) {
-      // The reload will find out that this owner has been replaced.
-      throw new StorageException.Unavailable(
-          "row " + row.position() + " was written by a newer owner of partition " + memory.key(),
-          null);
     }
     if (!row.isItem() && !row.isKept()) {
       return CancelResult.State.MOVED;

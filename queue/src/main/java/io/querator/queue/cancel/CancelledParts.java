@@ -50,8 +50,7 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
     boolean added = false;
     boolean full = false;
     for (Cancellation cancellation : command.cancellations()) {
-      // Only a commit shows that no newer owner knows more than this one.
-      moves.changes().lowWater(memory.lowWater());
+      moves.proveOwnership();
       List<String> jobs = hasParts || !command.onlyWithParts() ? unknown(cancellation) : List.of();
       full |= !jobs.isEmpty() && cancels().tombstones.isFull();
       if (!jobs.isEmpty() && !full) {

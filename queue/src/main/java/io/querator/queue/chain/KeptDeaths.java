@@ -86,8 +86,6 @@ final class KeptDeaths {
   List<Row> of(String origin) {
     return byOrigin.getOrDefault(origin, List.of()).stream()
         .filter(row -> !moves.changes().takes(row.head().position()))
-        // An owner that has been replaced can read its successor's rows. Its commit will fail.
-        .filter(row -> !moves.changes().writes(row.head().position()))
         .toList();
   }
 }

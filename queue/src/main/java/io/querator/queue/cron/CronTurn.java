@@ -198,8 +198,7 @@ public final class CronTurn {
   private boolean delete(String name) {
     Entry entry = cron.find(name);
     if (entry == null) {
-      // Force a commit, because only the fence proves that no newer owner has created the schedule.
-      moves.changes().lowWater(memory.lowWater());
+      moves.proveOwnership();
       return false;
     }
     remove(entry);

@@ -103,7 +103,7 @@ public final class TurnRows {
       int to = Math.min(ranges.size(), pages.size() + PartitionStore.RANGES_MAX);
       for (List<ItemHead> stored :
           store.firsts(memory.opened(), ranges.subList(pages.size(), to), each)) {
-        pages.add(withWritten(stored, ranges.get(pages.size()), each));
+        pages.add(withWritten(memory.checkOwn(stored), ranges.get(pages.size()), each));
       }
     }
     return pages;
@@ -122,7 +122,7 @@ public final class TurnRows {
 
   /// The first `max` stored rows of `range`.
   public List<ItemHead> heads(PositionRange range, int max) {
-    return store.heads(memory.opened(), range, max);
+    return memory.checkOwn(store.heads(memory.opened(), range, max));
   }
 
   /// Returns the rows at `positions` that are stored or that this turn writes, by position.
@@ -133,7 +133,7 @@ public final class TurnRows {
     inPages(
         stored.keySet(),
         page -> {
-          for (ItemHead head : store.heads(memory.opened(), page)) {
+          for (ItemHead head : memory.checkOwn(store.heads(memory.opened(), page))) {
             long position = requireNonNull(stored.get(head.position()));
             Move move = changes.movedTo(position);
             heads.put(position, move == null ? head : head.after(move));

@@ -185,7 +185,9 @@ public record TurnPrefetch(
     long[] sorted = positions.stream().mapToLong(Long::longValue).sorted().toArray();
     for (int from = 0; from < sorted.length; from += HEADS_MAX) {
       long[] page = Arrays.copyOfRange(sorted, from, Math.min(sorted.length, from + HEADS_MAX));
-      store.heads(memory.opened(), page).forEach(head -> heads.put(head.position(), head));
+      memory
+          .checkOwn(store.heads(memory.opened(), page))
+          .forEach(head -> heads.put(head.position(), head));
     }
     return heads;
   }

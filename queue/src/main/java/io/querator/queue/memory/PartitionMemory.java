@@ -21,6 +21,7 @@ import io.querator.queue.turn.TurnChanges;
 import io.querator.queue.waiting.Consumers;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.StorageException;
 import io.querator.storage.catalog.PauseHistory;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.item.ItemHead;
@@ -212,6 +213,20 @@ public final class PartitionMemory {
   /// The number of the last position that was assigned.
   public long lastNumber() {
     return positions.last();
+  }
+
+  /// Returns rows that a turn has read, after making sure that this memory knows about them.
+  ///
+  /// @throws StorageException.Unavailable if a newer owner has written one of them. The reload then
+  ///   finds out that this owner has been replaced
+  public List<ItemHead> checkOwn(List<ItemHead> rows) {
+    for (ItemHead row : rows) {
+      if (opened().isOfNewerOwner(row.position())) {
+        throw new StorageException.Unavailable(
+            "row " + row.position() + " was written by a newer owner of partition " + key(), null);
+      }
+    }
+    return rows;
   }
 
   public long nextLease() {

@@ -73,8 +73,7 @@ public final class OutgoingTransfers {
 
   /// Whether no batch for `target` is open.
   public boolean isSettled(PartitionKey target) {
-    // Only a commit shows that no newer owner has opened one.
-    moves.changes().lowWater(memory.lowWater());
+    moves.proveOwnership();
     return memory.lanes.sendingTo(target).isEmpty();
   }
 

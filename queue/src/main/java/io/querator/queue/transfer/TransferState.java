@@ -2,11 +2,9 @@ package io.querator.queue.transfer;
 
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.memory.PartitionMemory;
-import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionStore;
 import io.querator.storage.item.ItemHead;
-import io.querator.storage.item.Position;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.OutboxReceipt;
 import io.querator.storage.state.StateEntry;
@@ -98,10 +96,10 @@ public final class TransferState {
   ///
   /// An owner that has been replaced can still read the rows that its successor has queued. It must
   /// not deliver them this way, because this protocol sends without committing first.
-  boolean isLegacy(ItemHead row, Epoch epoch) {
+  boolean isLegacy(ItemHead row, Opened opened) {
     return row.isItem()
         && (start == null || row.position() < start.position())
-        && Position.epoch(row.position()).compareTo(epoch) <= 0;
+        && !opened.isOfNewerOwner(row.position());
   }
 
   /// Completes with the result of the cron run in the row at `position`. It never completes if the

@@ -87,11 +87,9 @@ public record TransferTasks(PartitionStore store, PartitionContext context) {
       PartitionMemory memory,
       QueueSettings settings) {
     Opened opened = memory.opened();
-    boolean legacy = memory.transfers.isLegacy(next.getFirst(), opened.epoch());
+    boolean legacy = memory.transfers.isLegacy(next.getFirst(), opened);
     List<ItemHead> rows =
-        next.stream()
-            .takeWhile(row -> memory.transfers.isLegacy(row, opened.epoch()) == legacy)
-            .toList();
+        next.stream().takeWhile(row -> memory.transfers.isLegacy(row, opened) == legacy).toList();
     TransferLane.Obstacles obstacles = lane.obstacles();
     TransferReader reader =
         new TransferReader(

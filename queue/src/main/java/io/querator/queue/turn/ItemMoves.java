@@ -156,6 +156,15 @@ public final class ItemMoves {
     }
   }
 
+  /// Makes the turn commit even if it changes nothing, by storing the low-water mark again. An
+  /// answer that something does not exist needs this, because only the fence of a commit proves
+  /// that no newer owner has added it.
+  public void proveOwnership() {
+    if (changes.isEmpty()) {
+      changes.lowWater(memory.lowWater());
+    }
+  }
+
   public CheckpointTurn checkpoints() {
     if (checkpoints == null) {
       checkpoints = new CheckpointTurn(store, this);

@@ -25,8 +25,9 @@ final class RepairModelTest {
 
   @Test
   void includesEveryKindOfRepair() {
+    // Only about one history in a hundred has all four.
     assertThat(
-            LongStream.range(0, 100)
+            LongStream.range(0, 2_000)
                 .mapToObj(seed -> run(seed, RepairDefect.NONE))
                 .anyMatch(ledger ->
                     ledger.resumedWithResults > 0

@@ -17,7 +17,6 @@ import io.querator.storage.StorageException;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
-import io.querator.storage.item.Position;
 import io.querator.storage.job.JobPhase;
 import java.time.Duration;
 import java.util.Collection;
@@ -159,8 +158,7 @@ final class JobRows {
   /// The partition loop responds only after its earlier commits are durable. That proves nothing
   /// about a row of a newer owner, or after the database has failed over.
   private boolean isOwnWrite(ItemHead row) {
-    return Position.epoch(row.position()).compareTo(opened.epoch()) <= 0
-        && store.server().equals(opened.server());
+    return !opened.isOfNewerOwner(row.position()) && store.server().equals(opened.server());
   }
 
   private void awaitReplicas() {

@@ -64,9 +64,8 @@ public final class AffinityGuard {
                   .ifPresent(left -> tokens.put(affinityKey, left)));
       vacated = memory.flow().displacedKeyScan.isVacated(layout, moves);
     }
-    if ((vacated || staying.size() < displacedKeys.size()) && moves.changes().isEmpty()) {
-      // Force a commit, because only the fence proves that this node is still the owner.
-      moves.changes().lowWater(memory.lowWater());
+    if (vacated || staying.size() < displacedKeys.size()) {
+      moves.proveOwnership();
     }
     return Optional.of(new Presence(staying, known, tokens, vacated));
   }

@@ -134,11 +134,7 @@ public final class UniqueProduce {
     if (moves.settings().keeping().keeps() && !duplicates.isEmpty()) {
       useFirstIds();
     }
-    if (moves.changes().isEmpty()) {
-      // Force a commit, because only the fence proves that this node is still the owner and its
-      // memory is current.
-      moves.changes().lowWater(memory.lowWater());
-    }
+    moves.proveOwnership();
     return new Produced(Produced.Result.ADDED, ids, duplicates);
   }
 
