@@ -1,7 +1,5 @@
 package io.querator.client;
 
-import io.querator.client.release.AddedFields;
-
 /// Remains because version 0.4.0 has published it.
 ///
 /// @deprecated use [AddedFields#V0_3]

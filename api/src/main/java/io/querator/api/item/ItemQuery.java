@@ -13,7 +13,6 @@ import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.queue.ItemId;
-import io.querator.queue.suspend.Suspension;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;
 import io.querator.service.stats.PartitionReport;

@@ -1,6 +1,5 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.Command;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
 
