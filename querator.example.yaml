@@ -46,6 +46,7 @@ hold: false
 start-timeout: 5m
 
 # How long a stopping node waits for running requests before it aborts them. Long polls are answered immediately.
+# In a cluster, it first hands over its partitions for at most this time, or 10s if that is longer.
 # Range: 1s to 10m.
 shutdown-timeout: 30s
 

@@ -120,6 +120,10 @@ public final class Controller {
     return !heardAt.containsKey(node) || nowNanos - heardAt(node) >= SILENCE_NANOS;
   }
 
+  private boolean isOverdue(NodeId node, long nowNanos) {
+    return nowNanos - heardAt(node) >= leaseMillis * NANOS_PER_MILLI;
+  }
+
   private long heardAt(NodeId node) {
     return heardAt.getOrDefault(node, beganAt);
   }
@@ -150,7 +154,7 @@ public final class Controller {
     long advance =
         latest == null
             ? elapsed
-            : releaseWait.advance(latest, node -> isSilent(node, nowNanos), elapsed);
+            : releaseWait.advance(latest, node -> isOverdue(node, nowNanos), elapsed);
     Tick tick = new Tick(id, advance, leaseMillis, List.copyOf(heard.values()));
     heard.clear();
     routine = true;

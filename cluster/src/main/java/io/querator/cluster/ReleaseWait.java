@@ -8,26 +8,29 @@ import java.util.function.Predicate;
 ///
 /// The extra time is not a rule of the table, because seed nodes of older versions must make the
 /// same decisions. Instead, the leader's ticks stop advancing the table's clock. They advance it
-/// again as soon as a node may have failed, so that the table can react.
+/// again when a node has failed, so that the table can react and can time the failover.
 ///
 /// Owned by the [Controller].
 final class ReleaseWait {
-  /// The clock stops when a release has taken this long. The rest of the table's limit is left for
-  /// the moments in which a heartbeat is late.
-  static final long SLOW_MILLIS = 1_000;
+  /// The clock stops when a release has taken this long. A node that joined before the release
+  /// began has settled by then, so the owner's other partitions can still move to it.
+  static final long SLOW_MILLIS = HandOverPace.SETTLE_MILLIS;
 
-  /// The longest time for which the clock stops. It covers the default commit timeout twice.
+  /// The longest time for which the clock stops at once, however many releases are slow. It covers
+  /// the default commit timeout twice.
   static final long STOP_MAX_MILLIS = 25_000;
 
   private long stoppedMillis;
 
   /// Returns how far a tick should advance the clock when `elapsedMillis` have passed.
+  ///
+  /// @param isSilent whether a node has sent no heartbeat for a whole membership lease
   long advance(OwnershipView view, Predicate<NodeId> isSilent, long elapsedMillis) {
     if (!hasSlowRelease(view)) {
       stoppedMillis = 0;
       return elapsedMillis;
     }
-    if (stoppedMillis >= STOP_MAX_MILLIS || mayHaveFailure(view, isSilent)) {
+    if (stoppedMillis >= STOP_MAX_MILLIS || hasFailure(view, isSilent)) {
       return elapsedMillis;
     }
     stoppedMillis += elapsedMillis;
@@ -40,8 +43,11 @@ final class ReleaseWait {
   }
 
   /// A database that no node reaches does not count, because a new owner could not use it either.
-  private static boolean mayHaveFailure(OwnershipView view, Predicate<NodeId> isSilent) {
+  private static boolean hasFailure(OwnershipView view, Predicate<NodeId> isSilent) {
     return view.members().stream().map(Member::id).anyMatch(isSilent)
-        || view.members().stream().map(Member::storageReachable).distinct().count() > 1;
+        || view.members().stream().map(Member::storageReachable).distinct().count() > 1
+        || view.failovers().stream()
+            .anyMatch(one ->
+                !one.waiting().isEmpty() && one.durationMillis(view.now()) < STOP_MAX_MILLIS);
   }
 }

@@ -166,6 +166,34 @@ class RestTest {
   }
 
   @Test
+  void waitsForASlowReleaseWhileHeartbeatsAreLate() {
+    drainStuck(B);
+
+    for (int i = 0; i < 15; i++) {
+      silent.add(B);
+      pass(3 * RENEWAL);
+      silent.clear();
+      pass(RENEWAL);
+    }
+
+    assertThat(table.view().partitions()).filteredOn(one -> B.equals(one.owner())).hasSize(3);
+  }
+
+  @Test
+  void letsANewNodeSettleDuringASlowRelease() {
+    NodeId fourth = new NodeId("d");
+    nodes.add(fourth);
+    until(() -> members().contains(fourth));
+    stuck.add(B);
+    apply(new OwnershipCommand.Drain(B, true));
+
+    assertThat(
+            until(() ->
+                owns(fourth) || releasing().stream().anyMatch(one -> fourth.equals(one.next()))))
+        .isLessThan(HandOverPace.SETTLE_MILLIS + 500);
+  }
+
+  @Test
   void waitsForASlowReleaseWhileNoNodeReachesTheDatabase() {
     drainStuck(B);
     cutOff.addAll(nodes);
@@ -194,7 +222,7 @@ class RestTest {
     until(() -> renews(C));
     silent.add(C);
 
-    assertThat(until(() -> !members().contains(C))).isBetween(LEASE, LEASE + 600);
+    assertThat(until(() -> !members().contains(C))).isBetween(LEASE, 2 * LEASE + 300);
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.querator.node;
 
 import io.querator.cluster.NodeId;
+import io.querator.cluster.Ownership;
 import io.querator.cluster.OwnershipView;
 import io.querator.cluster.member.ClusterMember;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -13,9 +15,10 @@ import org.slf4j.LoggerFactory;
 /// for a while so that load balancers have time to notice.
 ///
 /// @param drainDelay see [io.querator.node.config.ClusterSettings]
-record GracefulLeave(ClusterMember member, Duration drainDelay) {
-  /// How long it waits for other nodes to take its partitions.
-  private static final Duration HAND_OVER = Duration.ofSeconds(10);
+/// @param shutdownTimeout limits a handover that keeps making progress
+record GracefulLeave(ClusterMember member, Duration drainDelay, Duration shutdownTimeout) {
+  /// How long it waits while the cluster takes none of its partitions.
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final long LOOK_MILLIS = 200;
 
@@ -51,9 +54,20 @@ record GracefulLeave(ClusterMember member, Duration drainDelay) {
         changed.complete(null);
       }
     });
-    long end = System.nanoTime() + HAND_OVER.toNanos();
+    long end = System.nanoTime() + Math.max(PATIENCE.toNanos(), shutdownTimeout.toNanos());
+    long progressAt = System.nanoTime();
+    int ownedBefore = Integer.MAX_VALUE;
     while (ownsWhatOthersCanTake(member.view(), node)) {
-      if (member.isUnheard() || System.nanoTime() > end) {
+      long now = System.nanoTime();
+      List<Ownership> owned =
+          member.view().partitions().stream().filter(one -> node.equals(one.owner())).toList();
+      // Leaving in the middle of a release would fence a commit that is still running.
+      if (owned.size() < ownedBefore
+          || owned.stream().anyMatch(one -> one.state() == Ownership.State.RELEASING)) {
+        progressAt = now;
+      }
+      ownedBefore = owned.size();
+      if (member.isUnheard() || now - end > 0 || now - progressAt > PATIENCE.toNanos()) {
         log.atWarn().log("not all partitions were handed over");
         return;
       }

@@ -509,7 +509,8 @@ public final class Node implements AutoCloseable {
 
   private void leave(ClusterConnection connection) {
     GracefulLeave departure =
-        new GracefulLeave(connection.member(), settings.cluster().drainDelay());
+        new GracefulLeave(
+            connection.member(), settings.cluster().drainDelay(), settings.shutdownTimeout());
     if (departure.isDue()) {
       state.advance(Phase.LEAVING);
       HttpServer server = http;
