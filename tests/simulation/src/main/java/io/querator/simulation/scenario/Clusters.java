@@ -74,7 +74,7 @@ final class Clusters {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() > deadline) {
-        throw new IllegalStateException("waited in vain for " + what);
+        throw new IllegalStateException("timed out waiting for " + what);
       }
       Thread.sleep(POLL); // The nodes send no notifications.
     }

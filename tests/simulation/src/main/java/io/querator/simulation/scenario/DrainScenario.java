@@ -58,7 +58,7 @@ final class DrainScenario {
         Thread.sleep(Scheduler.RANDOM.nextInt(PAUSE_MAX_MILLIS));
       }
       Thread.sleep(SOON); // This is the limit that the scenario checks, in simulated time.
-      Drains.unfinished(client).forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
+      Drains.undropped(client).forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
     }
   }
 

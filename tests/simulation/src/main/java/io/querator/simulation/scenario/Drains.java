@@ -14,47 +14,61 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
-/// Checks that a cluster without faults and clients finishes its moves to another storage, and
-/// drops the draining partitions that are empty.
+/// Checks that a cluster whose faults and clients have ended finishes its moves to another storage,
+/// and drops the draining partitions that are empty.
 final class Drains {
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  /// This covers the longest time for which a node that has failed gets no partitions.
+  private static final Duration PATIENCE = Duration.ofMinutes(6);
+
   private static final Duration POLL = Duration.ofSeconds(5);
+
+  /// A partition is kept while it may have idempotency keys, which are stored by the minute.
+  private static final Duration KEYS_EXPIRE = Limits.IDEMPOTENCY_KEY_RETENTION.plusMinutes(1);
 
   private Drains() {}
 
   static void await(Cluster cluster, Journal journal) throws IOException, InterruptedException {
     try (QueratorClient client = Clusters.withoutBalancer(cluster)) {
-      if (unfinished(client).isEmpty()) {
-        return;
+      awaitNone(() -> moving(client)).forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
+      List<String> left = undropped(client);
+      // A partition that is balanced to another node after the first wait must wait once more,
+      // because its new owner does not know when the last key was stored.
+      for (int round = 0; round < 2 && !left.isEmpty(); round++) {
+        letKeysExpire(cluster);
+        left = awaitNone(() -> undropped(client));
       }
-      letKeysExpire(cluster);
-      long deadline = System.nanoTime() + PATIENCE.toNanos();
-      List<String> left;
-      do {
-        Thread.sleep(POLL); // The nodes send no notification when a drain ends.
-        left = unfinished(client);
-      } while (!left.isEmpty() && System.nanoTime() < deadline);
       left.forEach(text -> journal.violation("A_DRAIN_FINISHES", text));
     }
   }
 
-  /// A partition is not dropped while it may be asked for idempotency keys. The nodes are paused
-  /// for that time, because their heartbeats would be a third of the work of a run.
+  /// Returns the problems that are left when the time is up.
+  private static List<String> awaitNone(Supplier<List<String>> problems)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    List<String> left = problems.get();
+    while (!left.isEmpty() && System.nanoTime() < deadline) {
+      Thread.sleep(POLL); // The nodes send no notification when a drain ends.
+      left = problems.get();
+    }
+    return left;
+  }
+
+  /// The nodes are paused meanwhile, because simulating their heartbeats would take long.
   private static void letKeysExpire(Cluster cluster) throws IOException, InterruptedException {
     for (String node : cluster.living()) {
       cluster.node(node).signal("STOP");
     }
-    Thread.sleep(Limits.IDEMPOTENCY_KEY_RETENTION); // This is simulated time.
+    Thread.sleep(KEYS_EXPIRE); // This is simulated time.
     for (String node : cluster.living()) {
       cluster.node(node).signal("CONT");
     }
   }
 
-  static List<String> unfinished(QueratorClient client) {
+  private static List<String> moving(QueratorClient client) {
     List<String> found = new ArrayList<>();
-    for (QueueInfo queue :
-        client.listQueues(QueuesListRequest.getDefaultInstance()).getItemsList()) {
+    for (QueueInfo queue : queues(client)) {
       String name = queue.getQueueName();
       PartitionsListRequest list = PartitionsListRequest.newBuilder().setQueueName(name).build();
       for (PartitionPlace place : client.partitions(list).getPartitionsList()) {
@@ -62,6 +76,14 @@ final class Drains {
           found.add("partition %d of %s is still moving".formatted(place.getPartition(), name));
         }
       }
+    }
+    return found;
+  }
+
+  static List<String> undropped(QueratorClient client) {
+    List<String> found = new ArrayList<>();
+    for (QueueInfo queue : queues(client)) {
+      String name = queue.getQueueName();
       QueueStatsRequest stats = QueueStatsRequest.newBuilder().setQueueName(name).build();
       QueuePartitionStats last =
           client.stats(stats).getLogicalQueues(0).getPartitionsList().getLast();
@@ -72,6 +94,10 @@ final class Drains {
       }
     }
     return found;
+  }
+
+  private static List<QueueInfo> queues(QueratorClient client) {
+    return client.listQueues(QueuesListRequest.getDefaultInstance()).getItemsList();
   }
 
   /// Outgoing rows are no reason to keep a partition, because they must leave by themselves.

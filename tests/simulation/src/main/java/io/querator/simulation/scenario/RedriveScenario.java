@@ -4,7 +4,9 @@ import static io.querator.simulation.kernel.Scheduler.RANDOM;
 
 import io.querator.chaos.cluster.Cluster;
 import io.querator.client.QueratorClient;
+import io.querator.client.message.QueuePartitionStats;
 import io.querator.client.message.QueueRedriveRequest;
+import io.querator.client.message.QueueStatsRequest;
 import io.querator.client.message.Redrive;
 import io.querator.client.message.RedrivesListRequest;
 import io.querator.client.message.StorageItem;
@@ -53,6 +55,10 @@ final class RedriveScenario {
               .sorted()
               .toList());
       journal.expect(RULE, List.of(), Clusters.items(client, DEAD, PARTITIONS));
+      QueueStatsRequest stats = QueueStatsRequest.newBuilder().setQueueName(DEAD).build();
+      for (QueuePartitionStats one : client.stats(stats).getLogicalQueues(0).getPartitionsList()) {
+        journal.expect("COUNTERS_ARE_EXACT", 0, one.getTotal());
+      }
     }
   }
 

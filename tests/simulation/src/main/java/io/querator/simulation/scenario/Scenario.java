@@ -8,7 +8,7 @@ public enum Scenario {
   RESIZE,
   /// Partitions drain while the results of parts are still being deleted.
   DRAIN,
-  /// A node is drained while one of its commits is stuck.
+  /// A node is drained or stopped while one of its commits is stuck.
   HANDOVER,
   /// An owner is killed during a redrive.
   REDRIVE,
