@@ -104,6 +104,10 @@ public final class OutboxCalls implements OutboxTargets {
     if (!item.getAlias().isEmpty()) {
       checkAliased(checked);
     }
+    if (item.getProtectStarted() && !service.clusterSupports(Release.V0_5)) {
+      throw Refusals.invalid(
+          RefusalCode.TOO_OLD, "protect_started cannot be used; a node of the cluster is too old");
+    }
     return new CheckedItem(checked);
   }
 

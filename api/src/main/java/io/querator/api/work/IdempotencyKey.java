@@ -77,7 +77,8 @@ public final class IdempotencyKey {
   }
 
   /// Adds the fields that later versions have introduced. They only count if they are set, so that
-  /// the hash of a request without them does not change.
+  /// the hash of a request without them does not change. `protect_started` never counts, because
+  /// the SDKs send the same request without it if a node is too old.
   private static void addLater(MessageDigest digest, QueueProduceItem item) {
     if (!item.getDelay().isEmpty()) {
       add(digest, item.getDelay().getBytes(StandardCharsets.UTF_8));

@@ -98,17 +98,19 @@ public final class ItemFlows {
           "unique_key",
           "give a unique_key or a group");
     }
-    return switch (text) {
-      case "", "waiting", "off" -> new Unique(Unique.While.WAITING, 0, replace, maxDelayMicros);
-      case "done" -> new Unique(Unique.While.NOT_DONE, 0, replace, maxDelayMicros);
-      default ->
-          new Unique(
-              Unique.While.WITHIN,
-              windowMicros(text),
-              replace,
-              maxDelayMicros,
-              hasPartitionScope(item) ? item.getUniqueKey() : "");
-    };
+    Unique unique =
+        switch (text) {
+          case "", "waiting", "off" -> new Unique(Unique.While.WAITING, 0, replace, maxDelayMicros);
+          case "done" -> new Unique(Unique.While.NOT_DONE, 0, replace, maxDelayMicros);
+          default ->
+              new Unique(
+                  Unique.While.WITHIN,
+                  windowMicros(text),
+                  replace,
+                  maxDelayMicros,
+                  hasPartitionScope(item) ? item.getUniqueKey() : "");
+        };
+    return item.getProtectStarted() ? unique.protectingStarted() : unique;
   }
 
   private static long windowMicros(String text) {

@@ -34,6 +34,12 @@ final class ItemFlowOptions {
   private boolean replace;
 
   @Option(
+      names = "--protect-started",
+      description =
+          "a duplicate that has begun its workflow counts as leased, even while it waits for a signal or sleeps")
+  private boolean protectStarted;
+
+  @Option(
       names = "--max-delay",
       paramLabel = "TIME",
       description =
@@ -42,6 +48,7 @@ final class ItemFlowOptions {
 
   void applyTo(QueueProduceItem.Builder item) {
     item.setUniqueKey(uniqueKey).setUnique(unique(unique)).setReplace(replace);
+    item.setProtectStarted(protectStarted);
     if (maxDelay != null) {
       item.setMaxDelay(maxDelay(maxDelay));
     }

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 /// An item as `items`, `tail` and `export` print it, and as `import` reads it.
 public final class ItemJson {
   private static final String FIELDS =
-      "an item has utf8 or bytes (base64), and may have kind, reference, alias, encoding, headers, attributes, trace_header, deduplication_id, priority, tenant, group, unique_key, unique_scope, unique, replace, max_delay, and enqueue_at or delay";
+      "an item has utf8 or bytes (base64), and may have kind, reference, alias, encoding, headers, attributes, trace_header, deduplication_id, priority, tenant, group, unique_key, unique_scope, unique, replace, protect_started, max_delay, and enqueue_at or delay";
 
   private static final String ATTRIBUTES =
       "attributes must be a list of objects with name, type, and text or bytes (base64)";
@@ -180,12 +180,8 @@ public final class ItemJson {
       case "unique" -> item.setUnique(ItemFlowOptions.unique(text(field)));
       case "max_delay" ->
           item.setMaxDelay(ItemFlowOptions.maxDelay(DurationArgument.parse(text(field))));
-      case "replace" -> {
-        if (!field.getValue().isBoolean()) {
-          throw new UsageException("replace must be true or false");
-        }
-        item.setReplace(field.getValue().booleanValue());
-      }
+      case "replace" -> item.setReplace(flag(field));
+      case "protect_started" -> item.setProtectStarted(flag(field));
       case "headers" -> {
         if (!field.getValue().isObject()) {
           throw new UsageException("headers must be an object, such as {\"tenant\": \"acme\"}");
@@ -215,6 +211,13 @@ public final class ItemJson {
       }
     }
     return attribute.build();
+  }
+
+  private static boolean flag(Map.Entry<String, JsonNode> field) {
+    if (!field.getValue().isBoolean()) {
+      throw new UsageException(field.getKey() + " must be true or false");
+    }
+    return field.getValue().booleanValue();
   }
 
   private static String text(Map.Entry<String, JsonNode> field) {

@@ -105,7 +105,8 @@ final class AffinityCodec {
               .setWindow(unique.windowMicros())
               .setReplace(unique.replace())
               .setMaxDelay(unique.maxDelayMicros())
-              .setPartitionKey(unique.partitionKey()));
+              .setPartitionKey(unique.partitionKey())
+              .setProtectsStarted(unique.protectsStarted()));
     }
     return message.build();
   }
@@ -213,7 +214,8 @@ final class AffinityCodec {
         message.getWindow(),
         message.getReplace(),
         message.getMaxDelay(),
-        message.getPartitionKey());
+        message.getPartitionKey(),
+        message.getProtectsStarted());
   }
 
   private static Layout layout(Wire.Layout message) {

@@ -55,7 +55,8 @@ public record FollowUp(TransferTarget target, PartitionKey anchor, Command.NewIt
             unique.windowMicros(),
             unique.replace(),
             unique.maxDelayMicros(),
-            unique.partitionKey());
+            unique.partitionKey(),
+            unique.protectsStarted());
   }
 
   private static @Nullable Unique unique(ItemChain.@Nullable Dedup stored) {
@@ -66,6 +67,7 @@ public record FollowUp(TransferTarget target, PartitionKey anchor, Command.NewIt
             stored.windowMicros(),
             stored.replace(),
             stored.maxDelayMicros(),
-            stored.partitionKey());
+            stored.partitionKey(),
+            stored.protectsStarted());
   }
 }

@@ -31,11 +31,18 @@ public final class GroupSearch {
 
   private final ItemMoves moves;
   private final FlowControl flow;
+  private final Set<Long> ignored;
   private final List<ItemHead> candidates = new ArrayList<>();
 
   /// Runs the search. Blocks if rows of `groups` are not cached.
   public GroupSearch(ItemMoves moves, Set<ItemFlow> groups) {
+    this(moves, groups, Set.of());
+  }
+
+  /// @param ignored the positions of waiting items that the search passes over
+  public GroupSearch(ItemMoves moves, Set<ItemFlow> groups, Set<Long> ignored) {
     this.moves = moves;
+    this.ignored = ignored;
     flow = moves.memory().flow();
     List<DueRange> unknown = new ArrayList<>();
     for (long key :
@@ -104,7 +111,9 @@ public final class GroupSearch {
   /// skipped, because they will never be delivered and so must not suppress a duplicate.
   private boolean takeFirst(Stream<ItemHead> rows) {
     Optional<ItemHead> first =
-        rows.filter(head -> moves.rows().waits(head) && !moves.isExpired(head)).findFirst();
+        rows.filter(head -> !ignored.contains(head.position()))
+            .filter(head -> moves.rows().waits(head) && !moves.isExpired(head))
+            .findFirst();
     first.ifPresent(candidates::add);
     return first.isPresent();
   }

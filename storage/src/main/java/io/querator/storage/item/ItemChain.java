@@ -188,12 +188,14 @@ public record ItemChain(
   /// The deduplication rule that applies when an item arrives.
   ///
   /// @param during `waiting`, `not_done` or `within`
+  /// @param protectsStarted version 0.4.0 ignores it
   public record Dedup(
       String during,
       long windowMicros,
       boolean replace,
       long maxDelayMicros,
-      String partitionKey) {}
+      String partitionKey,
+      boolean protectsStarted) {}
 
   /// Returns the chain of a row that is sent to another partition.
   public static ItemChain sent(@Nullable Parent parent, @Nullable Part part, Send send) {

@@ -16,12 +16,22 @@ public final class JobRules {
     NONE
   }
 
-  /// A deduplication period does not depend on the phase.
-  public static Duplicate duplicate(JobPhase phase) {
+  /// A job in the middle of its workflow has already read its input, so a new item must run after
+  /// it and must not delete it. But a reminder that each new item resets is a sleeping job too, so
+  /// for signals and sleeps, the producer decides. A deduplication period ignores the phase.
+  ///
+  /// @param protectsStarted the new item's `protect_started`
+  public static Duplicate duplicate(JobPhase phase, JobProgress progress, boolean protectsStarted) {
+    Duplicate started = protectsStarted ? Duplicate.RUNNING : Duplicate.WAITING;
     return switch (phase) {
-      case WAITING, DELAYED, RETRYING, WAITING_FOR_PARTS, WAITING_FOR_SIGNAL, SLEEPING ->
-          Duplicate.WAITING;
-      case LEASED -> Duplicate.RUNNING;
+      case WAITING, DELAYED, RETRYING ->
+          switch (progress) {
+            case NONE -> Duplicate.WAITING;
+            case STARTED -> started;
+            case AFTER_PARTS -> Duplicate.RUNNING;
+          };
+      case WAITING_FOR_SIGNAL, SLEEPING -> started;
+      case LEASED, WAITING_FOR_PARTS -> Duplicate.RUNNING;
       // A cancelled job will not be completed, so it must not take the place of a new one.
       case CANCELLING, DEAD_LETTERING, REDRIVING, COMPLETED, DEAD, CANCELLED -> Duplicate.NONE;
     };

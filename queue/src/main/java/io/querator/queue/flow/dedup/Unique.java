@@ -12,16 +12,22 @@ import static java.util.Objects.requireNonNull;
 /// @param partitionKey empty, or a key that is compared with those of all the tenant's groups in
 ///   the partition. It is not stored with the item, so it works only with [While#WITHIN] and
 ///   without `replace`
+/// @param protectsStarted whether a duplicate that has begun its workflow counts as running
 public record Unique(
-    While during, long windowMicros, boolean replace, long maxDelayMicros, String partitionKey) {
+    While during,
+    long windowMicros,
+    boolean replace,
+    long maxDelayMicros,
+    String partitionKey,
+    boolean protectsStarted) {
   public static final Unique WAITING = new Unique(While.WAITING, 0, false, 0);
   public static final Unique DONE = new Unique(While.NOT_DONE, 0, false, 0);
 
   /// For how long an existing item suppresses its duplicates.
   public enum While {
-    /// While it is waiting or delayed, including after a retry or release.
+    /// While it counts as waiting, which includes a delay, a retry and a release.
     WAITING,
-    /// While it is waiting, delayed or leased.
+    /// While it counts as waiting or running.
     NOT_DONE,
     /// For a fixed period after it was added, even if it is completed earlier.
     WITHIN
@@ -36,5 +42,15 @@ public record Unique(
 
   public Unique(While during, long windowMicros, boolean replace, long maxDelayMicros) {
     this(during, windowMicros, replace, maxDelayMicros, "");
+  }
+
+  public Unique(
+      While during, long windowMicros, boolean replace, long maxDelayMicros, String partitionKey) {
+    this(during, windowMicros, replace, maxDelayMicros, partitionKey, false);
+  }
+
+  /// Returns a copy in which [#protectsStarted] is true.
+  public Unique protectingStarted() {
+    return new Unique(during, windowMicros, replace, maxDelayMicros, partitionKey, true);
   }
 }

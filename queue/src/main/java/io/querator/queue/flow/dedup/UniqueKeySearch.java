@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Finds the items with a given [ItemFlow#uniqueKey] that were delivered before: those that are
 /// leased, and those that were retried or released. [UniqueKeys] points to the others. Owned by the
@@ -22,13 +23,16 @@ final class UniqueKeySearch {
   final Map<ItemFlow, ItemHead> leased = new HashMap<>();
 
   /// Reads the unique keys of the delivered items in the groups of `wanted`, blocking.
-  UniqueKeySearch(ItemMoves moves, Collection<ItemFlow> wanted) {
+  ///
+  /// @param ignored the positions of waiting items that the search passes over
+  UniqueKeySearch(ItemMoves moves, Collection<ItemFlow> wanted, Set<Long> ignored) {
     Groups groups = moves.memory().flow().groups;
     List<ItemHead> delivered =
         wanted.stream()
             .map(flow -> moves.rows().tenants().subqueue(flow.subqueue(), flow.tenant()))
             .distinct()
             .flatMap(groups::delivered)
+            .filter(head -> !ignored.contains(head.position()))
             .sorted(Comparator.comparingLong(head -> groups.place(head.position())))
             .toList();
     Map<Long, ItemFlow> flows =

@@ -14,9 +14,6 @@ import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RemovalCommands;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
-import io.querator.storage.item.StoredItem;
-import io.querator.storage.item.Subqueue;
-import io.querator.storage.job.JobRules;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import io.querator.storage.state.UniqueRecord;
@@ -26,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a produce that has [Unique] items. Each item is added, skipped as a duplicate, or
@@ -42,10 +38,8 @@ public final class UniqueProduce {
 
   private final List<ItemIdentity> identities;
 
-  /// By identity, the item that a new one would duplicate or replace.
-  private final Map<ItemFlow, ItemHead> waiting = new HashMap<>();
+  private final Duplicates existing;
 
-  private final Map<ItemFlow, ItemHead> leased = new HashMap<>();
   private final List<ItemId> ids = new ArrayList<>();
   private final List<Integer> duplicates = new ArrayList<>();
   private final Map<ItemId, ItemId> localIds = new HashMap<>();
@@ -57,61 +51,16 @@ public final class UniqueProduce {
     this.items = items;
     memory = moves.memory();
     identities = items.stream().map(incoming::identity).toList();
-    Set<ItemFlow> byGroup = new HashSet<>();
-    Set<ItemFlow> byKey = new HashSet<>();
+    Set<ItemFlow> wanted = new HashSet<>();
+    boolean protectsStarted = false;
     for (int i = 0; i < items.size(); i++) {
       Unique unique = items.get(i).unique();
       if (unique != null && unique.partitionKey().isEmpty()) {
-        ItemFlow flow = identities.get(i).flow();
-        (flow.uniqueKey().isEmpty() ? byGroup : byKey).add(flow);
+        wanted.add(identities.get(i).flow());
+        protectsStarted |= unique.protectsStarted();
       }
     }
-    if (!byGroup.isEmpty() || !byKey.isEmpty()) {
-      findExisting(byGroup, byKey);
-    }
-  }
-
-  private void findExisting(Set<ItemFlow> byGroup, Set<ItemFlow> byKey) {
-    GroupSearch inGroups = new GroupSearch(moves, byGroup);
-    UniqueKeySearch withKeys = new UniqueKeySearch(moves, byKey);
-    waiting.putAll(inGroups.waiting);
-    waiting.putAll(withKeys.waiting);
-    leased.putAll(inGroups.leased);
-    leased.putAll(withKeys.leased);
-    List<ItemFlow> wanted = Stream.concat(byGroup.stream(), byKey.stream()).toList();
-    if (memory.chains.hasParkedJobs) {
-      moves.parked().find(wanted).forEach(this::addParked);
-    }
-    followKeys(wanted);
-    leased
-        .values()
-        .removeIf(head -> JobRules.duplicate(moves.phases().of(head)) == JobRules.Duplicate.NONE);
-    waiting.values().removeIf(head -> moves.cancels().isCancelled(StoredItem.withoutContent(head)));
-  }
-
-  private void addParked(ItemFlow flow, ItemHead job) {
-    waiting.put(GroupSearch.group(flow), job);
-    waiting.putIfAbsent(flow.withPriority(Subqueue.PRIORITY_NORMAL), job);
-  }
-
-  /// Finds the waiting items that only a stored key points to.
-  private void followKeys(List<ItemFlow> wanted) {
-    Map<ItemFlow, Long> positions = new HashMap<>();
-    for (ItemFlow identity : wanted) {
-      KeyEntry key = UniqueKeys.find(UniqueRecord.hash(identity), incoming);
-      if (key != null) {
-        positions.put(identity, UniqueRecord.decode(key).position());
-      }
-    }
-    Map<Long, ItemHead> heads = moves.rows().heads(positions.values());
-    positions.forEach((identity, position) -> {
-      ItemHead head = heads.get(position);
-      if (head != null
-          && moves.rows().waits(head)
-          && (head.isScheduled() || (!identity.uniqueKey().isEmpty() && !moves.isExpired(head)))) {
-        waiting.put(identity, head);
-      }
-    });
+    existing = new Duplicates(moves, incoming, wanted, protectsStarted);
   }
 
   public Produced add(long createdAt) {
@@ -119,9 +68,9 @@ public final class UniqueProduce {
       NewItem item = items.get(i);
       ItemIdentity identity = identities.get(i);
       Unique unique = item.unique();
-      ItemHead earlier = waiting.get(identity.flow());
+      ItemHead earlier = unique == null ? null : existing.replaced(identity.flow(), unique);
       ItemId original = unique == null ? null : original(identity, unique);
-      if (unique != null && unique.replace() && earlier != null) {
+      if (earlier != null) {
         added(item, identity, replace(earlier, item));
       } else if (original == null) {
         added(item, identity, incoming.insert(bounded(item, createdAt), createdAt));
@@ -173,18 +122,14 @@ public final class UniqueProduce {
       }
       return null;
     }
-    ItemHead head = waiting.get(identity.flow());
-    if (head == null && unique.during() == Unique.While.NOT_DONE) {
-      head = leased.get(identity.flow());
-    }
+    ItemHead head = existing.original(identity.flow(), unique);
     return head == null ? null : ItemId.of(memory.key(), head);
   }
 
   private ItemHead replace(ItemHead old, NewItem item) {
     FlowControl flow = memory.flow();
     long place = flow.groups.place(old.position());
-    // The item may have been found both by its group and by its unique key.
-    waiting.values().removeIf(head -> head.position() == old.position());
+    existing.remove(old);
     new RemovalCommands(moves, Map.of()).deleteUnleased(old);
     // The new item inherits the old item's place only if no other item waits in the subqueue.
     // Otherwise it goes behind the others, so that the newest item is processed last.
@@ -220,10 +165,10 @@ public final class UniqueProduce {
     Unique unique = item.unique();
     boolean byKey = !identity.flow().uniqueKey().isEmpty();
     if (byKey) {
-      waiting.put(identity.flow(), head);
+      existing.addNewest(identity.flow(), head);
     }
     if (head.isQueued() || (unique != null && !byKey && unique.partitionKey().isEmpty())) {
-      waiting.putIfAbsent(GroupSearch.group(identity.flow()), head);
+      existing.addLast(GroupSearch.group(identity.flow()), head);
     }
     if (unique != null && (head.isScheduled() || unique.during() == Unique.While.WITHIN)) {
       for (KeyHash hash : identity.keys()) {
