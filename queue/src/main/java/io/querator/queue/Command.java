@@ -727,11 +727,27 @@ public sealed interface Command<R> {
     }
   }
 
-  /// Ends the delay or back-off of items, so that they can be leased. Answers with those of `ids`
-  /// that are not delayed, or do not exist.
-  record RunNow(List<ItemId> ids) implements Command<List<ItemId>> {
+  /// The result of a [RunNow].
+  ///
+  /// @param ids the items that were not delayed, do not exist, or were protected
+  /// @param waitingForParts those of `ids` that wait for their parts
+  record Skipped(List<ItemId> ids, List<ItemId> waitingForParts) {
+    public Skipped {
+      ids = List.copyOf(ids);
+      waitingForParts = List.copyOf(waitingForParts);
+    }
+  }
+
+  /// Ends the delay, back-off or wait of items, so that they can be leased.
+  ///
+  /// @param protectsJoins whether to skip the items that wait for their parts
+  record RunNow(List<ItemId> ids, boolean protectsJoins) implements Command<Skipped> {
     public RunNow {
       ids = List.copyOf(ids);
+    }
+
+    public RunNow(List<ItemId> ids) {
+      this(ids, false);
     }
 
     @Override

@@ -228,7 +228,8 @@ final class LargeItemsTest {
             .map(row -> ItemId.of(LoopHarness.KEY, row))
             .toList();
 
-    assertThat(loop.call(new Command.RunNow(delayed))).isEqualTo(new Outcome.Done<>(List.of()));
+    assertThat(loop.call(new Command.RunNow(delayed)))
+        .isEqualTo(new Outcome.Done<>(new Command.Skipped(List.of(), List.of())));
     loop.settle();
 
     assertThat(delayed).hasSize(COUNT);

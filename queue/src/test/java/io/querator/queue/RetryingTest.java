@@ -85,7 +85,7 @@ final class RetryingTest {
     failAll();
     List<ItemId> all = ids(ItemHead::isRetrying);
 
-    assertThat(queue.ask(new RunNow(List.of(all.getLast(), all.getFirst(), all.getLast()))))
+    assertThat(queue.ask(new RunNow(List.of(all.getLast(), all.getFirst(), all.getLast()))).ids())
         .isEmpty();
 
     assertThat(retrying().total()).isEqualTo(10);
@@ -102,7 +102,7 @@ final class RetryingTest {
     queue.produce("/g/first");
     queue.produce(null, Duration.ofHours(1), "/g/later");
 
-    assertThat(queue.ask(new RunNow(ids(ItemHead::isScheduled)))).isEmpty();
+    assertThat(queue.ask(new RunNow(ids(ItemHead::isScheduled))).ids()).isEmpty();
 
     assertThat(queue.work(10)).containsExactly("/g/first");
     assertThat(queue.work(10)).containsExactly("/g/later");
@@ -114,7 +114,7 @@ final class RetryingTest {
     queue.produce("/g/first", "/g/second");
     failAll();
 
-    assertThat(queue.ask(new RunNow(ids(head -> head.attempts() > 0)))).isEmpty();
+    assertThat(queue.ask(new RunNow(ids(head -> head.attempts() > 0))).ids()).isEmpty();
     if (restart) {
       queue.loop.restart();
     }
@@ -130,7 +130,7 @@ final class RetryingTest {
     queue.work(1);
     queue.loop.lease(1);
 
-    assertThat(queue.ask(new RunNow(ids))).isEqualTo(ids);
+    assertThat(queue.ask(new RunNow(ids)).ids()).isEqualTo(ids);
     assertThat(queue.workOff(10)).containsExactly("//waiting");
   }
 
@@ -142,7 +142,7 @@ final class RetryingTest {
 
     queue.loop.submit(new RunNow(ids));
 
-    assertThat(queue.ask(new RunNow(ids))).isEqualTo(ids);
+    assertThat(queue.ask(new RunNow(ids)).ids()).isEqualTo(ids);
     assertThat(queue.workOff(10)).containsExactly("//a");
   }
 }

@@ -19,9 +19,12 @@ import io.querator.queue.ItemId;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.routing.PartitionSlot;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /// Handles `storage/items.run`.
@@ -51,21 +54,19 @@ final class RunItemsHandler
     ServedQueue queue = queues.find(request.getQueueName(), context.access());
     PartitionSlot named = QueueLookup.partition(queue, request.getPartition());
     List<ItemId> ids = ids(request, context);
-    var _ = command(ids, request); // Rejects an invalid time even if no item is found.
-
+    var _ = time(request); // Rejects an invalid time even if no item is found.
+    Set<String> joins = ConcurrentHashMap.newKeySet(); // The partitions are asked in parallel.
     BiFunction<PartitionSlot, Set<String>, List<String>> run =
-        (slot, some) ->
-            partition
-                .on(
-                    queue,
-                    slot,
-                    request.toBuilder()
-                        .setPartition(slot.index())
-                        .clearIds()
-                        .addAllIds(some)
-                        .build(),
-                    context)
-                .getSkippedList();
+        (slot, some) -> {
+          StorageItemsRunResponse part =
+              partition.on(
+                  queue,
+                  slot,
+                  request.toBuilder().setPartition(slot.index()).clearIds().addAllIds(some).build(),
+                  context);
+          joins.addAll(part.getWaitingForPartsList());
+          return part.getSkippedList();
+        };
     StorageItemsRunResponse.Builder answer = StorageItemsRunResponse.newBuilder();
     if (!jobs.isSupported()) {
       return answer
@@ -74,12 +75,21 @@ final class RunItemsHandler
           .build();
     }
     Map<ItemId, Job> found = jobs.locate(queue, ids, context, ItemSearches.TIMEOUT);
+    Map<ItemId, Job> latest = new HashMap<>(found);
     Set<ItemId> moved =
         IdsByPartition.follow(
-            found, rest -> jobs.locate(queue, rest, context, ItemSearches.TIMEOUT), run);
+            found,
+            rest -> {
+              Map<ItemId, Job> again = jobs.locate(queue, rest, context, ItemSearches.TIMEOUT);
+              latest.putAll(again);
+              return again;
+            },
+            run);
+    latest.values().removeIf(job -> !joins.contains(job.id().toString()));
     return answer
         .addAllSkipped(IdsByPartition.without(ids, moved))
         .addAllNotFound(IdsByPartition.without(ids, found.keySet()))
+        .addAllWaitingForParts(texts(ids.stream().distinct().filter(latest::containsKey).toList()))
         .build();
   }
 
@@ -88,12 +98,26 @@ final class RunItemsHandler
       PartitionSlot slot,
       StorageItemsRunRequest request,
       RequestContext context) {
-    Command<List<ItemId>> run = command(ids(request, context), request);
-    List<ItemId> skipped =
-        Refusals.value(slot.index(), queue.call(slot, run, deadlines.byDefault(context)));
+    List<ItemId> ids = ids(request, context);
+    long deadline = deadlines.byDefault(context);
+    OptionalLong time = time(request);
+    if (time.isPresent()) {
+      var reschedule = new Command.Reschedule(ids, time.getAsLong());
+      return StorageItemsRunResponse.newBuilder()
+          .addAllSkipped(
+              texts(Refusals.value(slot.index(), queue.call(slot, reschedule, deadline))))
+          .build();
+    }
+    var run = new Command.RunNow(ids, request.getProtectJoins());
+    Command.Skipped skipped = Refusals.value(slot.index(), queue.call(slot, run, deadline));
     return StorageItemsRunResponse.newBuilder()
-        .addAllSkipped(skipped.stream().map(ItemId::toString).toList())
+        .addAllSkipped(texts(skipped.ids()))
+        .addAllWaitingForParts(texts(skipped.waitingForParts()))
         .build();
+  }
+
+  private static List<String> texts(List<ItemId> ids) {
+    return ids.stream().map(ItemId::toString).toList();
   }
 
   private static List<ItemId> ids(StorageItemsRunRequest request, RequestContext context) {
@@ -104,12 +128,13 @@ final class RunItemsHandler
     return request.getIdsList().stream().map(ItemSearches::id).toList();
   }
 
-  private Command<List<ItemId>> command(List<ItemId> ids, StorageItemsRunRequest request) {
+  /// Returns the time to which the items are moved, or empty if they run now.
+  private OptionalLong time(StorageItemsRunRequest request) {
     if (request.getDelay().isEmpty() && !request.hasEnqueueAt()) {
-      return new Command.RunNow(ids);
+      return OptionalLong.empty();
     }
     Timestamp time = request.hasEnqueueAt() ? request.getEnqueueAt() : null;
-    return new Command.Reschedule(
-        ids, ProduceHandler.enqueueAt(request.getDelay(), time, deadlines.calendar()));
+    return OptionalLong.of(
+        ProduceHandler.enqueueAt(request.getDelay(), time, deadlines.calendar()));
   }
 }

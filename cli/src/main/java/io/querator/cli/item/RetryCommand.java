@@ -8,12 +8,16 @@ import io.querator.cli.shell.Shell;
 import io.querator.cli.shell.Words;
 import io.querator.cli.text.UsageException;
 import io.querator.client.Limits;
+import io.querator.client.QueratorException;
+import io.querator.client.RefusalCode;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItemsRunRequest;
+import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.client.message.StorageItemsSearchRequest;
 import io.querator.client.message.StorageItemsSearchResponse;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +34,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "run retrying or delayed items now",
       "%nThe items stop waiting and join the back of the queue. They keep their attempts. Use"
-          + " redrive for dead-lettered items."
+          + " redrive for dead-lettered items. A job that waits for its parts is left alone."
     },
     footer = {
       "%nExamples:",
@@ -59,6 +63,11 @@ public final class RetryCommand extends NodeCommand {
   /// The ids to run, by partition.
   private final Map<Integer, Set<String>> selected = new TreeMap<>();
 
+  /// The selected items that were not run, and those of them that wait for their parts.
+  private int skipped;
+
+  private int joins;
+
   public RetryCommand(Shell shell) {
     super(shell);
   }
@@ -70,12 +79,17 @@ public final class RetryCommand extends NodeCommand {
     if (named == (all || filtered)) {
       throw new UsageException("give either the ids of items, or --all, --error or --cause");
     }
+    Set<String> namedJoins = new HashSet<>();
     if (!named) {
       selectRetrying();
     } else {
       ItemLookup lookup = new ItemLookup(client(), queue);
       for (QueueItem found : lookup.require(alias.resolveAll(ids, lookup))) {
-        select(found.getPartition(), found.getItem().getId());
+        if (found.getState().equals("split")) {
+          namedJoins.add(found.getItem().getId());
+        } else {
+          select(found.getPartition(), found.getItem().getId());
+        }
       }
     }
     if (filtered && selected.isEmpty()) {
@@ -83,15 +97,27 @@ public final class RetryCommand extends NodeCommand {
           ExitStatus.FAILED,
           "no retrying item of " + queue + " has such an error; querator explain lists the causes");
     }
-    int skipped = run();
+    run(named);
     int ran = selected.values().stream().mapToInt(Set::size).sum() - skipped;
+    skipped += namedJoins.size();
+    joins += namedJoins.size();
     output()
         .report(
             "returned " + Words.count(ran, "item") + " to " + queue,
             Json.object().put("queue_name", queue).put("returned", ran).put("skipped", skipped));
-    if (skipped > 0) {
+    if (skipped > joins) {
       output()
-          .note("skipped " + Words.count(skipped, "item") + " that had no back-off or delay left");
+          .note(
+              "skipped "
+                  + Words.count(skipped - joins, "item")
+                  + " that had no back-off or delay left");
+    }
+    if (joins > 0) {
+      output()
+          .note(
+              "skipped "
+                  + Words.count(joins, "job")
+                  + " waiting for parts; querator parts lists the open ones");
     }
     return skipped > 0 && named ? ExitStatus.PARTLY : ExitStatus.OK;
   }
@@ -118,9 +144,8 @@ public final class RetryCommand extends NodeCommand {
     selected.computeIfAbsent(partition, _ -> new LinkedHashSet<>()).add(id);
   }
 
-  /// @return how many items were skipped
-  private int run() {
-    int skipped = 0;
+  /// @param mayJoin whether an item can have begun to wait for its parts since it was selected
+  private void run(boolean mayJoin) {
     for (Map.Entry<Integer, Set<String>> partition : selected.entrySet()) {
       List<String> some = List.copyOf(partition.getValue());
       for (int from = 0; from < some.size(); from += BATCH) {
@@ -129,10 +154,24 @@ public final class RetryCommand extends NodeCommand {
                 .setQueueName(queue)
                 .setPartition(partition.getKey())
                 .addAllIds(some.subList(from, Math.min(some.size(), from + BATCH)))
+                .setProtectJoins(mayJoin)
                 .build();
-        skipped += client().runItems(request).getSkippedCount();
+        StorageItemsRunResponse answer = send(request);
+        skipped += answer.getSkippedCount();
+        joins += answer.getWaitingForPartsCount();
       }
     }
-    return skipped;
+  }
+
+  private StorageItemsRunResponse send(StorageItemsRunRequest request) {
+    try {
+      return client().runItems(request);
+    } catch (QueratorException e) {
+      if (!request.getProtectJoins() || !e.is(RefusalCode.TOO_OLD)) {
+        throw e;
+      }
+      // With a node before 0.5.0, only the joins that the lookup has seen are left alone.
+      return client().runItems(request.toBuilder().clearProtectJoins().build());
+    }
   }
 }

@@ -56,7 +56,7 @@ public record TurnPrefetch(
         case Command.ClearPage(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Reschedule(var ids, _) ->
             ids.forEach(id -> addPosition(id, memory, positions));
-        case Command.RunNow(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
+        case Command.RunNow(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Cancel(var ids, _, _) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Delete(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
         case Command.Redrive(var items) ->

@@ -23,17 +23,21 @@ import org.jspecify.annotations.Nullable;
 /// Executes [Command.RunNow]: an item is treated as if its delay had just ended. Owned by the
 /// partition loop; lives for one command.
 record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
-  /// @return the ids of the items that were not delayed
-  List<ItemId> run(Command.RunNow command) {
+  Command.Skipped run(Command.RunNow command) {
     List<ItemId> skipped = new ArrayList<>();
+    List<ItemId> joins = new ArrayList<>();
     List<ItemHead> scheduled = new ArrayList<>();
     Set<ItemId> ids = new LinkedHashSet<>(command.ids());
     Map<Long, JobPhase> phases =
         moves.phases().of(ids.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());
     for (ItemId id : ids) {
       ItemHead head = find(id);
-      if (head == null || !JobRules.runNow(requireNonNull(phases.get(head.position())))) {
+      JobPhase phase = head == null ? null : phases.get(head.position());
+      if (head == null || !JobRules.runNow(requireNonNull(phase), command.protectsJoins())) {
         skipped.add(id);
+        if (phase == JobPhase.WAITING_FOR_PARTS) {
+          joins.add(id);
+        }
       } else if (head.isScheduled()) {
         scheduled.add(head);
       } else {
@@ -43,7 +47,7 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
     List<ItemHead> first = Heads.first(scheduled, moves.changes().movableByCommand());
     moves.hasDeferred |= first.size() < scheduled.size();
     wake(first);
-    return skipped;
+    return new Command.Skipped(skipped, joins);
   }
 
   /// Ends the delay of items that wait for their parts. They must move in the turn that accepts the

@@ -395,10 +395,11 @@ final class ParkedJobsTest {
               .map(key -> ParkedJobRecord.decode(key).position())
               .toList();
       List<ItemId> ids = ids(loop, row -> positions.contains(row.position()));
-      loop.submit(
+      Command<?> command =
           random.nextBoolean()
               ? new Command.RunNow(ids)
-              : new Command.Reschedule(ids, loop.clock.micros() + 5_000_000));
+              : new Command.Reschedule(ids, loop.clock.micros() + 5_000_000);
+      loop.submit(command);
     }
 
     private void cancelOrDelete() {

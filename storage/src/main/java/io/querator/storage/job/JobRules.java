@@ -46,9 +46,13 @@ public final class JobRules {
   }
 
   /// Whether `storage/items.run` without a time ends the job's delay or wait.
-  public static boolean runNow(JobPhase phase) {
+  ///
+  /// @param protectsJoins the request's `protect_joins`
+  public static boolean runNow(JobPhase phase, boolean protectsJoins) {
     return switch (phase) {
-      case DELAYED, RETRYING, WAITING_FOR_PARTS, WAITING_FOR_SIGNAL, SLEEPING -> true;
+      case DELAYED, RETRYING, WAITING_FOR_SIGNAL, SLEEPING -> true;
+      // The job would continue without its open parts, which a gather of the SDKs does not survive.
+      case WAITING_FOR_PARTS -> !protectsJoins;
       case WAITING, LEASED, CANCELLING, DEAD_LETTERING, REDRIVING, COMPLETED, DEAD, CANCELLED ->
           false;
     };

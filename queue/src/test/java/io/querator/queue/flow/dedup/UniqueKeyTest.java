@@ -119,7 +119,7 @@ class UniqueKeyTest {
   void followsADelayedItemThatIsRunEarly() {
     List<ItemId> ids = queue.produce(Unique.WAITING, DELAY, "/a:k/1").ids();
 
-    assertThat(queue.ask(new Command.RunNow(ids))).isEmpty();
+    assertThat(queue.ask(new Command.RunNow(ids)).ids()).isEmpty();
 
     assertThat(isDuplicate(Unique.WAITING, "/a:k/2")).isTrue();
   }

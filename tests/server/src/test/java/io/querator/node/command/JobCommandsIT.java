@@ -289,4 +289,16 @@ final class JobCommandsIT {
     user.awaitOut("exit status 65", "items exported-dead");
     assertThat(user.run("export exported-dead").with(1).out()).isEmpty();
   }
+
+  @Test
+  void retryLeavesAJobThatWaitsForItsPartsAlone() {
+    String id = job("joining");
+    user.ok("queues put joined");
+    user.ok("work joining -n 1 --split joined -- seq 2");
+
+    assertThat(user.run("retry joining", id).with(3).err())
+        .contains("skipped 1 job waiting for parts");
+    assertThat(user.ok("items joining -o json").each("status"))
+        .containsExactly("waiting_for_parts");
+  }
 }

@@ -4,10 +4,14 @@ import static io.querator.node.contract.ChainCalls.to;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.client.message.StorageItemsRunRequest;
+import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the calls report about a job in the middle of its workflow, and what they leave alone.
 @ExtendWith(JobNodes.class)
@@ -35,5 +39,25 @@ final class JobPhasesIT {
     Leased started = calls.lease();
     chains.complete(started, "");
     assertThat(List.of(started, calls.lease())).map(Leased::payload).containsExactly("v1", "v2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "group"})
+  void runsAJobThatWaitsForPartsOnlyWithoutProtection(String group) {
+    String join = chains.produce(queue, to("", "film").setGroup(group));
+    chains.split(calls.lease(), "1h", to(chains.queue(), "part"));
+    String delayed = chains.produce(queue, to("", "later").setDelay("1h"));
+    var run = StorageItemsRunRequest.newBuilder().setQueueName(queue).addIds(join).addIds(delayed);
+
+    StorageItemsRunResponse answer = calls.client().runItems(run.setProtectJoins(true).build());
+
+    assertThat(answer.getSkippedList()).containsExactly(join);
+    assertThat(answer.getWaitingForPartsList()).containsExactly(join);
+    assertThat(chains.state(queue, join).getStatus()).isEqualTo("waiting_for_parts");
+    assertThat(calls.lease().payload()).isEqualTo("later");
+
+    assertThat(calls.client().runItems(run.clearProtectJoins().build()).getSkippedList())
+        .containsExactly(delayed);
+    assertThat(calls.lease().payload()).isEqualTo("film");
   }
 }
