@@ -27,9 +27,9 @@ export function sendSignal({ source, item: { origin, until = [] } }) {
     ready: isValid,
     request: () => ['queue.signal', request()],
     run: async () => {
-      const { created, timed_out } = await call('queue.signal', request());
+      const { created, timed_out, job_dead } = await call('queue.signal', request());
       const why = timed_out ? 'The wait for this signal had already timed out.' : 'The job already has a signal with this name, and keeps its first value.';
-      return created ? 'The signal was sent' : report('The value was not stored', html`<p class="all">${why}</p>`);
+      return created ? (job_dead ? 'The signal was stored for when the dead job is resumed' : 'The signal was sent') : report('The value was not stored', html`<p class="all">${why}</p>`);
     },
   });
 }

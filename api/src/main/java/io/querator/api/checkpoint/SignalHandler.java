@@ -80,6 +80,7 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
             CheckpointRecord.Kind.SIGNAL, request.getName(), request.getValue(), 0);
     PartitionJobs jobs = service.jobs().in(queue, slot, deadline);
     ItemId id = ItemSearches.id(request.getId());
+    ItemId refused = null;
     while (true) {
       Job job = JobRoutes.value(slot.index(), jobs.locate(List.of(id))).get(id);
       if (job == null) {
@@ -91,11 +92,13 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
       WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
       Optional<Checkpoint> stored = CheckpointMessages.of(result, queues.memory(queue, context));
       if (stored.isPresent()) {
-        return stored.get();
+        return stored.get().toBuilder().setJobDead(job.hasDied()).build();
       }
-      if (job.stage() != Job.Stage.UNFINISHED) {
+      // A dead job is looked up once more, because a redrive may just have replaced its record.
+      if (job.hasDied() ? job.id().equals(refused) : job.stage() != Job.Stage.UNFINISHED) {
         throw Refusals.invalid("item cannot be signalled; '" + id + "' has ended");
       }
+      refused = job.id();
     }
   }
 }

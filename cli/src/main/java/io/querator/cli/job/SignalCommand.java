@@ -66,6 +66,11 @@ public final class SignalCommand extends NodeCommand {
                 ? "sent " + signal
                 : signal + " was already sent, with the value " + stored.getValue(),
             Json.of(stored));
+    if (stored.getJobDead()) {
+      output()
+          .note(
+              "the job is dead; it gets the signal if querator repair resumes it, but not after a restart");
+    }
     return stored.getValue().equals(request.getValue()) ? ExitStatus.OK : ExitStatus.FAILED;
   }
 

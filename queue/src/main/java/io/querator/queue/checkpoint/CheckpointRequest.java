@@ -32,8 +32,8 @@ public sealed interface CheckpointRequest<R> {
     }
   }
 
-  /// Stores a signal for the unfinished job whose current id is `id`, and ends its wait for that
-  /// signal.
+  /// Stores a signal for the job whose current row or kept record is `id`, and ends its wait for
+  /// that signal.
   record Signal(ItemId id, String origin, CheckpointRecord checkpoint)
       implements CheckpointRequest<WriteResult> {
     @Override

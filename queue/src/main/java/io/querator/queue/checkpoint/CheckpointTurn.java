@@ -3,6 +3,7 @@ package io.querator.queue.checkpoint;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.queue.Command;
+import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.checkpoint.TurnRecords.Name;
 import io.querator.queue.memory.PartitionMemory;
@@ -167,7 +168,8 @@ public final class CheckpointTurn {
     if (head == null
         || !signal.id().names(head)
         || !isPresent(head)
-        || !JobRules.signal(moves.phases().of(head, chainOf(head)))) {
+        || !JobRules.signal(
+            moves.phases().of(head, chainOf(head)), isResumable(signal.origin(), chainOf(head)))) {
       return WriteResult.Refused.OUTDATED_ID;
     }
     WriteResult result = writer.write(signal.origin(), signal.checkpoint(), false);
@@ -182,6 +184,19 @@ public final class CheckpointTurn {
     return row.isKept()
         ? !moves.changes().takes(row.position())
         : memory.leases.holds(row.position()) || moves.rows().waits(row);
+  }
+
+  /// Without earlier checkpoints, a redrive would restart the job and so discard the signal. Nor
+  /// would the signal be deleted together with the job's kept row.
+  private boolean isResumable(String origin, ItemChain chain) {
+    ItemChain.Ending ending = chain.ending();
+    boolean wasDropped =
+        ending != null
+            && ending.reason().equals(ItemMoves.text(DropReason.EXPIRED))
+            && moves.settings().dropsExpired();
+    return !moves.settings().deadQueue().isEmpty()
+        && !wasDropped
+        && !records.index(origin).isEmpty();
   }
 
   private ItemChain chainOf(ItemHead recipient) {

@@ -89,7 +89,9 @@ public final class JobRules {
   }
 
   /// Whether a signal is stored for the job.
-  public static boolean signal(JobPhase phase) {
+  ///
+  /// @param isResumable whether the job has checkpoints, and goes to a dead-letter queue if it dies
+  public static boolean signal(JobPhase phase, boolean isResumable) {
     return switch (phase) {
       case WAITING,
           DELAYED,
@@ -100,7 +102,9 @@ public final class JobRules {
           WAITING_FOR_SIGNAL,
           SLEEPING ->
           true;
-      case DEAD_LETTERING, REDRIVING, COMPLETED, DEAD, CANCELLED -> false;
+      // After its repair, the job would otherwise wait for a signal that has already been sent.
+      case DEAD -> isResumable;
+      case DEAD_LETTERING, REDRIVING, COMPLETED, CANCELLED -> false;
     };
   }
 

@@ -2,8 +2,10 @@ package io.querator.node.contract;
 
 import static io.querator.node.contract.ChainCalls.to;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.client.message.Checkpoint;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.node.contract.ChainCalls.Leased;
@@ -11,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the calls report about a job in the middle of its workflow, and what they leave alone.
@@ -59,5 +62,55 @@ final class JobPhasesIT {
     assertThat(calls.client().runItems(run.clearProtectJoins().build()).getSkippedList())
         .containsExactly(delayed);
     assertThat(calls.lease().payload()).isEqualTo("film");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aResumedJobGetsTheSignalThatWasSentWhileItWasDead(JobNodes.Database database) {
+    CheckpointCalls on = CheckpointCalls.on(database);
+    String id = on.produce();
+    Leased job = on.lease();
+    on.step(job, "reserve", "held");
+    on.reject(job);
+
+    Checkpoint signal = on.signal(id, "approval", "yes");
+    on.redrive(request -> request);
+    on.waitFor(on.lease(), "1h", "approval");
+
+    assertThat(signal.getCreated()).isTrue();
+    assertThat(signal.getJobDead()).isTrue();
+    assertThat(on.values(on.lease())).containsExactly("held", "yes");
+    assertThat(on.signal(id, "approval", "yes").getJobDead()).isFalse();
+  }
+
+  @Test
+  void aRestartDiscardsTheSignalOfADeadJob() {
+    String id = calls.produce();
+    Leased job = calls.lease();
+    calls.step(job, "reserve", "held");
+    calls.reject(job);
+    calls.signal(id, "approval", "yes");
+
+    calls.redrive(request -> request.setResume(false));
+
+    assertThat(calls.values(calls.lease())).isEmpty();
+  }
+
+  @Test
+  void refusesASignalForADeadJobThatCannotBeResumed() {
+    String withoutSteps = calls.produce();
+    calls.reject(calls.lease());
+    var dropping =
+        new CheckpointCalls(
+            chains, chains.queue(request -> request.setKeep("1h").setDeadQueue("")));
+    String dropped = dropping.produce();
+    Leased job = dropping.lease();
+    dropping.step(job, "reserve", "held");
+    chains.fail(job, "bug", true);
+
+    assertThatThrownBy(() -> calls.signal(withoutSteps, "approval", "yes"))
+        .hasMessageContaining("has ended");
+    assertThatThrownBy(() -> dropping.signal(dropped, "approval", "yes"))
+        .hasMessageContaining("has ended");
   }
 }
