@@ -6,11 +6,13 @@ import io.querator.queue.ItemId;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
+import io.querator.storage.Micros;
 import io.querator.storage.item.ChainRows;
 import io.querator.storage.item.Heads;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.ItemExtra;
+import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.PartQueues;
@@ -220,7 +222,18 @@ final class DepartureEffects {
           new KeptCopy(
               departure.head,
               kept.with(extra.flow()).with(extra.alias()).with(chain.with(ending))));
+      if (chain.hasProgress() && extra.death().equals(ItemExtra.Death.NONE)) {
+        pinForResume(extra.flow());
+      }
     }
+  }
+
+  /// A job can only be resumed in the partition that has its progress, and only a partition that
+  /// has its tenant or group can run it. They therefore stay here for as long as the progress is
+  /// kept, even if the partition count changes.
+  private void pinForResume(ItemFlow flow) {
+    long until = moves.now() + memory.clockOffset + Micros.of(moves.settings().keeping().keep());
+    moves.pin(flow.subqueue(), 0, until);
   }
 
   /// Whether the end of a part is reported to its join. A dead letter is reported only if it is a

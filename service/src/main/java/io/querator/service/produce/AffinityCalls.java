@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -155,11 +156,13 @@ public final class AffinityCalls {
   }
 
   /// Chooses the partition for each item of a transfer, blocking. An item without an affinity key
-  /// goes to the partition that it names, or to the first one if that partition is not active.
+  /// goes to the partition that it names, or to the first one if that partition is not active. Only
+  /// a job that is resumed goes to a draining partition, which has its progress.
   public Routing route(List<Transfer> transfers, long deadline) {
     return route(
         transfers.stream().map(transfer -> transfer.item().content()).toList(),
         item -> transfers.get(item).target().partition(),
+        item -> transfers.get(item).target().resumes(),
         deadline);
   }
 
@@ -167,6 +170,14 @@ public final class AffinityCalls {
   ///
   /// @param partitions gives the partition that an item names, by the item's index
   public Routing route(List<ItemContent> contents, IntUnaryOperator partitions, long deadline) {
+    return route(contents, partitions, _ -> false, deadline);
+  }
+
+  private Routing route(
+      List<ItemContent> contents,
+      IntUnaryOperator partitions,
+      IntPredicate resumes,
+      long deadline) {
     List<Sought> items =
         IntStream.range(0, contents.size())
             .mapToObj(i -> new Sought(i, AffinityKey.of(contents.get(i)), List.of()))
@@ -181,7 +192,7 @@ public final class AffinityCalls {
       int named = partitions.applyAsInt(item.item());
       PartitionSlot slot =
           item.affinityKey().isNone()
-              ? now.slots().get(named < now.record().definition().partitions() ? named : 0)
+              ? namedSlot(now, named, resumes.test(item.item()))
               : found.slot(item);
       bySlot.computeIfAbsent(slot, _ -> new ArrayList<>()).add(item);
     }
@@ -192,6 +203,16 @@ public final class AffinityCalls {
       routes.add(new Route(slot.key(), some.stream().map(Sought::item).toList(), admission));
     });
     return new Routing.Found(routes);
+  }
+
+  private static PartitionSlot namedSlot(View view, int index, boolean mayBeDraining) {
+    if (index < view.record().definition().partitions()) {
+      return view.slots().get(index);
+    }
+    return view.slots().stream()
+        .filter(slot -> mayBeDraining && slot.index() == index)
+        .findFirst()
+        .orElse(view.slots().getFirst());
   }
 
   /// Delivers redriven items, all of which have an affinity key, using the protocol of 0.2.0. Each

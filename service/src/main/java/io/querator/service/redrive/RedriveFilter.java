@@ -103,7 +103,8 @@ record RedriveFilter(
   }
 
   /// Leaves a job untouched if the queue's definition shows that it cannot be resumed. Otherwise
-  /// the job's partition decides, in the commit that accepts the job.
+  /// the job's partition decides, in the commit that accepts the job. That partition may be
+  /// draining, because it is not dropped while it has kept rows.
   private Fate resume(ItemExtra job, ServedQueue queue) {
     if (TransferTarget.of(job.redrivenTo()).resumedBy().equals(redrive.id())) {
       return new Fate.Other(); // The job was refused, and was counted when it came back.
@@ -121,11 +122,7 @@ record RedriveFilter(
     if (death.at() + Micros.of(queue.settings().keeping().keep()) <= Micros.of(clock.instant())) {
       return new Fate.Stays(Kept.ONE_EXPIRED);
     }
-    return slot.isActive()
-            && queue
-                .affinityKeys()
-                .candidates(job.flow().tenant(), job.flow().group())
-                .contains(slot)
+    return queue.affinityKeys().candidates(job.flow().tenant(), job.flow().group()).contains(slot)
         ? new Fate.Sent(queue.name(), new TransferTarget(queue.name(), slot.index(), redrive.id()))
         : new Fate.Stays(Kept.ONE_DISPLACED);
   }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Writes and expires *pins*. A pin is a row of the `key` table that keeps an [AffinityKey] in this
-/// partition while it has delayed items or a running deduplication period. The subqueues show
-/// neither of those. Owned by the partition loop.
+/// partition while it has delayed items, a running deduplication period, or a dead job that can be
+/// resumed. The subqueues show none of those. Owned by the partition loop.
 ///
 /// A key row cannot be updated in place, so a pin alternates between two hashes, as in
 /// [UniqueKeys]. All pins share a hash prefix, so they can be scanned as one range.
@@ -60,7 +60,8 @@ public final class AffinityPins {
   /// Creates or extends a pin. It is written at the end of the turn.
   ///
   /// @param dueAt the due time of a delayed item, or 0
-  /// @param until the end of a deduplication period by the database's clock, or 0
+  /// @param until the end of a deduplication period or of a dead job's `keep`, by the database's
+  ///   clock, or 0
   public void add(AffinityKey affinityKey, long dueAt, long until) {
     wanted.merge(affinityKey, new AffinityPinRecord(dueAt, until), AffinityPinRecord::max);
   }

@@ -16,15 +16,19 @@ import io.querator.client.message.QueueRedriveResponse;
 import io.querator.client.message.QueueSignalRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Redrive;
-import io.querator.client.message.RedriveKept;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsImportRequest;
 import io.querator.node.contract.ChainCalls.Leased;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A redriven job keeps its history, its place in a join and, if it is resumed, its progress.
@@ -169,15 +173,18 @@ final class RepairIT {
     String id = repair.killAfterJoin(calls.lease(queue));
     repair.update(queue, info -> info.setRequestedPartitions(1));
 
-    RedriveKept refused = repair.redrive(of(queue, id).setResume(true)).getKept();
+    repair.redrive(of(queue, id).setResume(true));
+    Leased draining = calls.lease(queue);
+    repair.kill(draining);
     repair.redrive(of(queue, id));
     repair.killAfterJoin(calls.lease(queue));
     repair.redrive(of(queue, id).setResume(true));
     Leased resumed = calls.lease(queue);
     calls.complete(resumed, "done");
 
-    assertThat(refused.getDisplaced()).isOne();
-    assertThat(refused.getNote()).contains("cannot return");
+    assertThat(draining.partition()).isOne();
+    assertThat(draining.item().getStep()).isOne();
+    assertThat(resumed.partition()).isZero();
     assertThat(resumed.item().getStep()).isOne();
     assertThat(calls.state(queue, id).getItem().getResult()).isEqualTo("done");
     await()
@@ -186,6 +193,42 @@ final class RepairIT {
             assertThat(repair.search(queue, "kept"))
                 .map(StorageItem::getOrigin)
                 .containsOnlyOnce(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,4,group", "4,1,group", "1,4,tenant", "4,2,tenant"})
+  void resumesJobsAfterThePartitionCountHasChanged(int before, int after, String field) {
+    ChainCalls calls = JobNodes.calls(JobNodes.Database.POSTGRES);
+    RepairCalls repair = new RepairCalls(calls);
+    String queue = calls.queue(request -> request.setKeep("1h").setRequestedPartitions(before));
+    CheckpointCalls steps = new CheckpointCalls(calls, queue);
+    List<String> keys = IntStream.range(0, 12).mapToObj(i -> "key " + i).toList();
+    Consumer<String> produce =
+        key ->
+            calls.produce(
+                queue,
+                field.equals("group") ? to("", key).setGroup(key) : to("", key).setTenant(key));
+    keys.forEach(produce);
+    for (Leased job : calls.lease(queue, keys.size())) {
+      steps.step(job, "reserve", job.payload());
+      repair.kill(job);
+    }
+    repair.update(queue, info -> info.setRequestedPartitions(after));
+    keys.forEach(produce);
+    Map<String, Integer> partitions = new HashMap<>();
+    for (Leased later : calls.lease(queue, keys.size())) {
+      partitions.put(later.payload(), later.partition());
+      calls.complete(later, "");
+    }
+
+    Redrive redrive = repair.redrive(of(queue));
+
+    assertThat(redrive.getMoved()).isEqualTo(keys.size());
+    assertThat(calls.lease(queue, keys.size()))
+        .allSatisfy(job -> {
+          assertThat(steps.values(job)).containsExactly(job.payload());
+          assertThat(job.partition()).isEqualTo(partitions.get(job.payload()));
+        });
   }
 
   @Test
@@ -235,6 +278,7 @@ final class RepairIT {
     repair.redrive(of(first).setTo(queue));
 
     assertThat(List.of(alive, oneBack)).map(one -> one.getKept().getDisplaced()).containsOnly(1);
+    assertThat(oneBack.getKept().getNote()).contains("cannot return");
     assertThat(calls.lease(queue).item().getHasCheckpoints()).isTrue();
   }
 
