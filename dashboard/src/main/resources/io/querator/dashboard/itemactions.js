@@ -61,7 +61,7 @@ function mayRetryParts(job) {
 export function actions(job) {
   const { info, item, found, state } = job;
   const queue = info.queue_name;
-  const isOpen = !item.ended_at && !['dead', 'redriven', 'cancelling'].includes(state);
+  const isOpen = !item.ended_at && !['dead', 'dead_lettering', 'redriven', 'redriving', 'cancelling'].includes(state);
   const mayCancel = isOpen && isCancellable(item) && may('queue.cancel', info);
   const isSuspended = found.state === 'split' || item.continues_at;
   const find = () => copy(curl('storage/items.find', { queue_name: queue, id: item.origin || item.id })).then(() => below.tell('Copied'));

@@ -18,7 +18,9 @@ const STATES = {
   cancelled: ['cancelled', 'cancelled'],
   completed: ['quiet', 'completed'],
   dead: ['dead', 'dead'],
+  dead_lettering: ['dead', 'being dead-lettered'],
   dead_letter: ['dead', 'dead letter'],
+  redriving: ['waiting', 'being redriven'],
   failed: ['dead', 'failed'],
   missing: ['dead', 'missing'],
   outgoing: ['waiting', 'being sent'],
@@ -45,13 +47,19 @@ export const stateTag = state => html`<span class="tag ${stateStyle(state)}">${s
 /** Whether some parts of an item's last split have not ended. @param {StorageItem} item */
 export const lacksParts = ({ parts: { total = 0, completed = 0, failed = 0 } = {} }) => completed + failed < total;
 
-/** Nodes before version 0.4.0 send no `status`. @param {{item: StorageItem, status?: string, state?: string}} found */
-export function stateOf({ item, state = item.is_leased ? 'leased' : 'waiting', status = state }) {
+/** The item's phase, except that a dead letter has a state of its own. @param {{item: StorageItem, status?: string, state?: string}} found */
+export function stateOf(found) {
+  const phase = found.item.phase ?? derivedPhase(found);
+  return phase === 'waiting' && found.item.dead_from ? 'dead_letter' : phase;
+}
+
+/** Nodes before version 0.5.0 send no `phase`, and those before 0.4.0 no `status`. @param {{item: StorageItem, status?: string, state?: string}} found */
+function derivedPhase({ item, state = item.is_leased ? 'leased' : 'waiting', status = state }) {
   if (item.ended_at) {
     return item.dead_reason === 'cancelled' ? 'cancelled' : item.dead_reason ? 'dead' : 'completed';
   }
   if (status === 'waiting' || status === 'scheduled') {
-    return item.retry_at ? 'retrying' : item.enqueue_at ? 'delayed' : item.dead_from ? 'dead_letter' : 'waiting';
+    return item.retry_at ? 'retrying' : item.enqueue_at ? 'delayed' : 'waiting';
   }
   return status === 'split' ? 'waiting_for_parts' : status;
 }

@@ -116,7 +116,7 @@ public record ImportItemsHandler(QueueLookup queues, Deadlines deadlines, Admiss
   /// Echoes an imported item, without the fields that an import ignores.
   private static StorageItem.Builder answer(StorageItem given) {
     StorageItem.Builder item =
-        given.toBuilder().clearUpdatedAt().clearDeadDeadline().clearEnqueueAt();
+        given.toBuilder().clearUpdatedAt().clearDeadDeadline().clearEnqueueAt().clearPhase();
     return given.hasLeaseDeadline() ? item : item.setLeaseDeadline(Timestamps.ZERO);
   }
 }

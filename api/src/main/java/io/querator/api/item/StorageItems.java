@@ -78,6 +78,7 @@ public final class StorageItems {
     StorageItem.Builder item =
         StorageItem.newBuilder()
             .setId(listed.id().toString())
+            .setPhase(listed.phase().text())
             .setSourceId(head.sourceId())
             .setIsLeased(lease != null)
             .setLeaseDeadline(

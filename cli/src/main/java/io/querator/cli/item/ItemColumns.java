@@ -2,6 +2,7 @@ package io.querator.cli.item;
 
 import com.google.protobuf.ByteString;
 import io.querator.cli.shell.Column;
+import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Words;
 import io.querator.client.message.QueueItem;
 import io.querator.client.message.StorageItem;
@@ -11,17 +12,29 @@ import java.util.List;
 final class ItemColumns {
   private ItemColumns() {}
 
-  /// @param showsJoins whether `waiting_for_parts` is a state of its own. Scripts that read
-  ///   tab-separated output know such an item as `scheduled` or `waiting`
-  static List<Column<QueueItem>> of(boolean showsJoins) {
+  /// A table shows the phase. Tab-separated output has the older state, which scripts rely on.
+  ///
+  /// @param showsJoins whether that state can be `waiting_for_parts`, in place of `scheduled` or
+  ///   `waiting`
+  static List<Column<QueueItem>> of(Format format, boolean showsJoins) {
     return List.of(
         Column.fixed("ID", found -> found.getItem().getId()),
-        Column.fixed("STATE", found -> state(found, showsJoins)),
+        format == Format.TSV
+            ? Column.fixed("STATE", found -> state(found, showsJoins))
+            : Column.fixed("PHASE", ItemColumns::phase),
         Column.number("ATTEMPTS", found -> attempts(found.getItem())),
         Column.number("CREATED", found -> Words.time(found.getItem().getCreatedAt())),
         Column.text("KIND", found -> found.getItem().getKind()),
         Column.text("PAYLOAD", found -> text(found.getItem().getPayload())),
         Column.text("ERROR", found -> Words.firstLine(found.getItem().getError())));
+  }
+
+  /// A node before 0.5.0 sends no phase. With `--state dead`, the phase in the dead-letter queue
+  /// would be misleading.
+  private static String phase(QueueItem found) {
+    String phase = found.getItem().getPhase();
+    boolean isDeadLetter = found.getState().equals("dead") && !found.getItem().hasEndedAt();
+    return phase.isEmpty() || isDeadLetter ? state(found, true) : phase;
   }
 
   private static String state(QueueItem found, boolean showsJoins) {

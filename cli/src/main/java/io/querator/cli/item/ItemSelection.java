@@ -43,7 +43,8 @@ final class ItemSelection {
     WAITING_FOR_PARTS,
     WAITING_FOR_SIGNAL,
     SLEEPING,
-    CANCELLING;
+    CANCELLING,
+    DELAYED;
 
     @Override
     public String toString() {
@@ -58,7 +59,7 @@ final class ItemSelection {
       names = "--state",
       paramLabel = "STATE",
       description =
-          "waiting, leased, scheduled, retrying, waiting_for_parts, waiting_for_signal, sleeping,"
+          "waiting, leased, scheduled, delayed, retrying, waiting_for_parts, waiting_for_signal, sleeping,"
               + " cancelling, or dead for the queue's items in its dead-letter queue; default: all"
               + " except dead. querator history lists completed and cancelled items")
   private @Nullable State state;
@@ -80,7 +81,7 @@ final class ItemSelection {
   @Mixin private final ErrorFilter errors = new ErrorFilter();
 
   List<Column<QueueItem>> columns(Format format) {
-    return ItemColumns.of(format != Format.TSV || state == State.WAITING_FOR_PARTS);
+    return ItemColumns.of(format, state == State.WAITING_FOR_PARTS);
   }
 
   /// Prints the items with the most attempts, highest first. The nodes do the sorting.
@@ -243,6 +244,12 @@ final class ItemSelection {
     return counts.getRetrying() > counts.getScheduled() - QueueList.delayed(counts);
   }
 
+  private static boolean isDelayed(StorageItem item) {
+    return item.getPhase().isEmpty()
+        ? item.hasEnqueueAt() && !item.hasRetryAt() && item.getStatus().isEmpty()
+        : item.getPhase().equals(JobPhase.DELAYED.text());
+  }
+
   private boolean matches(QueueItem found) {
     StorageItem item = found.getItem();
     boolean inState =
@@ -251,6 +258,7 @@ final class ItemSelection {
             : state == null
                 || state.toString().equals(found.getState())
                 || state.toString().equals(item.getStatus())
+                || (state == State.DELAYED && isDelayed(item))
                 || (state == State.RETRYING && item.hasRetryAt());
     return inState
         && filter.matches(item)

@@ -3,7 +3,6 @@ package io.querator.cli.item;
 import io.querator.cli.ExitStatus;
 import io.querator.cli.connection.NodeCommand;
 import io.querator.cli.queue.QueueList;
-import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Listing;
 import io.querator.cli.shell.Shell;
 import io.querator.cli.text.DurationArgument;
@@ -63,7 +62,7 @@ public final class TailCommand extends NodeCommand {
     DurationArgument.within("--interval", interval, Duration.ofMillis(10), Duration.ofHours(1));
     Future<Void> stopped = shell.signals().get();
     Listing<QueueItem> listing =
-        new Listing<>(output(), ItemColumns.of(output().format() != Format.TSV), ItemJson::of)
+        new Listing<>(output(), ItemColumns.of(output().format(), false), ItemJson::of)
             .add(lastItems());
     while (!noFollow && !Shell.endsWithin(stopped, interval)) {
       for (ItemCursor cursor : cursors()) {

@@ -301,4 +301,16 @@ final class JobCommandsIT {
     assertThat(user.ok("items joining -o json").each("status"))
         .containsExactly("waiting_for_parts");
   }
+
+  @Test
+  void aTableShowsThePhaseAndTabSeparatedOutputKeepsTheState() {
+    String id = job("phased");
+    user.ok("produce phased other");
+    user.ok("reschedule phased --delay 2h", id);
+
+    assertThat(user.ok("items phased -o table").out()).contains("PHASE", " delayed ");
+    assertThat(user.ok("items phased").out()).contains("\tscheduled\t");
+    assertThat(user.ok("items phased --state delayed -o json").each("phase"))
+        .containsExactly("delayed");
+  }
 }

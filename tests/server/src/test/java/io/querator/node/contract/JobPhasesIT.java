@@ -5,11 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCancelRequest;
+import io.querator.client.message.QueueRetryItem;
+import io.querator.client.message.QueueRetryRequest;
+import io.querator.client.message.StorageItem;
+import io.querator.client.message.StorageItemsFindRequest;
+import io.querator.client.message.StorageItemsListRequest;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
 import io.querator.node.contract.ChainCalls.Leased;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,5 +120,56 @@ final class JobPhasesIT {
         .hasMessageContaining("has ended");
     assertThatThrownBy(() -> dropping.signal(dropped, "approval", "yes"))
         .hasMessageContaining("has ended");
+  }
+
+  /// Returns the phases that a find, a wait, a search and the two lists report for the only job.
+  private List<String> phases(String id) {
+    QueratorClient client = calls.client();
+    var list = StorageItemsListRequest.newBuilder().setQueueName(queue).setLimit(10).build();
+    var find = StorageItemsFindRequest.newBuilder().setQueueName(queue).setId(id).build();
+    return Stream.of(
+            List.of(client.findItem(find).getItem(), chains.state(queue, id).getItem()),
+            client.listItems(list).getItemsList(),
+            client.listScheduled(list).getItemsList(),
+            Stream.of("waiting", "leased", "scheduled", "kept")
+                .flatMap(state -> new RepairCalls(chains).search(queue, state).stream())
+                .toList())
+        .flatMap(List::stream)
+        .map(StorageItem::getPhase)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "group"})
+  void everyCallReportsTheSamePhase(String group) {
+    String id = chains.produce(queue, to("", "job").setGroup(group).setDelay("1h"));
+    var run = StorageItemsRunRequest.newBuilder().setQueueName(queue).addIds(id).build();
+    assertThat(phases(id)).hasSize(4).containsOnly("delayed");
+    calls.client().runItems(run);
+    assertThat(phases(id)).hasSize(4).containsOnly("waiting");
+    Leased job = calls.lease();
+    assertThat(phases(id)).hasSize(4).containsOnly("leased");
+
+    var retry = QueueRetryItem.newBuilder().setId(job.item().getId()).setDelay("1h");
+    calls
+        .client()
+        .retry(QueueRetryRequest.newBuilder().setQueueName(queue).addItems(retry).build());
+    assertThat(phases(id)).hasSize(4).containsOnly("retrying");
+    calls.client().runItems(run);
+    calls.waitFor(calls.lease(), "1h");
+    assertThat(phases(id)).hasSize(4).containsOnly("sleeping");
+    calls.client().runItems(run);
+    calls.waitFor(calls.lease(), "1h", "approval");
+    assertThat(phases(id)).hasSize(4).containsOnly("waiting_for_signal");
+    calls.client().runItems(run);
+    chains.split(calls.lease(), "1h", to(chains.queue(), "part"));
+    assertThat(phases(id)).hasSize(4).containsOnly("waiting_for_parts");
+    calls.client().runItems(run);
+
+    job = calls.lease();
+    calls.client().cancel(QueueCancelRequest.newBuilder().setQueueName(queue).addIds(id).build());
+    assertThat(phases(id)).hasSize(4).containsOnly("cancelling");
+    chains.fail(job, "stopped", false);
+    assertThat(phases(id)).hasSize(3).containsOnly("cancelled");
   }
 }
