@@ -1,8 +1,8 @@
 package io.querator.queue;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.loop.Mailbox;
 import io.querator.queue.loop.PartitionLoop;
 import io.querator.queue.loop.Submission;

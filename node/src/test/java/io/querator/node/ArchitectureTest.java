@@ -27,7 +27,7 @@ import io.querator.access.AccessRefusal;
 import io.querator.access.Rights;
 import io.querator.api.Caller;
 import io.querator.api.Wiring;
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.item.ItemChain;
@@ -164,8 +164,8 @@ final class ArchitectureTest {
           .accessTargetWhere(
               member(ItemHead.class, "state|isRetrying")
                   .or(member(ItemChain.Ending.class, "CANCELLED"))
-                  .or(member(Command.Description.class, "groupDelays"))
-                  .or(member(Command.LeaseState.class, "cancelling")));
+                  .or(member(InspectCommand.Description.class, "groupDelays"))
+                  .or(member(InspectCommand.LeaseState.class, "cancelling")));
 
   /// `CheckpointTurn` reads the names of the awaited signals, and `Rescheduling` asks whether a
   /// wait has just ended.

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// A caller submits a [Command] and blocks until a turn has executed and committed it:
 ///
 /// ```java
-/// Outcome<List<ItemId>> outcome = partition.call(new Command.Complete(ids), deadline);
+/// Outcome<List<ItemId>> outcome = partition.call(new LeaseCommand.Complete(ids), deadline);
 /// ```
 ///
 /// Lease requests are not commands. They wait in the queue's [WaitingRoom], and call [#wake].
@@ -300,10 +300,11 @@ public final class Partition {
       return new NotExecuted<>(Reason.FAILING);
     }
     boolean brings =
-        submission.command instanceof Command.Schedules<?>(CronRequest.RunNow _)
-            || submission.command instanceof Command.Produce
-            || (submission.command instanceof Command.AcceptOutbox rows && !rows.isCancellation())
-            || submission.command instanceof Command.AtAffinityKey<?>(_, Command.Produce _);
+        submission.command instanceof ControlCommand.Schedules<?>(CronRequest.RunNow _)
+            || submission.command instanceof AddCommand.Produce
+            || (submission.command instanceof TransferCommand.AcceptOutbox rows
+                && !rows.isCancellation())
+            || submission.command instanceof AddCommand.AtAffinityKey<?>(_, AddCommand.Produce _);
     boolean gathers =
         submission.command.gathers() && remaining(submission.deadline) > GATHERS_MICROS;
     if ((brings && context.full().getAsBoolean()) || !mailbox.offer(submission, gathers)) {

@@ -2,15 +2,15 @@ package io.querator.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.turn.IdempotentPositions;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.IdempotencyRecord;
 import io.querator.storage.state.KeyEntry;
 import java.util.List;
 
-/// The result of a [Command.Produce].
+/// The result of a [AddCommand.Produce].
 ///
 /// @param ids the ids of the items, in order. Empty if the command did not ask for them, or if they
 ///   can no longer be computed for a repeated request

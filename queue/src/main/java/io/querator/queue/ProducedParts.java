@@ -14,7 +14,7 @@ public final class ProducedParts {
   private boolean added;
   private boolean reused;
 
-  public ProducedParts(Command.Produce whole) {
+  public ProducedParts(AddCommand.Produce whole) {
     count = whole.newItems().size();
   }
 

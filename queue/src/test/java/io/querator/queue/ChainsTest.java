@@ -75,7 +75,8 @@ final class ChainsTest {
                     new PartitionKey(queue.hashCode()),
                     LoopHarness.items(Integer.toString(i)).getFirst()))
             .toList();
-    flow.ask(new Command.Complete(List.of(id), true, false, Map.of(id, new Completion("", then))));
+    flow.ask(
+        new LeaseCommand.Complete(List.of(id), true, false, Map.of(id, new Completion("", then))));
     harness.settle();
   }
 
@@ -148,7 +149,7 @@ final class ChainsTest {
             LoopHarness.items("part").getFirst());
     long timeout = 2 * Micros.of(FlowHarness.EXPIRY);
     flow.ask(
-        new Command.Split(
+        new LeaseCommand.Split(
             harness.lease(1).getFirst().id(),
             new SplitRequest(List.of(part), "", timeout, true, "", List.of(), false)));
     letSecondsPass(2);
@@ -166,7 +167,7 @@ final class ChainsTest {
   }
 
   private void clear(boolean ready, boolean scheduled) {
-    flow.ask(new Command.Clear(ready, scheduled, false));
+    flow.ask(new RemovalCommand.Clear(ready, scheduled, false));
     harness.settle();
   }
 
@@ -193,7 +194,7 @@ final class ChainsTest {
     assertThat(harness.storedRows()).hasSize(2);
     flow.produce("tenant//later");
 
-    flow.ask(new Command.Clear(false, true, false));
+    flow.ask(new RemovalCommand.Clear(false, true, false));
     harness.background.clear();
     harness.restart();
     harness.advance(Duration.ofMinutes(1));
@@ -209,7 +210,7 @@ final class ChainsTest {
     assertThat(harness.lease(1)).hasSize(1);
     clear(true, false);
 
-    flow.ask(new Command.Clear(true, false, true));
+    flow.ask(new RemovalCommand.Clear(true, false, true));
     harness.settle();
 
     assertThat(harness.storedRows()).extracting(ItemHead::isKept).containsExactly(true);

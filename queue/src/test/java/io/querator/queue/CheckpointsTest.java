@@ -40,14 +40,14 @@ final class CheckpointsTest {
   }
 
   private static Command<WriteResult> write(ItemId id, String name, String value, boolean replace) {
-    return new Command.Checkpoints<>(
+    return new JobCommand.Checkpoints<>(
         new CheckpointRequest.Write(
             id, new CheckpointRecord(CheckpointRecord.Kind.STEP, name, value, 0), replace));
   }
 
   private static Command<WriteResult> write(ItemId id, String name, String value, Round round) {
     var checkpoint = new CheckpointRecord(CheckpointRecord.Kind.STEP, name, value, 0).with(round);
-    return new Command.Checkpoints<>(new CheckpointRequest.Write(id, checkpoint, false));
+    return new JobCommand.Checkpoints<>(new CheckpointRequest.Write(id, checkpoint, false));
   }
 
   private static Command<WriteResult> enter(ItemId id, String loop, int round) {
@@ -56,7 +56,7 @@ final class CheckpointsTest {
 
   private static Command<WriteResult> signal(ItemId id, String name, String value) {
     var signal = new CheckpointRecord(CheckpointRecord.Kind.SIGNAL, name, value, 0);
-    return new Command.Checkpoints<>(new CheckpointRequest.Signal(id, id.toString(), signal));
+    return new JobCommand.Checkpoints<>(new CheckpointRequest.Signal(id, id.toString(), signal));
   }
 
   private WriteResult result(Command<WriteResult> command) {
@@ -119,9 +119,9 @@ final class CheckpointsTest {
     calls.clear();
 
     List<ItemId> jobs = leased(2);
-    harness.call(new Command.Release(jobs, 0));
+    harness.call(new LeaseCommand.Release(jobs, 0));
     assertThat(harness.lease(2)).extracting(LeasedItem::id).isEqualTo(jobs);
-    harness.call(new Command.Complete(jobs));
+    harness.call(new LeaseCommand.Complete(jobs));
     harness.advance(HOUR.plusSeconds(1));
 
     assertThat(calls).contains("commit").doesNotContain("state");
@@ -136,7 +136,7 @@ final class CheckpointsTest {
     long whileLeased = harness.memory.usedBytes();
 
     var wait = new SplitRequest(List.of(), "", 0, false, "", List.of("go"), false);
-    callAll(jobs.stream().map(id -> new Command.Split(id, wait)));
+    callAll(jobs.stream().map(id -> new LeaseCommand.Split(id, wait)));
     long whileWaiting = harness.memory.usedBytes();
     harness.restart();
 
@@ -145,9 +145,10 @@ final class CheckpointsTest {
 
   @Test
   void aWorkerThatHasReleasedAJobCannotWriteDuringItsNextLease() {
-    harness.call(new Command.Release(leased(1), 1)); // The delay moves this count into the row.
+    harness.call(
+        new LeaseCommand.Release(leased(1), 1)); // The delay moves this count into the row.
     LeasedItem first = harness.lease(1).getFirst();
-    harness.call(new Command.Release(List.of(first.id()), 0));
+    harness.call(new LeaseCommand.Release(List.of(first.id()), 0));
     LeasedItem second = harness.lease(1).getFirst();
     harness.restart();
 
@@ -160,7 +161,7 @@ final class CheckpointsTest {
     var step = new CheckpointRecord(CheckpointRecord.Kind.STEP, "a", "1", 0);
     OptionalInt releases = OptionalInt.of(job.extra().releases());
     return result(
-        new Command.Checkpoints<>(new CheckpointRequest.Write(job.id(), releases, step, false)));
+        new JobCommand.Checkpoints<>(new CheckpointRequest.Write(job.id(), releases, step, false)));
   }
 
   @Test
@@ -168,7 +169,7 @@ final class CheckpointsTest {
     List<ItemId> jobs = leased(2);
     result(write(jobs.getLast(), "a", "1", false));
 
-    harness.call(new Command.Release(jobs, 0));
+    harness.call(new LeaseCommand.Release(jobs, 0));
     harness.restart();
 
     assertThat(harness.lease(2)).extracting(LeasedItem::attempts).containsExactly(1, 1);
@@ -183,7 +184,7 @@ final class CheckpointsTest {
     assertThat(result(write(job, "more", "", false))).isEqualTo(WriteResult.Refused.TOO_MANY);
     assertThat(result(write(job, "step 1", "new", true))).isInstanceOf(WriteResult.Stored.class);
 
-    harness.call(new Command.Delete(List.of(job)));
+    harness.call(new RemovalCommand.Delete(List.of(job)));
     harness.loop.step();
     harness.restart();
     assertNoneStored();
@@ -275,7 +276,7 @@ final class CheckpointsTest {
   void aClearDeletesTheCheckpointsOfMoreJobsThanOneSweepTakes() {
     callAll(leased(600).stream().map(id -> write(id, "a", "1", false)));
 
-    harness.call(new Command.Clear(true, true, true));
+    harness.call(new RemovalCommand.Clear(true, true, true));
     harness.settle();
 
     assertNoneStored();
@@ -285,10 +286,10 @@ final class CheckpointsTest {
   void checkpointsEndWithTheirJobAfterKeepWasSwitchedOff() {
     List<ItemId> jobs = leased(2);
     callAll(jobs.stream().map(id -> write(id, "a", "1", false)));
-    harness.call(new Command.Complete(jobs.subList(0, 1)));
+    harness.call(new LeaseCommand.Complete(jobs.subList(0, 1)));
 
-    harness.call(new Command.Configure(PLAIN));
-    harness.call(new Command.Complete(jobs.subList(1, 2)));
+    harness.call(new ControlCommand.Configure(PLAIN));
+    harness.call(new LeaseCommand.Complete(jobs.subList(1, 2)));
 
     assertNoneStored();
   }

@@ -61,7 +61,7 @@ final class DamagedItemsTest {
     List<String> payloads = new ArrayList<>();
     for (List<LeasedItem> items = harness.lease(50); !items.isEmpty(); items = harness.lease(50)) {
       items.forEach(item -> payloads.add(LoopHarness.payload(item)));
-      harness.call(new Command.Complete(items.stream().map(LeasedItem::id).toList()));
+      harness.call(new LeaseCommand.Complete(items.stream().map(LeasedItem::id).toList()));
       harness.advance(Duration.ofSeconds(11));
     }
     return payloads;

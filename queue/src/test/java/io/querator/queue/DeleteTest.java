@@ -2,12 +2,12 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Delete;
-import io.querator.queue.Command.GiveBack;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.Release;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.LeaseCommand.GiveBack;
+import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.Outcome.Done;
+import io.querator.queue.RemovalCommand.Delete;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Epoch;
 import io.querator.storage.item.Position;

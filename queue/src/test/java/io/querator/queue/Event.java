@@ -22,5 +22,5 @@ sealed interface Event {
   /// Sent to another queue, if they were ready.
   record Redriven(PartitionKey partition, List<String> names) implements Event {}
 
-  record Cleared(PartitionKey partition, Command.Clear clear) implements Event {}
+  record Cleared(PartitionKey partition, RemovalCommand.Clear clear) implements Event {}
 }

@@ -50,7 +50,7 @@ final class Events {
     };
   }
 
-  boolean cleared(PartitionKey key, Predicate<Command.Clear> condition) {
+  boolean cleared(PartitionKey key, Predicate<RemovalCommand.Clear> condition) {
     return events.stream()
         .anyMatch(t ->
             t.event() instanceof Event.Cleared(var at, var clear)

@@ -2,7 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.NewItem;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.loop.Submission;
@@ -122,11 +122,11 @@ final class ExactLeaseHistory {
     switch (ids.isEmpty() ? 0 : random.nextInt(3)) {
       case 0 -> produce();
       case 1 -> {
-        var complete = new Command.Complete(someIds(), !oneIn(4), !oneIn(4));
+        var complete = new LeaseCommand.Complete(someIds(), !oneIn(4), !oneIn(4));
         submit(complete, lost -> model.completed(complete, lost));
       }
       default -> {
-        var extend = new Command.Extend(someIds(), Micros.of(timeout()), true, !oneIn(4));
+        var extend = new LeaseCommand.Extend(someIds(), Micros.of(timeout()), true, !oneIn(4));
         submit(extend, results -> model.extended(extend, results));
       }
     }
@@ -148,7 +148,7 @@ final class ExactLeaseHistory {
         fifo ? new Unique(Unique.While.WITHIN, ExactLeaseModel.PERIOD_MICROS, false, 0, key) : null;
     NewItem item = new NewItem(FlowHarness.content(text), Command.AT_ONCE, unique);
     submit(
-        new Command.Produce(List.of(item), 0, null, true),
+        new AddCommand.Produce(List.of(item), 0, null, true),
         answer ->
             model.produced(
                 text, group, key, answer.ids().getFirst(), !answer.duplicates().isEmpty()));

@@ -2,7 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Extended;
+import io.querator.queue.LeaseCommand.Extended;
 import io.querator.storage.item.FirstTimes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -139,7 +139,7 @@ final class ExactLeaseModel {
     return items.stream().filter(item -> follow ? item.ids.contains(id) : item.isLeasedAs(id));
   }
 
-  void completed(Command.Complete complete, List<ItemId> lost) {
+  void completed(LeaseCommand.Complete complete, List<ItemId> lost) {
     List<ItemId> ids = complete.ids();
     assertThat(lost)
         .as("lost")
@@ -150,7 +150,7 @@ final class ExactLeaseModel {
     }
   }
 
-  void extended(Command.Extend extend, List<Extended> results) {
+  void extended(LeaseCommand.Extend extend, List<Extended> results) {
     assertThat(results).extracting(Extended::id).isEqualTo(extend.ids());
     for (Extended result : results) {
       Item item = named(result.id(), extend.follow()).findAny().orElse(null);

@@ -4,9 +4,9 @@ import static io.querator.queue.FlowHarness.ids;
 import static io.querator.queue.FlowHarness.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Extend;
-import io.querator.queue.Command.Extended;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Extend;
+import io.querator.queue.LeaseCommand.Extended;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueDefinition.Flow;
@@ -117,7 +117,7 @@ final class ExactLeaseTest {
     queue.produce("//a");
     List<LeasedItem> leased = loop.lease(1, SECOND);
     loop.advance(SECOND);
-    queue.ask(new Command.Clear(true, true, true));
+    queue.ask(new RemovalCommand.Clear(true, true, true));
 
     assertThat(completeLate(leased)).isEqualTo(ids(leased));
     assertThat(loop.loop.stats().total()).isZero();
@@ -145,7 +145,8 @@ final class ExactLeaseTest {
     }
     ItemId last = loop.lease(1, SECOND).getFirst().id();
 
-    queue.ask(new Command.Retry(List.of(new Command.RetryItem(last, Command.AT_ONCE, true))));
+    queue.ask(
+        new LeaseCommand.Retry(List.of(new LeaseCommand.RetryItem(last, Command.AT_ONCE, true))));
     loop.settle();
 
     ItemExtra extra = ItemExtra.decode(loop.dead.getFirst().content().extra());

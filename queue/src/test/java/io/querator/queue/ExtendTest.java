@@ -2,10 +2,10 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Extend;
-import io.querator.queue.Command.Extended;
-import io.querator.queue.Command.Release;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Extend;
+import io.querator.queue.LeaseCommand.Extended;
+import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.Outcome.Done;
 import io.querator.storage.Batch;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.NewItem;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.FlowLimit;
@@ -75,7 +75,7 @@ public final class FlowHarness {
         Stream.of(texts)
             .map(text -> new NewItem(content(text), now + Micros.of(delay), unique))
             .toList();
-    return ask(new Command.Produce(items, now, null, true));
+    return ask(new AddCommand.Produce(items, now, null, true));
   }
 
   /// @param pattern has `#` for the number
@@ -88,13 +88,15 @@ public final class FlowHarness {
 
   /// @return those that were not leased any more
   public List<ItemId> complete(List<LeasedItem> items) {
-    return items.isEmpty() ? List.of() : ask(new Command.Complete(ids(items), true));
+    return items.isEmpty() ? List.of() : ask(new LeaseCommand.Complete(ids(items), true));
   }
 
   public void retry(LeasedItem item, Duration delay) {
     long at = loop.clock.micros() + Micros.of(delay);
     assertThat(
-            ask(new Command.Retry(List.of(new Command.RetryItem(item.id(), at, false, "broken")))))
+            ask(
+                new LeaseCommand.Retry(
+                    List.of(new LeaseCommand.RetryItem(item.id(), at, false, "broken")))))
         .isEmpty();
   }
 

@@ -2,7 +2,7 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.NewItem;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.FlowModel.State;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.flow.dedup.Unique;
@@ -175,18 +175,18 @@ final class FlowHistory {
       case 0, 1, 2, 3 -> produce(at);
       case 4, 5, 6 ->
           submit(
-              new Command.Complete(named, true),
+              new LeaseCommand.Complete(named, true),
               lost -> model.items.removeAll(model.named(named, lost)));
       case 7, 8 ->
           submit(
               retry(named, at, false), lost -> model.cameBack(model.named(named, lost), at, true));
       case 9 ->
           submit(
-              new Command.Release(named, delay),
+              new LeaseCommand.Release(named, delay),
               lost -> model.cameBack(model.named(named, lost), at, false));
       case 10 ->
           submit(
-              new Command.Extend(named, 0),
+              new LeaseCommand.Extend(named, 0),
               answers ->
                   answers.stream()
                       .filter(one -> !one.isLost())
@@ -196,7 +196,7 @@ final class FlowHistory {
                               one.deadline())));
       default -> {
         if (oneIn(6)) {
-          clear(new Command.Clear(oneIn(2), oneIn(2), oneIn(2)));
+          clear(new RemovalCommand.Clear(oneIn(2), oneIn(2), oneIn(2)));
         } else {
           submit(retry(named, at, true), lost -> model.items.removeAll(model.named(named, lost)));
         }
@@ -204,9 +204,9 @@ final class FlowHistory {
     }
   }
 
-  private static Command.Retry retry(List<ItemId> named, long at, boolean dead) {
-    return new Command.Retry(
-        named.stream().map(id -> new Command.RetryItem(id, at, dead)).toList(), true);
+  private static LeaseCommand.Retry retry(List<ItemId> named, long at, boolean dead) {
+    return new LeaseCommand.Retry(
+        named.stream().map(id -> new LeaseCommand.RetryItem(id, at, dead)).toList(), true);
   }
 
   /// Some that are leased, and perhaps one that was.
@@ -218,7 +218,7 @@ final class FlowHistory {
         .toList();
   }
 
-  private void clear(Command.Clear clear) {
+  private void clear(RemovalCommand.Clear clear) {
     submit(
         clear,
         _ ->
@@ -241,7 +241,7 @@ final class FlowHistory {
     List<NewItem> given =
         texts.stream().map(text -> new NewItem(FlowHarness.content(text), at, unique)).toList();
     submit(
-        new Command.Produce(given, 0, null, true),
+        new AddCommand.Produce(given, 0, null, true),
         answer -> {
           for (int i = 0; i < count; i++) {
             model.produced(
@@ -270,7 +270,7 @@ final class FlowHistory {
 
   /// Without limits everything comes once, or has expired; and nothing stays behind.
   private void finish() {
-    queue.ask(new Command.Configure(FlowHarness.settings(Flow.NONE)));
+    queue.ask(new ControlCommand.Configure(FlowHarness.settings(Flow.NONE)));
     loop.dead.clear();
     loop.advance(Duration.ofMinutes(2));
     List<String> rest = new ArrayList<>();

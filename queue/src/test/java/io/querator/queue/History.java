@@ -2,12 +2,12 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Extended;
-import io.querator.queue.Command.ImportItem;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.RedriveItem;
-import io.querator.queue.Command.RequestKey;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.AddCommand.ImportItem;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.RequestKey;
+import io.querator.queue.LeaseCommand.Extended;
+import io.querator.queue.LeaseCommand.RetryItem;
+import io.querator.queue.RemovalCommand.RedriveItem;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.flow.limit.LimitScope;
 import io.querator.queue.loop.Mailbox;
@@ -405,7 +405,7 @@ final class History {
     faults.uncertain = true;
     List<ItemId> ids = items.stream().map(LeasedItem::id).toList();
     Side side = ids.getFirst().partition().equals(SOURCE) ? source : dead;
-    submit(side, new Command.GiveBack(ids, items.getFirst().deadline()), _ -> {});
+    submit(side, new LeaseCommand.GiveBack(ids, items.getFirst().deadline()), _ -> {});
   }
 
   /// Clients go while their leases are written. No two turns are written at the same moment: a
@@ -425,15 +425,15 @@ final class History {
     faults.on = false;
     deadQueueExists = true;
     settings = settings();
-    submit(source, new Command.Configure(settings), _ -> {});
+    submit(source, new ControlCommand.Configure(settings), _ -> {});
     long began = clock.micros();
     for (int round = 0; round < 1_000; round++) {
       // less than a lease, so that what is completed is held
       clock.advance(Duration.ofMillis(4_400));
-      submit(source, new Command.WakeDead(), _ -> {});
+      submit(source, new TransferCommand.WakeDead(), _ -> {});
       if (source.loop.settings().paused()) {
         // The partition was failing, and refused the change.
-        submit(source, new Command.Configure(settings()), _ -> {});
+        submit(source, new ControlCommand.Configure(settings()), _ -> {});
       }
       for (Side side : List.of(source, dead)) {
         for (LeasedItem item : model.held(side.key)) {
@@ -537,7 +537,7 @@ final class History {
     }
     submit(
         source,
-        new Command.Produce(items, clock.micros(), null),
+        new AddCommand.Produce(items, clock.micros(), null),
         outcome -> {
           if (outcome instanceof Outcome.Refused<Produced>) {
             assertThat(poison).as("only poison is refused").isTrue();
@@ -553,7 +553,7 @@ final class History {
     KeyHash request = KeyHash.of('r', otherBody ? "other" : "same");
     submit(
         source,
-        new Command.Produce(
+        new AddCommand.Produce(
             List.of(new NewItem(content(name, false), Command.AT_ONCE)),
             clock.micros(),
             new RequestKey(KeyHash.of('i', key), request)),
@@ -582,7 +582,7 @@ final class History {
     Lost lost = new Lost(ids);
     submit(
         side,
-        new Command.Complete(ids, partial),
+        new LeaseCommand.Complete(ids, partial),
         outcome -> lost.told(outcome, partial, names -> new Event.Completed(side.key, names)));
   }
 
@@ -642,7 +642,7 @@ final class History {
     Lost lost = new Lost(ids);
     submit(
         source,
-        new Command.Retry(retries(ids, byQueue), partial),
+        new LeaseCommand.Retry(retries(ids, byQueue), partial),
         outcome -> lost.told(outcome, partial, names -> new Event.Retried(SOURCE, names, byQueue)));
   }
 
@@ -666,7 +666,7 @@ final class History {
     Lost lost = new Lost(ids);
     submit(
         source,
-        new Command.Release(ids, delayed ? random.nextLong(1, 20_000_000) : 0),
+        new LeaseCommand.Release(ids, delayed ? random.nextLong(1, 20_000_000) : 0),
         outcome -> lost.told(outcome, true, names -> new Event.Released(SOURCE, names, delayed)));
   }
 
@@ -676,7 +676,7 @@ final class History {
     Map<String, Integer> touches = model.touches(model.names(ids));
     submit(
         source,
-        new Command.Extend(ids, random.nextInt(3) == 0 ? 0 : random.nextLong(1, 70_000_000)),
+        new LeaseCommand.Extend(ids, random.nextInt(3) == 0 ? 0 : random.nextLong(1, 70_000_000)),
         outcome -> {
           if (outcome instanceof Outcome.Done<List<Extended>>(List<Extended> answers)) {
             List<Boolean> held = new ArrayList<>();
@@ -700,7 +700,7 @@ final class History {
     waiters.put(waiter, clock.micros());
     submit(
         source,
-        new Command.Next(completed, retries(failed, true), waiter),
+        new LeaseCommand.Next(completed, retries(failed, true), waiter),
         outcome -> {
           lostCompleted.told(outcome, true, names -> new Event.Completed(SOURCE, names));
           lostFailed.told(outcome, true, names -> new Event.Retried(SOURCE, names, true));
@@ -716,8 +716,8 @@ final class History {
     }
     boolean ready = random.nextBoolean();
     model.touchAll();
-    Command.Clear clear =
-        new Command.Clear(ready, !ready || random.nextBoolean(), random.nextBoolean());
+    RemovalCommand.Clear clear =
+        new RemovalCommand.Clear(ready, !ready || random.nextBoolean(), random.nextBoolean());
     submit(
         source,
         clear,
@@ -749,7 +749,7 @@ final class History {
     }
     submit(
         source,
-        new Command.Import(items, clock.micros()),
+        new AddCommand.Import(items, clock.micros()),
         outcome -> {
           if (outcome instanceof Outcome.Done<List<Optional<ItemHead>>>(var answers)) {
             assertThat(answers).hasSameSizeAs(items);
@@ -774,7 +774,7 @@ final class History {
     model.touch(names);
     submit(
         source,
-        new Command.Delete(ids),
+        new RemovalCommand.Delete(ids),
         outcome -> {
           if (outcome instanceof Outcome.Done) {
             model.rows().deleted(ids);
@@ -788,7 +788,7 @@ final class History {
     String to = random.nextInt(4) == 0 ? NOWHERE : REDRIVE_TARGET;
     submit(
         source,
-        new Command.Redrive(ids.stream().map(id -> new RedriveItem(id, to)).toList()),
+        new RemovalCommand.Redrive(ids.stream().map(id -> new RedriveItem(id, to)).toList()),
         outcome -> told(outcome, new Event.Redriven(SOURCE, model.names(ids))));
   }
 
@@ -804,7 +804,7 @@ final class History {
     switch (random.nextInt(6)) {
       case 0 -> restart(source);
       case 1 -> restart(dead);
-      case 2 -> submit(source, new Command.Reload(), _ -> {});
+      case 2 -> submit(source, new ControlCommand.Reload(), _ -> {});
       default -> {}
     }
   }
@@ -825,10 +825,10 @@ final class History {
   private void configure() {
     if (random.nextInt(2) == 0) {
       deadQueueExists = random.nextInt(4) > 0;
-      submit(source, new Command.WakeDead(), _ -> {});
+      submit(source, new TransferCommand.WakeDead(), _ -> {});
       return;
     }
-    submit(source, new Command.Configure(settings()), _ -> {});
+    submit(source, new ControlCommand.Configure(settings()), _ -> {});
   }
 
   private void leaveOrAbandon() {
@@ -871,7 +871,7 @@ final class History {
       return offers.stream().map(offer -> send(offer.command())).toList();
     }
 
-    private Outcome<BatchDecision> send(Command.Accept command) {
+    private Outcome<BatchDecision> send(TransferCommand.Accept command) {
       List<String> names = names(command.transfers().stream().map(Transfer::item).toList());
       model.deliveringDead(names);
       Outcome<BatchDecision> outcome = call(command);
@@ -908,7 +908,7 @@ final class History {
         return Delivery.NO_SUCH_QUEUE;
       }
       model.deliveringDead(names(items));
-      if (call(new Command.LegacyTakeDead(items)) instanceof Outcome.Done) {
+      if (call(new TransferCommand.LegacyTakeDead(items)) instanceof Outcome.Done) {
         model.deliveredDead(names(items));
         return Delivery.TAKEN;
       }
@@ -922,7 +922,7 @@ final class History {
 
     @Override
     public void forget(TransferTarget target, List<KeyHash> keys) {
-      submit(dead, new Command.LegacyForgetDead(keys), _ -> {});
+      submit(dead, new TransferCommand.LegacyForgetDead(keys), _ -> {});
     }
   }
 }

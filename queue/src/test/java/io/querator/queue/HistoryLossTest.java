@@ -2,9 +2,9 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Retry;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Retry;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.Faults.CommitFault;
 import io.querator.storage.TurnToken;

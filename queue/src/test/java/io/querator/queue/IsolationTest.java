@@ -69,7 +69,7 @@ class IsolationTest {
     queue.produce("//after1", "//after2");
 
     assertThat(queue.work(10)).containsExactly("//before");
-    queue.ask(new Command.Release(ids(queue.loop.lease(10)), 0));
+    queue.ask(new LeaseCommand.Release(ids(queue.loop.lease(10)), 0));
     assertThat(queue.work(10)).containsExactly("//suspect");
     assertThat(queue.work(10)).containsExactly("//after1", "//after2");
   }

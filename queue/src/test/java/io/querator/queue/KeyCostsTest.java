@@ -4,9 +4,9 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.loop.Mailbox;
 import io.querator.queue.loop.PartitionLoop;
@@ -198,7 +198,7 @@ final class KeyCostsTest {
     loop.loop = former;
     loop.mailbox = mailbox;
 
-    assertThat(queue.ask(new Command.FindKey(KeyHash.of('i', "key")))).isPresent();
+    assertThat(queue.ask(new AddCommand.FindKey(KeyHash.of('i', "key")))).isPresent();
     assertThat(loop.call(keyed("key"))).isInstanceOf(Outcome.NotExecuted.class);
     assertThat(loop.storedRows()).hasSize(1);
   }

@@ -73,7 +73,7 @@ final class LargeItemsTest {
 
   private void produce(ItemContent content, int count, long at) {
     for (int i = 0; i < count; i++) {
-      loop.call(new Command.Produce(List.of(new Command.NewItem(content, at)), 0, null));
+      loop.call(new AddCommand.Produce(List.of(new AddCommand.NewItem(content, at)), 0, null));
     }
   }
 
@@ -82,9 +82,9 @@ final class LargeItemsTest {
     return Stream.generate(() -> loop.lease(1).getFirst().id()).limit(count).toList();
   }
 
-  private static Command.Retry retry(List<ItemId> ids, boolean dead) {
-    return new Command.Retry(
-        ids.stream().map(id -> new Command.RetryItem(id, Command.AT_ONCE, dead)).toList());
+  private static LeaseCommand.Retry retry(List<ItemId> ids, boolean dead) {
+    return new LeaseCommand.Retry(
+        ids.stream().map(id -> new LeaseCommand.RetryItem(id, Command.AT_ONCE, dead)).toList());
   }
 
   private Reservation exhaustDeliveries() {
@@ -111,17 +111,17 @@ final class LargeItemsTest {
 
   @Test
   void forgetsALongSourceIdWhenItsItemIsCompleted() {
-    long none = Command.ImportItem.NOT_GIVEN;
+    long none = AddCommand.ImportItem.NOT_GIVEN;
     loop.call(
-        new Command.Import(
+        new AddCommand.Import(
             List.of(
-                new Command.ImportItem(
+                new AddCommand.ImportItem(
                     LoopHarness.content("a", ""), "s".repeat(SIZE), none, none, 0, 0)),
             0));
     assertThat(loop.storedKeys()).hasSize(1);
     assertThat(loop.memory.usedBytes()).isLessThan(10_000);
 
-    loop.call(new Command.Complete(FlowHarness.ids(loop.lease(1))));
+    loop.call(new LeaseCommand.Complete(FlowHarness.ids(loop.lease(1))));
 
     assertThat(loop.storedKeys()).isEmpty();
   }
@@ -178,11 +178,12 @@ final class LargeItemsTest {
 
   @Test
   void completesInSeveralTurnsBetweenWhichNoLeaseExpires() {
-    loop.call(new Command.Configure(SETTINGS.withKeeping(new KeepRule(HOUR, false, List.of()))));
+    loop.call(
+        new ControlCommand.Configure(SETTINGS.withKeeping(new KeepRule(HOUR, false, List.of()))));
     List<ItemId> ids = leased(COUNT);
     loop.duringCommit = () -> loop.clock.advance(Duration.ofMinutes(1));
 
-    Outcome<List<ItemId>> outcome = loop.call(new Command.Complete(ids));
+    Outcome<List<ItemId>> outcome = loop.call(new LeaseCommand.Complete(ids));
 
     assertThat(outcome).isEqualTo(new Outcome.Done<>(List.of()));
     assertThat(moved).containsExactly(3, 3, 3, 3);
@@ -208,7 +209,7 @@ final class LargeItemsTest {
     loop.duringCommit =
         () -> {
           if (moved.size() == 1) {
-            loop.submit(new Command.Extend(running, HOUR.toNanos() / 1_000));
+            loop.submit(new LeaseCommand.Extend(running, HOUR.toNanos() / 1_000));
             loop.clock.advance(LoopHarness.LEASE.plusSeconds(1));
           }
         };
@@ -216,20 +217,21 @@ final class LargeItemsTest {
     loop.call(retry(ids.subList(1, COUNT), false));
     loop.settle();
 
-    assertThat(loop.call(new Command.Complete(running))).isEqualTo(new Outcome.Done<>(List.of()));
+    assertThat(loop.call(new LeaseCommand.Complete(running)))
+        .isEqualTo(new Outcome.Done<>(List.of()));
   }
 
   @Test
   void delaysWakesAndDeliversAllItemsOfDividedCommands() {
-    loop.call(new Command.Release(leased(COUNT), 600_000_000));
+    loop.call(new LeaseCommand.Release(leased(COUNT), 600_000_000));
     List<ItemId> delayed =
         loop.storedRows().stream()
             .filter(ItemHead::isScheduled)
             .map(row -> ItemId.of(LoopHarness.KEY, row))
             .toList();
 
-    assertThat(loop.call(new Command.RunNow(delayed)))
-        .isEqualTo(new Outcome.Done<>(new Command.Skipped(List.of(), List.of())));
+    assertThat(loop.call(new JobCommand.RunNow(delayed)))
+        .isEqualTo(new Outcome.Done<>(new JobCommand.Skipped(List.of(), List.of())));
     loop.settle();
 
     assertThat(delayed).hasSize(COUNT);
@@ -260,12 +262,13 @@ final class LargeItemsTest {
   @Test
   void countsAllPartsOfARedrive() {
     produce(LARGE, COUNT, Command.AT_ONCE);
-    List<Command.RedriveItem> items =
+    List<RemovalCommand.RedriveItem> items =
         loop.storedRows().stream()
-            .map(row -> new Command.RedriveItem(ItemId.of(LoopHarness.KEY, row), "orders"))
+            .map(row -> new RemovalCommand.RedriveItem(ItemId.of(LoopHarness.KEY, row), "orders"))
             .toList();
 
-    var outcome = (Outcome.Done<Command.Redriven>) loop.call(new Command.Redrive(items));
+    var outcome =
+        (Outcome.Done<RemovalCommand.Redriven>) loop.call(new RemovalCommand.Redrive(items));
     loop.settle();
 
     assertThat(outcome.value().sent()).isEqualTo(COUNT);
@@ -292,7 +295,7 @@ final class LargeItemsTest {
   @Test
   void dropsTheItemsOfAWithdrawnCommand() {
     Submission<Produced> produce =
-        loop.submit(new Command.Produce(LoopHarness.items("a"), 0, null));
+        loop.submit(new AddCommand.Produce(LoopHarness.items("a"), 0, null));
 
     assertThat(loop.mailbox.withdraw(produce)).isTrue();
     assertThat(loop.mailbox.depth()).isZero();
@@ -304,7 +307,7 @@ final class LargeItemsTest {
     FollowUp part = new FollowUp(target, new PartitionKey(9), LoopHarness.items("part").getFirst());
     List<Transfer> reports = new ArrayList<>();
     for (ItemId id : leased(COUNT)) {
-      loop.call(new Command.Split(id, new SplitRequest(List.of(part), "", 0)));
+      loop.call(new LeaseCommand.Split(id, new SplitRequest(List.of(part), "", 0)));
       long join =
           loop.storedRows().stream().filter(ItemHead::isScheduled).toList().getLast().position();
       PartReport report =
@@ -315,10 +318,11 @@ final class LargeItemsTest {
     loop.settle();
     TransferSender sender = new TransferSender("parts", part.anchor(), TransferSource.REPORTS);
 
-    assertThat(loop.call(new Command.Accept(sender, new BatchId(1, 1), reports, null)))
+    assertThat(loop.call(new TransferCommand.Accept(sender, new BatchId(1, 1), reports, null)))
         .isInstanceOf(Outcome.Refused.class);
     for (int i = 0; i < COUNT; i++) {
-      loop.call(new Command.Accept(sender, new BatchId(i + 2, 1), List.of(reports.get(i)), null));
+      loop.call(
+          new TransferCommand.Accept(sender, new BatchId(i + 2, 1), List.of(reports.get(i)), null));
     }
 
     assertThat(moved).hasSize(2 * COUNT).containsOnly(1);
@@ -330,7 +334,7 @@ final class LargeItemsTest {
     long alone = loop.memory.usedBytes();
     PartitionLoop idle = loop.loop;
     loop.takeOver(SETTINGS);
-    loop.call(new Command.Clear(true, true, true));
+    loop.call(new RemovalCommand.Clear(true, true, true));
     produce(LoopHarness.content("y".repeat(10_000), ""), 400, Command.AT_ONCE);
     long together = loop.memory.usedBytes();
 

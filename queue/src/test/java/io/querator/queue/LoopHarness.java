@@ -2,8 +2,8 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.budget.MemoryPools;
 import io.querator.queue.cron.RunTargets;
 import io.querator.queue.loop.Mailbox;

@@ -192,9 +192,9 @@ final class Model {
   /// What a client was told when it asked for more time.
   ///
   /// @param liveBefore whether each lease had to be live then, as [#isLive] and [#isStillLive] say
-  void extended(List<Command.Extended> answers, List<Boolean> liveBefore) {
+  void extended(List<LeaseCommand.Extended> answers, List<Boolean> liveBefore) {
     for (int i = 0; i < answers.size(); i++) {
-      Command.Extended answer = answers.get(i);
+      LeaseCommand.Extended answer = answers.get(i);
       if (answer.isLost()) {
         assertThat(liveBefore.get(i)).as("a live lease is lost: " + answer).isFalse();
         continue;
@@ -302,7 +302,7 @@ final class Model {
       }
     }
     known.addAll(after.keySet());
-    if (events.cleared(key, Command.Clear::ready)) {
+    if (events.cleared(key, RemovalCommand.Clear::ready)) {
       places.cleared(key, lowWater.ready());
     }
     before.forEach((name, was) -> place(key, name, was, Rows.row(after, name)));

@@ -2,13 +2,13 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Import;
-import io.querator.queue.Command.ImportItem;
-import io.querator.queue.Command.LegacyTakeDead;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.Retry;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.AddCommand.Import;
+import io.querator.queue.AddCommand.ImportItem;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.LeaseCommand.Retry;
+import io.querator.queue.LeaseCommand.RetryItem;
+import io.querator.queue.TransferCommand.LegacyTakeDead;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Micros;

@@ -2,9 +2,9 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Next;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Next;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.waiting.Waiter;
 import io.querator.queue.waiting.WaitingRoom.Parked;
@@ -104,7 +104,7 @@ final class NextTest {
     LoopHarness partition = LoopHarness.simple();
     partition.produce("a");
     RetryItem failed = new RetryItem(partition.lease(1).getFirst().id(), Command.AT_ONCE, false);
-    partition.call(new Command.Retry(List.of(failed)));
+    partition.call(new LeaseCommand.Retry(List.of(failed)));
     partition.background.clear();
     Waiter waiter = held(partition, 1);
 

@@ -2,8 +2,8 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Produce;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;

@@ -62,7 +62,7 @@ class PausesTest {
   }
 
   private void resume() {
-    queue.ask(new Command.Configure(settings(false, Flow.NONE)));
+    queue.ask(new ControlCommand.Configure(settings(false, Flow.NONE)));
   }
 
   /// In steps, since the searches for expired rows pause between pages.
@@ -79,7 +79,7 @@ class PausesTest {
     queue.produce(ITEMS, pattern);
     advance(EXPIRY.dividedBy(2));
     QueueSettings paused = paused(what);
-    queue.ask(new Command.Configure(paused));
+    queue.ask(new ControlCommand.Configure(paused));
 
     advance(WEEKEND);
     queue.loop.takeOver(paused);
@@ -108,7 +108,7 @@ class PausesTest {
 
   @Test
   void aPausedItemStillMakesALaterOneADuplicate() {
-    queue.ask(new Command.Configure(paused("queue")));
+    queue.ask(new ControlCommand.Configure(paused("queue")));
     queue.produce("/g/1");
 
     advance(WEEKEND);
@@ -118,14 +118,14 @@ class PausesTest {
 
   @Test
   void aLeaseAfterAPauseCanBeExtendedAndCanExpire() {
-    queue.ask(new Command.Configure(paused("queue")));
+    queue.ask(new ControlCommand.Configure(paused("queue")));
     queue.produce("//1");
     advance(WEEKEND);
     resume();
     List<LeasedItem> leased = queue.loop.lease(1);
     long longer = 2 * Micros.of(MINUTE);
 
-    List<Command.Extended> extended = queue.ask(new Command.Extend(ids(leased), longer));
+    List<LeaseCommand.Extended> extended = queue.ask(new LeaseCommand.Extend(ids(leased), longer));
 
     assertThat(extended.getFirst().deadline()).isEqualTo(queue.loop.clock.micros() + longer);
     advance(MINUTE.multipliedBy(3));

@@ -42,29 +42,29 @@ final class PlainQueueTest {
 
     produce("a", 10, Command.AT_ONCE);
     produce("b", 2, later());
-    ask(new Command.Complete(lease(2)));
+    ask(new LeaseCommand.Complete(lease(2)));
     List<ItemId> failed = lease(3);
     ask(
-        new Command.Retry(
+        new LeaseCommand.Retry(
             List.of(
-                new Command.RetryItem(failed.get(0), Command.AT_ONCE, false),
-                new Command.RetryItem(failed.get(1), later(), false),
-                new Command.RetryItem(failed.get(2), Command.AT_ONCE, true))));
-    ask(new Command.Release(lease(1), 0));
+                new LeaseCommand.RetryItem(failed.get(0), Command.AT_ONCE, false),
+                new LeaseCommand.RetryItem(failed.get(1), later(), false),
+                new LeaseCommand.RetryItem(failed.get(2), Command.AT_ONCE, true))));
+    ask(new LeaseCommand.Release(lease(1), 0));
     lease(2);
     restart();
     pass(DELAY);
     pass(LoopHarness.LEASE);
-    ask(new Command.Complete(lease(8)));
+    ask(new LeaseCommand.Complete(lease(8)));
     ask(
-        new Command.Produce(
+        new AddCommand.Produce(
             LoopHarness.items("keyed"),
             loop.clock.micros(),
-            new Command.RequestKey(KeyHash.of('i', "key"), KeyHash.of('r', "request"))));
+            new AddCommand.RequestKey(KeyHash.of('i', "key"), KeyHash.of('r', "request"))));
     pass(EXPIRY);
     produce("c", 6, Command.AT_ONCE);
     produce("d", 1, later());
-    ask(new Command.Clear(true, true, false));
+    ask(new RemovalCommand.Clear(true, true, false));
     restart();
 
     assertThat(Files.write(Path.of("target", FILE), lines))
@@ -87,11 +87,11 @@ final class PlainQueueTest {
   }
 
   private void produce(String name, int count, long at) {
-    List<Command.NewItem> items =
+    List<AddCommand.NewItem> items =
         IntStream.range(0, count)
-            .mapToObj(i -> new Command.NewItem(LoopHarness.content(name + i, ""), at))
+            .mapToObj(i -> new AddCommand.NewItem(LoopHarness.content(name + i, ""), at))
             .toList();
-    ask(new Command.Produce(items, loop.clock.micros(), null));
+    ask(new AddCommand.Produce(items, loop.clock.micros(), null));
   }
 
   private void ask(Command<?> command) {

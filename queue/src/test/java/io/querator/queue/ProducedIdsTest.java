@@ -2,12 +2,12 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Delete;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Produced.Result;
+import io.querator.queue.RemovalCommand.Delete;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
 import java.time.Duration;

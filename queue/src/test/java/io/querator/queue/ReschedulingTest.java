@@ -24,7 +24,7 @@ final class ReschedulingTest {
   }
 
   private List<ItemId> move(List<ItemId> ids, Duration delay) {
-    return queue.ask(new Command.Reschedule(ids, queue.loop.clock.micros() + Micros.of(delay)));
+    return queue.ask(new JobCommand.Reschedule(ids, queue.loop.clock.micros() + Micros.of(delay)));
   }
 
   @ParameterizedTest

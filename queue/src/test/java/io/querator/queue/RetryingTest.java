@@ -3,7 +3,7 @@ package io.querator.queue;
 import static io.querator.queue.FlowHarness.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.RunNow;
+import io.querator.queue.JobCommand.RunNow;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.item.ItemHead;
 import java.time.Duration;
@@ -71,10 +71,10 @@ final class RetryingTest {
     queue.produce("//a", "//b", "/g/c");
     failAll();
 
-    queue.ask(new Command.Delete(ids(ItemHead::isRetrying).subList(0, 1)));
+    queue.ask(new RemovalCommand.Delete(ids(ItemHead::isRetrying).subList(0, 1)));
     assertThat(retrying()).isEqualTo(new RetryCounts(1, 1));
 
-    queue.ask(new Command.Clear(true, true, false));
+    queue.ask(new RemovalCommand.Clear(true, true, false));
     assertThat(retrying()).isEqualTo(RetryCounts.NONE);
   }
 

@@ -64,7 +64,7 @@ final class ScriptedTargets implements TransferTargets, LegacyTransfers {
   }
 
   private Outcome<BatchDecision> send(Offer offer) {
-    Command.Accept command = offer.command();
+    TransferCommand.Accept command = offer.command();
     if (harness.recipient != null) {
       return forward(command);
     }
@@ -107,7 +107,7 @@ final class ScriptedTargets implements TransferTargets, LegacyTransfers {
   @Override
   public Delivery deliver(TransferTarget target, List<TransferItem> items) {
     if (harness.recipient != null) {
-      return forward(new Command.LegacyTakeDead(items)) instanceof Outcome.Done
+      return forward(new TransferCommand.LegacyTakeDead(items)) instanceof Outcome.Done
           ? Delivery.TAKEN
           : Delivery.FAILED;
     }
@@ -117,7 +117,7 @@ final class ScriptedTargets implements TransferTargets, LegacyTransfers {
 
   @Override
   public Outcome<Optional<CronRun.Ended>> runResult(TransferTarget target, TransferItem run) {
-    return forward(new Command.FindKey(ReceivedRecord.hash(run.sourceId())))
+    return forward(new AddCommand.FindKey(ReceivedRecord.hash(run.sourceId())))
             instanceof Outcome.Done<Optional<KeyEntry>>(var key)
         ? new Outcome.Done<>(key.map(entry -> LegacyArrivals.runResult(entry, LoopHarness.KEY)))
         : new Outcome.NotExecuted<>(Outcome.Reason.FAILING);

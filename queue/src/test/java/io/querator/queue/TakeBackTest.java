@@ -2,10 +2,10 @@ package io.querator.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Clear;
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.GiveBack;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome.Done;
+import io.querator.queue.RemovalCommand.Clear;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Faults.CommitFault;

@@ -1,10 +1,10 @@
 package io.querator.service;
 
+import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.Command;
-import io.querator.queue.Command.GiveBack;
-import io.querator.queue.Command.Holders;
-import io.querator.queue.Command.Next;
-import io.querator.queue.Command.Produce;
+import io.querator.queue.InspectCommand.Holders;
+import io.querator.queue.LeaseCommand.GiveBack;
+import io.querator.queue.LeaseCommand.Next;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;

@@ -1,10 +1,10 @@
 package io.querator.service;
 
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.Command;
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.Reason;

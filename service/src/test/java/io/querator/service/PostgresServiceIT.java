@@ -5,8 +5,8 @@ import static io.querator.service.TestService.payload;
 import static io.querator.service.TestService.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;

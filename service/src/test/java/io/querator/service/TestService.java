@@ -1,10 +1,10 @@
 package io.querator.service;
 
 import io.querator.cluster.Release;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
 import io.querator.queue.DatabaseClocks;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;

@@ -16,8 +16,8 @@ import io.querator.api.work.RefusedIds;
 import io.querator.client.Call;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointRequest;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.checkpoint.CheckpointReader;
@@ -83,7 +83,7 @@ final class CheckpointHandler implements CallHandler<QueueCheckpointRequest, Che
     OptionalInt releases =
         request.hasReleases() ? OptionalInt.of(request.getReleases()) : OptionalInt.empty();
     var command =
-        new Command.Checkpoints<>(
+        new JobCommand.Checkpoints<>(
             new CheckpointRequest.Write(id, releases, checkpoint, request.getReplace()));
     WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
     if (result instanceof WriteResult.Stored(var earlier, _) && earlier.omitted() != null) {

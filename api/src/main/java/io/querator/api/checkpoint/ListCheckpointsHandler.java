@@ -17,8 +17,8 @@ import io.querator.client.Call;
 import io.querator.client.Permission;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.message.QueueCheckpointsResponse;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.Partition;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
@@ -174,7 +174,7 @@ final class ListCheckpointsHandler
   }
 
   private CheckpointIndex index(ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
-    var ofLeased = new Command.Checkpoints<>(new CheckpointRequest.IndexOfLeased(id));
+    var ofLeased = new JobCommand.Checkpoints<>(new CheckpointRequest.IndexOfLeased(id));
     Optional<CheckpointIndex> leased =
         Refusals.value(slot.index(), queue.call(slot, ofLeased, deadline));
     if (leased.isPresent()) {
@@ -186,7 +186,8 @@ final class ListCheckpointsHandler
     if (job == null) {
       throw CheckpointMessages.missing(id.toString());
     }
-    var ofJob = new Command.Checkpoints<>(new CheckpointRequest.IndexOf(job.origin().toString()));
+    var ofJob =
+        new JobCommand.Checkpoints<>(new CheckpointRequest.IndexOf(job.origin().toString()));
     return Refusals.value(slot.index(), queue.call(slot, ofJob, deadline));
   }
 }

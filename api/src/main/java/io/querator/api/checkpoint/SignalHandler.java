@@ -14,8 +14,8 @@ import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueSignalRequest;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.checkpoint.WriteResult;
 import io.querator.service.NodeService;
@@ -88,7 +88,8 @@ final class SignalHandler implements CallHandler<QueueSignalRequest, Checkpoint>
       }
       id = job.origin();
       var command =
-          new Command.Checkpoints<>(new CheckpointRequest.Signal(job.id(), id.toString(), signal));
+          new JobCommand.Checkpoints<>(
+              new CheckpointRequest.Signal(job.id(), id.toString(), signal));
       WriteResult result = Refusals.value(slot.index(), queue.call(slot, command, deadline));
       Optional<Checkpoint> stored = CheckpointMessages.of(result, queues.memory(queue, context));
       if (stored.isPresent()) {

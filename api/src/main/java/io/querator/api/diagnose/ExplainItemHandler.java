@@ -14,7 +14,7 @@ import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueLineup;
 import io.querator.client.message.QueueReason;
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
@@ -106,7 +106,8 @@ final class ExplainItemHandler implements CallHandler<QueueExplainRequest, Queue
       ServedQueue queue, PartitionSlot slot, ItemId id, long deadline) {
     // A partition that is failing says so at once, whereas a read would wait for its storage.
     var _ =
-        Refusals.value(slot.index(), queue.call(slot, new Command.Describe(new long[0]), deadline));
+        Refusals.value(
+            slot.index(), queue.call(slot, new InspectCommand.Describe(new long[0]), deadline));
     try {
       return JobRoutes.value(
           slot.index(), service.jobs().in(queue, slot, deadline).read(id, service.items()));

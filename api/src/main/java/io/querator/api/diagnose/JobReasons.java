@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.client.message.ItemEvent;
 import io.querator.client.message.QueueReason;
 import io.querator.client.message.StorageItem;
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.suspend.Suspension;
 import io.querator.service.browse.ListedItem;
 import io.querator.storage.Micros;
@@ -47,7 +47,7 @@ final class JobReasons {
         });
   }
 
-  private static QueueReason cancelling(Command.LeaseState lease, long now) {
+  private static QueueReason cancelling(InspectCommand.LeaseState lease, long now) {
     return Reasons.reason(
         JobPhase.CANCELLING.text(),
         0,

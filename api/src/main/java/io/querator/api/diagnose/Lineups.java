@@ -6,7 +6,7 @@ import io.querator.client.message.LineupTenant;
 import io.querator.client.message.QueueExplainRequest;
 import io.querator.client.message.QueueExplainResponse;
 import io.querator.client.message.QueueLineup;
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.inspect.Lineup;
 import io.querator.service.NodeService;
@@ -58,7 +58,7 @@ public record Lineups(
         Parallel.map(
             worthAsking(queue, service.stats().here(queue)),
             slot ->
-                queue.call(slot, new Command.WhoIsNext(), deadline)
+                queue.call(slot, new InspectCommand.WhoIsNext(), deadline)
                         instanceof Outcome.Done<Lineup>(var lineup)
                     ? LineupMessages.of(lineup, slot.index())
                     : SILENT));

@@ -12,8 +12,8 @@ import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItemsDeleteRequest;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.RemovalCommand;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.job.PartitionJobs;
@@ -109,7 +109,8 @@ final class DeleteItemsHandler implements CallHandler<StorageItemsDeleteRequest,
     List<ItemId> ids = ids(request);
     if (!follows(queue, context)) {
       Refusals.value(
-          slot.index(), queue.call(slot, new Command.Delete(ids), deadlines.byDefault(context)));
+          slot.index(),
+          queue.call(slot, new RemovalCommand.Delete(ids), deadlines.byDefault(context)));
       return Refusals.DONE;
     }
     PartitionJobs here =

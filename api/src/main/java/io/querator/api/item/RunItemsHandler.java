@@ -14,8 +14,8 @@ import io.querator.client.Call;
 import io.querator.client.Limits;
 import io.querator.client.message.StorageItemsRunRequest;
 import io.querator.client.message.StorageItemsRunResponse;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.service.ServedQueue;
 import io.querator.service.job.Job;
 import io.querator.service.routing.PartitionSlot;
@@ -102,14 +102,14 @@ final class RunItemsHandler
     long deadline = deadlines.byDefault(context);
     OptionalLong time = time(request);
     if (time.isPresent()) {
-      var reschedule = new Command.Reschedule(ids, time.getAsLong());
+      var reschedule = new JobCommand.Reschedule(ids, time.getAsLong());
       return StorageItemsRunResponse.newBuilder()
           .addAllSkipped(
               texts(Refusals.value(slot.index(), queue.call(slot, reschedule, deadline))))
           .build();
     }
-    var run = new Command.RunNow(ids, request.getProtectJoins());
-    Command.Skipped skipped = Refusals.value(slot.index(), queue.call(slot, run, deadline));
+    var run = new JobCommand.RunNow(ids, request.getProtectJoins());
+    JobCommand.Skipped skipped = Refusals.value(slot.index(), queue.call(slot, run, deadline));
     return StorageItemsRunResponse.newBuilder()
         .addAllSkipped(texts(skipped.ids()))
         .addAllWaitingForParts(texts(skipped.waitingForParts()))

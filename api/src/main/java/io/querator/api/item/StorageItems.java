@@ -10,7 +10,7 @@ import io.querator.api.work.ItemFields;
 import io.querator.client.message.FoundItem;
 import io.querator.client.message.StorageItem;
 import io.querator.client.push.Webhook;
-import io.querator.queue.Command.LeaseState;
+import io.querator.queue.InspectCommand.LeaseState;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.suspend.Suspension;

@@ -13,8 +13,8 @@ import io.querator.api.field.Texts;
 import io.querator.api.item.ItemSearches;
 import io.querator.client.message.QueueCancelRequest;
 import io.querator.client.message.QueueCancelResponse;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.cancel.CancelDelivery;
 import io.querator.queue.cancel.CancelResult;
 import io.querator.service.NodeService;
@@ -176,7 +176,7 @@ public record CancelHandler(NodeService service)
     private record Answer(List<ItemId> rows, CancelResult result) {}
 
     private Answer send(PartitionSlot slot, List<ItemId> rows) {
-      Command.Cancel command = new Command.Cancel(rows, request.getReason(), scope);
+      JobCommand.Cancel command = new JobCommand.Cancel(rows, request.getReason(), scope);
       long deadline = new Deadlines(service.clock()).of(context, timeout);
       return new Answer(
           rows, Refusals.value(slot.index(), service.router().onOwner(slot, command, deadline)));

@@ -11,8 +11,9 @@ import io.querator.client.RefusalCode;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.cluster.Member;
 import io.querator.cluster.Release;
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.service.AdmissionRules;
 import io.querator.service.AdmissionRules.Source;
@@ -100,7 +101,7 @@ public final class OutboxCalls implements OutboxTargets {
     }
     Instant now = service.calendar().instant();
     InstantSource insertedAt = InstantSource.fixed(createdAt.isAfter(now) ? now : createdAt);
-    Command.NewItem checked = ProduceHandler.newItem(item, HEADERS, insertedAt);
+    AddCommand.NewItem checked = ProduceHandler.newItem(item, HEADERS, insertedAt);
     if (!item.getAlias().isEmpty()) {
       checkAliased(checked);
     }
@@ -111,7 +112,7 @@ public final class OutboxCalls implements OutboxTargets {
     return new CheckedItem(checked);
   }
 
-  private void checkAliased(Command.NewItem item) {
+  private void checkAliased(AddCommand.NewItem item) {
     if (item.unique() != null) {
       // The row's writer would not learn that it was a duplicate, and would wait for it in vain.
       throw Refusals.invalid("alias is invalid; an outbox row cannot also be unique");
@@ -143,14 +144,14 @@ public final class OutboxCalls implements OutboxTargets {
       return List.of();
     }
     Instant now = service.calendar().instant();
-    Command.Produce all =
-        new Command.Produce(items.stream().map(one -> one.item).toList(), Micros.of(now), null);
+    AddCommand.Produce all =
+        new AddCommand.Produce(items.stream().map(one -> one.item).toList(), Micros.of(now), null);
     int partition = queue.partitionForNew();
     TransferTargets.Routing routing =
         queue
             .affinityKeys()
             .route(
-                all.newItems().stream().map(Command.NewItem::content).toList(),
+                all.newItems().stream().map(AddCommand.NewItem::content).toList(),
                 _ -> partition,
                 Micros.of(now.plus(ROUTE_TIMEOUT)));
     return routing instanceof TransferTargets.Routing.Found(var routes)
@@ -160,8 +161,8 @@ public final class OutboxCalls implements OutboxTargets {
 
   @Override
   public Delivery send(String outbox, BatchId batch, Route route) {
-    Command.AcceptOutbox command =
-        new Command.AcceptOutbox(outbox, batch, route.produce, route.route.admission());
+    TransferCommand.AcceptOutbox command =
+        new TransferCommand.AcceptOutbox(outbox, batch, route.produce, route.route.admission());
     return switch (service.transfers().execute(route.queue, route.partition(), command)) {
       case Outcome.Done<BatchDecision>(var receipt) -> new Delivery.Answered(receipt);
       case Outcome.NotExecuted<BatchDecision> _ -> new Delivery.NotExecuted();
@@ -183,7 +184,7 @@ public final class OutboxCalls implements OutboxTargets {
   /// gone. A partition is only dropped after the batches that it accepted have been closed.
   @Override
   public Delivery cancel(String outbox, BatchId batch, String queue, PartitionKey partition) {
-    Command.AcceptOutbox command = Command.AcceptOutbox.cancel(outbox, batch);
+    TransferCommand.AcceptOutbox command = TransferCommand.AcceptOutbox.cancel(outbox, batch);
     return switch (service.transfers().execute(queue, partition, command)) {
       case Outcome.Done<BatchDecision>(var receipt) -> new Delivery.Answered(receipt);
       case Outcome.NotExecuted<BatchDecision>(var reason) when reason == Outcome.Reason.DELETED ->

@@ -1,7 +1,7 @@
 package io.querator.api.outbox;
 
 import io.querator.client.message.QueueProduceItem;
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.transfer.TransferTargets;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.state.BatchDecision;
@@ -21,9 +21,9 @@ public interface OutboxTargets {
 
   /// An item that has passed the checks of `queue.produce`.
   final class CheckedItem {
-    final Command.NewItem item;
+    final AddCommand.NewItem item;
 
-    CheckedItem(Command.NewItem item) {
+    CheckedItem(AddCommand.NewItem item) {
       this.item = item;
     }
   }
@@ -31,10 +31,10 @@ public interface OutboxTargets {
   /// The items that go to one partition.
   final class Route {
     final String queue;
-    final Command.Produce produce;
+    final AddCommand.Produce produce;
     final TransferTargets.Route route;
 
-    Route(String queue, Command.Produce produce, TransferTargets.Route route) {
+    Route(String queue, AddCommand.Produce produce, TransferTargets.Route route) {
       this.queue = queue;
       this.produce = produce;
       this.route = route;

@@ -11,7 +11,7 @@ import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.message.QueueClearRequest;
 import io.querator.client.message.Reply;
-import io.querator.queue.Command.Clear;
+import io.querator.queue.RemovalCommand.Clear;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.FilteredClear;
 import io.querator.service.browse.ItemFilter;

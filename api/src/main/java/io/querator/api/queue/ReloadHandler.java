@@ -10,7 +10,7 @@ import io.querator.api.route.Routes;
 import io.querator.client.Call;
 import io.querator.client.message.QueueReloadRequest;
 import io.querator.client.message.Reply;
-import io.querator.queue.Command.Reload;
+import io.querator.queue.ControlCommand.Reload;
 import io.querator.service.NodeService;
 
 /// Handles `queue.reload`.

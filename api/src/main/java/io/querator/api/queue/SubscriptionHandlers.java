@@ -24,8 +24,9 @@ import io.querator.client.message.SubscriptionsDeleteRequest;
 import io.querator.client.message.SubscriptionsListRequest;
 import io.querator.client.message.SubscriptionsListResponse;
 import io.querator.cluster.Release;
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.PartitionStats;
+import io.querator.queue.TransferCommand;
 import io.querator.service.NodeService;
 import io.querator.service.ServedQueue;
 import io.querator.service.catalog.DefinitionResult;
@@ -217,7 +218,7 @@ final class SubscriptionHandlers {
     if (!service.catchUp(CATALOGUE_TIMEOUT)) {
       throw Refusals.notReady();
     }
-    Command.Configure configure = new Command.Configure(queue.settings());
+    ControlCommand.Configure configure = new ControlCommand.Configure(queue.settings());
     var _ = Refusals.value(slot.index(), queue.call(slot, configure, deadlines.byDefault(context)));
     return Refusals.DONE;
   }
@@ -292,7 +293,8 @@ final class SubscriptionHandlers {
       RequestContext context) {
     List<SubscriptionCursor> cursors =
         Refusals.value(
-            slot.index(), queue.call(slot, new Command.Cursors(), deadlines.byDefault(context)));
+            slot.index(),
+            queue.call(slot, new TransferCommand.Cursors(), deadlines.byDefault(context)));
     PartitionStats stats = slot.stats();
     long now = Micros.of(service.calendar().instant()) + (stats == null ? 0 : stats.clockOffset());
     return SubscriptionsListResponse.newBuilder()

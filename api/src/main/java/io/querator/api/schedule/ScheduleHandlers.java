@@ -23,7 +23,7 @@ import io.querator.client.message.SchedulesListRequest;
 import io.querator.client.message.SchedulesListResponse;
 import io.querator.client.message.SchedulesRunResponse;
 import io.querator.cluster.Release;
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.cron.CronRequest;
 import io.querator.queue.cron.CronRun;
 import io.querator.service.AdmissionRules;
@@ -199,7 +199,8 @@ public record ScheduleHandlers(
       PartitionSlot slot = QueueLookup.partition(queue, PARTITION);
       return Refusals.value(
           PARTITION,
-          queue.call(slot, new Command.Schedules<>(request), deadlines.of(context, timeout)));
+          queue.call(
+              slot, new ControlCommand.Schedules<>(request), deadlines.of(context, timeout)));
     }
   }
 }

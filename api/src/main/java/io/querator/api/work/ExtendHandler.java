@@ -14,9 +14,10 @@ import io.querator.client.message.QueueExtendRequest;
 import io.querator.client.message.QueueExtendResponse;
 import io.querator.client.message.QueueExtendedItem;
 import io.querator.queue.Command;
-import io.querator.queue.Command.Extend;
-import io.querator.queue.Command.Extended;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.LeaseCommand.Extend;
+import io.querator.queue.LeaseCommand.Extended;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;
@@ -42,7 +43,7 @@ public record ExtendHandler(
     List<ItemId> items = refusedIds.parse(ids, request.getIdsList());
     Command<List<Extended>> command =
         request.getCheckOnly()
-            ? new Command.CheckLeases(items)
+            ? new LeaseCommand.CheckLeases(items)
             : new Extend(
                 items,
                 Micros.of(lease),

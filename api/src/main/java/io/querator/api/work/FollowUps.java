@@ -13,7 +13,7 @@ import io.querator.client.ReplyCode;
 import io.querator.client.message.QueueDone;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSplitRequest;
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
@@ -194,7 +194,7 @@ record FollowUps(QueueLookup queues, AdmissionRules admission, InstantSource clo
       if (target.items++ % RUN_ITEMS == 0) {
         target.partition = target.queue.partitionForFollowUps();
       }
-      Command.NewItem converted =
+      AddCommand.NewItem converted =
           ProduceHandler.newItem(item.toBuilder().clearQueueName().build(), headers, clock);
       AliasFields.check(item.getAlias(), target.queue);
       if (target.routes != null) {

@@ -8,7 +8,7 @@ import io.querator.client.Text;
 import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueProduceRequest;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.storage.item.Subqueue;
 import io.querator.storage.state.IdempotencyRecord;
 import io.querator.storage.state.KeyHash;

@@ -16,7 +16,7 @@ import io.querator.client.RefusalCode;
 import io.querator.client.Text;
 import io.querator.client.message.QueueLeaseRequest;
 import io.querator.client.message.QueueLeaseResponse;
-import io.querator.queue.Command.GiveBack;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.waiting.LeaseAnswer;
 import io.querator.queue.waiting.Waiter;

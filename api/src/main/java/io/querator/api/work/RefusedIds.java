@@ -3,8 +3,8 @@ package io.querator.api.work;
 import io.querator.api.Hint;
 import io.querator.api.Refusals;
 import io.querator.api.ReplyException;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Partition;
 import io.querator.service.ServedQueue;
@@ -94,8 +94,8 @@ public record RefusedIds(ItemReader items) {
     Partition partition = lost.isEmpty() ? null : request.slot().partition(request.deadline());
     if (partition != null
         && partition.usesJobFormat()
-        && partition.call(new Command.CheckLeases(lost), request.deadline())
-            instanceof Outcome.Done<List<Command.Extended>>(var leases)) {
+        && partition.call(new LeaseCommand.CheckLeases(lost), request.deadline())
+            instanceof Outcome.Done<List<LeaseCommand.Extended>>(var leases)) {
       return leases.stream()
           .filter(one -> one.cancelReason() != null)
           .map(one -> one.id().toString())

@@ -9,7 +9,7 @@ import io.querator.api.field.Durations;
 import io.querator.api.field.RequestTimeout;
 import io.querator.client.message.QueueReleaseRequest;
 import io.querator.client.message.Reply;
-import io.querator.queue.Command.Release;
+import io.querator.queue.LeaseCommand.Release;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;

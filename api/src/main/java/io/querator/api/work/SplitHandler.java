@@ -14,8 +14,8 @@ import io.querator.client.Limits;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSplitRequest;
 import io.querator.client.message.Reply;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.service.ServedQueue;
@@ -52,8 +52,8 @@ record SplitHandler(
     ItemId id = refusedIds.parse(ids, List.of(request.getId())).getFirst();
     List<FollowUp> parts = followUps.parts(queue, request.getPartsList(), context);
     checkGroups(ids, id, request.getPartsList());
-    Command.Split command =
-        new Command.Split(
+    LeaseCommand.Split command =
+        new LeaseCommand.Split(
             id,
             new SplitRequest(
                 parts,

@@ -2,11 +2,13 @@ package io.querator.node.peer;
 
 import io.querator.cluster.WireNumbers;
 import io.querator.node.peer.message.Wire;
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.RequestKey;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.flow.affinity.Presence;
@@ -46,7 +48,7 @@ final class AffinityCodec {
 
   private AffinityCodec() {}
 
-  static Wire.FindAffinityKeys message(Target target, Command.FindAffinityKeys question) {
+  static Wire.FindAffinityKeys message(Target target, AddCommand.FindAffinityKeys question) {
     return Wire.FindAffinityKeys.newBuilder()
         .setPartition(QueueCodec.message(target))
         .setLayout(message(question.layout()))
@@ -55,7 +57,7 @@ final class AffinityCodec {
         .build();
   }
 
-  static Wire.Bring message(Target target, Command.Produce produce) {
+  static Wire.Bring message(Target target, AddCommand.Produce produce) {
     Wire.Produce.Builder message =
         Wire.Produce.newBuilder().setArrivedAt(produce.arrivedAt()).setWantsIds(produce.wantsIds());
     produce.newItems().forEach(item -> message.addItems(message(item)));
@@ -69,11 +71,11 @@ final class AffinityCodec {
         .build();
   }
 
-  static Wire.Bring message(Target target, Command.AtAffinityKey<?> command) {
+  static Wire.Bring message(Target target, AddCommand.AtAffinityKey<?> command) {
     Wire.Bring.Builder message =
         switch (command.brought()) {
-          case Command.Produce produce -> message(target, produce).toBuilder();
-          case Command.LegacyTakeDead(var dead) ->
+          case AddCommand.Produce produce -> message(target, produce).toBuilder();
+          case TransferCommand.LegacyTakeDead(var dead) ->
               Wire.Bring.newBuilder()
                   .setPartition(QueueCodec.message(target))
                   .addAllRedriven(dead.stream().map(QueueCodec::message).toList());
@@ -152,28 +154,28 @@ final class AffinityCodec {
     return message -> message.getDone() ? Optional.of(done.apply(message)) : Optional.empty();
   }
 
-  static Command.FindAffinityKeys question(Wire.FindAffinityKeys message) {
-    return new Command.FindAffinityKeys(
+  static AddCommand.FindAffinityKeys question(Wire.FindAffinityKeys message) {
+    return new AddCommand.FindAffinityKeys(
         layout(message.getLayout()),
         Set.copyOf(affinityKeys(message.getAffinityKeysList())),
         hashes(message.getKeysList()));
   }
 
-  static Command.Produce produce(Wire.Produce message) {
+  static AddCommand.Produce produce(Wire.Produce message) {
     RequestKey key =
         message.hasKey()
             ? new RequestKey(
                 QueueCodec.hash(message.getKey()), QueueCodec.hash(message.getRequest()))
             : null;
-    return new Command.Produce(
+    return new AddCommand.Produce(
         message.getItemsList().stream().map(AffinityCodec::item).toList(),
         message.getArrivedAt(),
         key,
         message.getWantsIds());
   }
 
-  static <R> Command.AtAffinityKey<R> atAffinityKey(Wire.Admission message, Command<R> brought) {
-    return new Command.AtAffinityKey<>(admission(message), brought);
+  static <R> AddCommand.AtAffinityKey<R> atAffinityKey(Wire.Admission message, Command<R> brought) {
+    return new AddCommand.AtAffinityKey<>(admission(message), brought);
   }
 
   static Admission admission(Wire.Admission message) {

@@ -1,8 +1,8 @@
 package io.querator.node.peer;
 
 import io.querator.node.peer.message.Wire;
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.cancel.CancelResult;
 import io.querator.storage.state.cancel.CancelScope;
 import io.querator.storage.state.cancel.Cancellation;
@@ -17,7 +17,7 @@ final class CancelCodec {
 
   private CancelCodec() {}
 
-  static Wire.Cancel message(Wire.Partition partition, Command.Cancel command) {
+  static Wire.Cancel message(Wire.Partition partition, JobCommand.Cancel command) {
     List<String> ids = command.ids().stream().map(ItemId::toString).toList();
     return Wire.Cancel.newBuilder()
         .setPartition(partition)
@@ -25,7 +25,7 @@ final class CancelCodec {
         .build();
   }
 
-  static Wire.CancelParts message(Wire.Partition partition, Command.CancelParts command) {
+  static Wire.CancelParts message(Wire.Partition partition, JobCommand.CancelParts command) {
     Wire.CancelParts.Builder message =
         Wire.CancelParts.newBuilder()
             .setPartition(partition)
@@ -56,14 +56,14 @@ final class CancelCodec {
     return Wire.CommandOutcome.newBuilder().setDone(true).addAllPartQueues(partQueues);
   }
 
-  static Command.Cancel command(Wire.Cancel message) {
+  static JobCommand.Cancel command(Wire.Cancel message) {
     Cancellation items = cancellation(message.getItems());
-    return new Command.Cancel(
+    return new JobCommand.Cancel(
         items.ids().stream().map(ItemId::parse).toList(), items.reason(), items.scope());
   }
 
-  static Command.CancelParts command(Wire.CancelParts message) {
-    return new Command.CancelParts(
+  static JobCommand.CancelParts command(Wire.CancelParts message) {
+    return new JobCommand.CancelParts(
         message.getCancellationsList().stream().map(CancelCodec::cancellation).toList(),
         message.getOnlyWithParts(),
         message.getNestedQueuesList());

@@ -8,8 +8,8 @@ import io.querator.cluster.NodeId;
 import io.querator.cluster.link.PeerException;
 import io.querator.cluster.link.PeerException.Kind;
 import io.querator.node.peer.message.Wire;
-import io.querator.queue.Command;
-import io.querator.queue.Command.GiveBack;
+import io.querator.queue.AddCommand;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -263,7 +263,7 @@ public final class QueueServer {
     if (queue == null || slot == null) {
       return incoming.answer(new NotExecuted<>(Reason.MOVED));
     }
-    if (incoming.command() instanceof Command.Produce produce) {
+    if (incoming.command() instanceof AddCommand.Produce produce) {
       // The queue counts waiting produces, and remembers where idempotency keys are stored.
       return QueueCodec.message(
           queue.produceIn(slot, produce, deadline).outcome(), AffinityCodec::message);

@@ -3,8 +3,12 @@ package io.querator.node.peer;
 import com.google.protobuf.Message;
 import io.querator.cluster.Release;
 import io.querator.node.peer.message.Wire;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
+import io.querator.queue.JobCommand;
 import io.querator.queue.Outcome;
+import io.querator.queue.TransferCommand;
 import io.querator.service.routing.Peers.Target;
 import io.querator.storage.PartitionKey;
 import java.util.List;
@@ -42,46 +46,46 @@ final class RemoteCommands {
   static Outgoing<?> encode(Target target, Command<?> command) {
     Wire.Partition partition = QueueCodec.message(target);
     return switch (command) {
-      case Command.Produce produce ->
+      case AddCommand.Produce produce ->
           new Outgoing<>(
               Release.V0_2,
               QueueSubject.BRING,
               AffinityCodec.message(target, produce),
               AffinityCodec::produced);
-      case Command.AtAffinityKey<?> keyed ->
+      case AddCommand.AtAffinityKey<?> keyed ->
           new Outgoing<>(
               Release.V0_2,
               QueueSubject.BRING,
               AffinityCodec.message(target, keyed),
               AffinityCodec.ifTaken(answer ->
-                  keyed.brought() instanceof Command.Produce
+                  keyed.brought() instanceof AddCommand.Produce
                       ? AffinityCodec.produced(answer)
                       : true));
-      case Command.FindAffinityKeys find ->
+      case AddCommand.FindAffinityKeys find ->
           new Outgoing<>(
               Release.V0_2,
               QueueSubject.FIND_AFFINITY_KEYS,
               AffinityCodec.message(target, find),
               AffinityCodec.ifTaken(AffinityCodec::presence));
-      case Command.ChangePart(var change) ->
+      case ControlCommand.ChangePart(var change) ->
           new Outgoing<>(
               Release.V0_2,
               QueueSubject.CHANGE_PART,
               FlowCodec.message(partition, change),
               FlowCodec::answer);
-      case Command.Accept accept ->
+      case TransferCommand.Accept accept ->
           new Outgoing<>(
               Release.V0_3,
               QueueSubject.ACCEPT,
               TransferCodec.message(partition, accept),
               TransferCodec::decision);
-      case Command.AcceptOutbox accept ->
+      case TransferCommand.AcceptOutbox accept ->
           new Outgoing<>(
               Release.V0_3,
               QueueSubject.ACCEPT_OUTBOX,
               TransferCodec.message(target, accept),
               TransferCodec::decision);
-      case Command.IsSettled(var batchTarget) ->
+      case TransferCommand.IsSettled(var batchTarget) ->
           new Outgoing<>(
               Release.V0_3,
               QueueSubject.IS_SETTLED,
@@ -90,19 +94,19 @@ final class RemoteCommands {
                   .setTarget(batchTarget.bits())
                   .build(),
               Wire.CommandOutcome::getDone);
-      case Command.Cancel cancel ->
+      case JobCommand.Cancel cancel ->
           new Outgoing<>(
               Release.V0_4,
               QueueSubject.CANCEL,
               CancelCodec.message(partition, cancel),
               CancelCodec::result);
-      case Command.CancelParts parts ->
+      case JobCommand.CancelParts parts ->
           new Outgoing<>(
               Release.V0_4,
               QueueSubject.CANCEL_PARTS,
               CancelCodec.message(partition, parts),
               AffinityCodec.ifTaken(answer -> List.copyOf(answer.getPartQueuesList())));
-      case Command.LegacyTakeDead(var items) ->
+      case TransferCommand.LegacyTakeDead(var items) ->
           new Outgoing<>(
               Release.V0_1,
               QueueSubject.TAKE_DEAD,
@@ -111,7 +115,7 @@ final class RemoteCommands {
                   .addAllItems(items.stream().map(QueueCodec::message).toList())
                   .build(),
               Wire.CommandOutcome::getDone);
-      case Command.LegacyForgetDead(var keys) ->
+      case TransferCommand.LegacyForgetDead(var keys) ->
           new Outgoing<>(
               Release.V0_1,
               QueueSubject.FORGET_DEAD,
@@ -120,7 +124,7 @@ final class RemoteCommands {
                   .addAllKeys(keys.stream().map(QueueCodec::message).toList())
                   .build(),
               Wire.CommandOutcome::getDone);
-      case Command.FindKey(var key) ->
+      case AddCommand.FindKey(var key) ->
           new Outgoing<>(
               Release.V0_1,
               QueueSubject.FIND_KEY,
@@ -147,7 +151,7 @@ final class RemoteCommands {
       case Wire.PartChange change ->
           new Incoming<>(
               change.getPartition(),
-              new Command.ChangePart(FlowCodec.change(change)),
+              new ControlCommand.ChangePart(FlowCodec.change(change)),
               FlowCodec::done);
       case Wire.Accept accept ->
           new Incoming<>(
@@ -158,7 +162,7 @@ final class RemoteCommands {
       case Wire.IsSettled question ->
           new Incoming<>(
               question.getPartition(),
-              new Command.IsSettled(new PartitionKey(question.getTarget())),
+              new TransferCommand.IsSettled(new PartitionKey(question.getTarget())),
               AffinityCodec::taken);
       case Wire.Cancel cancel ->
           new Incoming<>(cancel.getPartition(), CancelCodec.command(cancel), CancelCodec::message);
@@ -172,13 +176,13 @@ final class RemoteCommands {
       case Wire.ForgetDead forget ->
           new Incoming<>(
               forget.getPartition(),
-              new Command.LegacyForgetDead(
+              new TransferCommand.LegacyForgetDead(
                   forget.getKeysList().stream().map(QueueCodec::hash).toList()),
               AffinityCodec::taken);
       case Wire.FindKey find ->
           new Incoming<>(
               find.getPartition(),
-              new Command.FindKey(QueueCodec.hash(find.getKey())),
+              new AddCommand.FindKey(QueueCodec.hash(find.getKey())),
               QueueCodec::found);
       default ->
           throw new IllegalArgumentException(
@@ -193,7 +197,7 @@ final class RemoteCommands {
           AffinityCodec.atAffinityKey(bring.getAdmission(), takeDead(bring.getRedrivenList())),
           orDeclined(AffinityCodec::taken));
     }
-    Command.Produce produce = AffinityCodec.produce(bring.getProduce());
+    AddCommand.Produce produce = AffinityCodec.produce(bring.getProduce());
     return bring.hasAdmission()
         ? new Incoming<>(
             bring.getPartition(),
@@ -202,8 +206,8 @@ final class RemoteCommands {
         : new Incoming<>(bring.getPartition(), produce, AffinityCodec::message);
   }
 
-  private static Command.LegacyTakeDead takeDead(List<Wire.DeadItem> items) {
-    return new Command.LegacyTakeDead(items.stream().map(QueueCodec::dead).toList());
+  private static TransferCommand.LegacyTakeDead takeDead(List<Wire.DeadItem> items) {
+    return new TransferCommand.LegacyTakeDead(items.stream().map(QueueCodec::dead).toList());
   }
 
   /// Writes the result of a command that the partition may decline.

@@ -1,7 +1,7 @@
 package io.querator.node.peer;
 
 import io.querator.cluster.NodeId;
-import io.querator.queue.Command.GiveBack;
+import io.querator.queue.LeaseCommand.GiveBack;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.querator.node.peer;
 
 import io.querator.node.peer.message.Wire;
-import io.querator.queue.Command;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferTarget;
@@ -16,7 +16,7 @@ import io.querator.storage.state.TransferSource;
 final class TransferCodec {
   private TransferCodec() {}
 
-  static Wire.Accept message(Wire.Partition partition, Command.Accept command) {
+  static Wire.Accept message(Wire.Partition partition, TransferCommand.Accept command) {
     TransferSender sender = command.sender();
     Wire.Accept.Builder message =
         Wire.Accept.newBuilder()
@@ -33,17 +33,17 @@ final class TransferCodec {
   }
 
   /// @throws IllegalArgumentException if the message has a source or reason of a later version
-  static Command.Accept accept(Wire.Accept message) {
+  static TransferCommand.Accept accept(Wire.Accept message) {
     PartitionKey sender = QueueCodec.key(message.getSender());
     String queue = message.getPartition().getQueue();
-    return new Command.Accept(
+    return new TransferCommand.Accept(
         new TransferSender(message.getSender().getQueue(), sender, source(message.getSource())),
         batch(message.getBatch()),
         message.getTransfersList().stream().map(transfer -> transfer(queue, transfer)).toList(),
         message.hasAdmission() ? AffinityCodec.admission(message.getAdmission()) : null);
   }
 
-  static Wire.AcceptOutbox message(Target target, Command.AcceptOutbox command) {
+  static Wire.AcceptOutbox message(Target target, TransferCommand.AcceptOutbox command) {
     Wire.AcceptOutbox.Builder message =
         Wire.AcceptOutbox.newBuilder()
             .setPartition(QueueCodec.message(target))
@@ -57,8 +57,8 @@ final class TransferCodec {
     return message.build();
   }
 
-  static Command.AcceptOutbox accept(Wire.AcceptOutbox message) {
-    return new Command.AcceptOutbox(
+  static TransferCommand.AcceptOutbox accept(Wire.AcceptOutbox message) {
+    return new TransferCommand.AcceptOutbox(
         message.getOutbox(),
         batch(message.getBatch()),
         AffinityCodec.produce(message.getProduce()),

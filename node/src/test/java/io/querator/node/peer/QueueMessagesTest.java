@@ -9,11 +9,12 @@ import io.querator.access.OtherNode;
 import io.querator.api.quota.QuotaUse;
 import io.querator.cluster.Release;
 import io.querator.node.peer.earlier.EarlierForm;
-import io.querator.queue.Command;
-import io.querator.queue.Command.GiveBack;
+import io.querator.queue.AddCommand;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTarget;
@@ -84,14 +85,15 @@ class QueueMessagesTest {
       long soon = nodes.owner.soon();
 
       assertThat(nodes.peers.checkEmpty(nodes.target, soon)).isEqualTo(new Outcome.Done<>(true));
-      assertThat(nodes.peers.execute(nodes.target, new Command.FindKey(key), soon))
+      assertThat(nodes.peers.execute(nodes.target, new AddCommand.FindKey(key), soon))
           .isEqualTo(new Outcome.Done<>(Optional.empty()));
       for (int i = 0; i < 2; i++) {
         assertThat(
-                nodes.peers.execute(nodes.target, new Command.LegacyTakeDead(List.of(dead)), soon))
+                nodes.peers.execute(
+                    nodes.target, new TransferCommand.LegacyTakeDead(List.of(dead)), soon))
             .isEqualTo(new Outcome.Done<>(true));
       }
-      assertThat(nodes.peers.execute(nodes.target, new Command.FindKey(key), soon))
+      assertThat(nodes.peers.execute(nodes.target, new AddCommand.FindKey(key), soon))
           .isInstanceOfSatisfying(
               Outcome.Done.class, done -> assertThat((Optional<?>) done.value()).isPresent());
       assertThat(nodes.peers.checkEmpty(nodes.target, soon)).isEqualTo(new Outcome.Done<>(false));
@@ -100,7 +102,8 @@ class QueueMessagesTest {
           .singleElement()
           .satisfies(item -> assertThat(item.content().extra()).containsExactly(2));
       assertThat(
-              nodes.peers.execute(nodes.target, new Command.LegacyForgetDead(List.of(key)), soon))
+              nodes.peers.execute(
+                  nodes.target, new TransferCommand.LegacyForgetDead(List.of(key)), soon))
           .isEqualTo(new Outcome.Done<>(true));
     }
   }
@@ -133,7 +136,7 @@ class QueueMessagesTest {
               new Transfer(
                   Transfer.Reason.CRON_RUN, target, new TransferItem("run ALLOW row a", content)));
       BatchId batch = new BatchId(1L << 41, -7);
-      Command.Accept offer = new Command.Accept(sender, batch, transfers, null);
+      TransferCommand.Accept offer = new TransferCommand.Accept(sender, batch, transfers, null);
 
       Outcome<BatchDecision> first = nodes.peers.execute(nodes.target, offer, soon);
       Outcome<BatchDecision> again = nodes.peers.execute(nodes.target, offer, soon);
@@ -143,7 +146,9 @@ class QueueMessagesTest {
       assertThat(List.of(first, again))
           .containsOnly(new Outcome.Done<>(new BatchDecision(batch, true, List.of(run))));
       assertThat(nodes.slot.hasReady()).isFalse();
-      assertThat(nodes.peers.execute(nodes.target, new Command.IsSettled(nodes.slot.key()), soon))
+      assertThat(
+              nodes.peers.execute(
+                  nodes.target, new TransferCommand.IsSettled(nodes.slot.key()), soon))
           .isEqualTo(new Outcome.Done<>(true));
     }
   }

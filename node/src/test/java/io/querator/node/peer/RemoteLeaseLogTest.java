@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.NodeId;
 import io.querator.node.peer.RemoteLeaseLog.Told;
-import io.querator.queue.Command.GiveBack;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.storage.PartitionKey;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;

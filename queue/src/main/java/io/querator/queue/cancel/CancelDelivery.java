@@ -1,7 +1,9 @@
 package io.querator.queue.cancel;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.Outcome;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemChain;
@@ -30,7 +32,8 @@ import java.util.stream.Stream;
 /// harmless, so it needs no numbered batch. All methods block. Used by one thread.
 public final class CancelDelivery {
   /// Only asks a partition for the queues to which its parts have sent parts. It needs no commit.
-  private static final Command.CancelParts QUESTION = new Command.CancelParts(List.of(), false);
+  private static final JobCommand.CancelParts QUESTION =
+      new JobCommand.CancelParts(List.of(), false);
 
   private final CancelTargets targets;
   private final Set<Address> failed = new LinkedHashSet<>();
@@ -94,7 +97,7 @@ public final class CancelDelivery {
             requests(
                 queue,
                 queue.isIn(route.scope())
-                    ? new Command.CancelParts(cancellations, false)
+                    ? new JobCommand.CancelParts(cancellations, false)
                     : QUESTION,
                 visited));
       }
@@ -103,7 +106,7 @@ public final class CancelDelivery {
         for (CancelTargets.Target queue : existing(targets.queueNames())) {
           if (!queues.contains(queue.settings().queue()) && queue.isIn(route.scope())) {
             requests.addAll(
-                requests(queue, new Command.CancelParts(cancellations, true), visitedUnlisted));
+                requests(queue, new JobCommand.CancelParts(cancellations, true), visitedUnlisted));
           }
         }
       }
@@ -172,7 +175,7 @@ public final class CancelDelivery {
             jobs.stream()
                 .map(job ->
                     new CancelTargets.Request<>(
-                        name, first, new Command.FindKey(CancelledJobRecord.hash(job))))
+                        name, first, new AddCommand.FindKey(CancelledJobRecord.hash(job))))
                 .toList());
     List<String> cancelled = new ArrayList<>();
     for (int i = 0; i < jobs.size(); i++) {
@@ -183,8 +186,8 @@ public final class CancelDelivery {
         cancelled.add(jobs.get(i));
       }
     }
-    Command.CancelParts command =
-        new Command.CancelParts(CancelledParts.ofLateParts(cancelled), false);
+    JobCommand.CancelParts command =
+        new JobCommand.CancelParts(CancelledParts.ofLateParts(cancelled), false);
     return cancelled.isEmpty()
         || send(List.of(new CancelTargets.Request<>(name, partition, command)), new HashSet<>());
   }
@@ -200,7 +203,8 @@ public final class CancelDelivery {
         || !send(List.of(new CancelTargets.Request<>(name, partition, QUESTION)), nested)) {
       return false;
     }
-    Command.CancelParts command = new Command.CancelParts(List.of(), false, List.copyOf(nested));
+    JobCommand.CancelParts command =
+        new JobCommand.CancelParts(List.of(), false, List.copyOf(nested));
     return nested.isEmpty()
         || send(
             List.of(new CancelTargets.Request<>(name, queue.partitions().getFirst(), command)),

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The result of a [io.querator.queue.Command.Cancel].
+/// The result of a [io.querator.queue.JobCommand.Cancel].
 ///
 /// @param states one for each id of the command
 /// @param partQueues the queues to which the cancelled items are known to have sent parts

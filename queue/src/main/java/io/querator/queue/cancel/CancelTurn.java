@@ -2,8 +2,8 @@ package io.querator.queue.cancel;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
 import io.querator.queue.turn.RemovalCommands;
@@ -74,7 +74,7 @@ public final class CancelTurn {
   /// caller may have rights in more queues. Blocks.
   ///
   /// @param stored the rows that were prefetched for the turn's commands, by position
-  public CancelResult cancel(Command.Cancel command, Map<Long, ItemHead> stored) {
+  public CancelResult cancel(JobCommand.Cancel command, Map<Long, ItemHead> stored) {
     Cancellation cause = new Cancellation(List.of(), command.reason(), command.scope());
     List<ItemHead> rows =
         command.ids().stream()

@@ -1,6 +1,6 @@
 package io.querator.queue.cancel;
 
-import io.querator.queue.Command;
+import io.querator.queue.JobCommand;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferEvent;
@@ -40,8 +40,8 @@ public record CancelledParts(PartitionStore store, ItemMoves moves, CancelTarget
     return moves.memory().cancels;
   }
 
-  /// Executes a [Command.CancelParts].
-  public Optional<List<String>> accept(Command.CancelParts command) {
+  /// Executes a [JobCommand.CancelParts].
+  public Optional<List<String>> accept(JobCommand.CancelParts command) {
     PartitionMemory memory = moves.memory();
     if (!command.nestedQueues().isEmpty()) {
       moves.cancels().addNestedQueues(command.nestedQueues());

@@ -2,7 +2,7 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.DropReason;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.TransferTargets;
@@ -222,7 +222,7 @@ public final class ChainTurn {
   }
 
   /// Adds the follow-ups, parts and copies of an accepted batch.
-  public void arrived(List<Command.NewItem> items, IncomingItems incoming) {
+  public void arrived(List<AddCommand.NewItem> items, IncomingItems incoming) {
     if (!chains.isInUse()
         && items.stream()
             .map(item -> item.content().extra())
@@ -230,7 +230,7 @@ public final class ChainTurn {
             .anyMatch(extra -> ItemExtra.decode(extra).chain().part() != null)) {
       chains.use();
     }
-    incoming.produce(incoming.behindDueItems(new Command.Produce(items, moves.now(), null)));
+    incoming.produce(incoming.behindDueItems(new AddCommand.Produce(items, moves.now(), null)));
   }
 
   /// Takes a report of an accepted batch.

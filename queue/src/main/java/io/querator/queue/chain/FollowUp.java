@@ -2,7 +2,7 @@ package io.querator.queue.chain;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.flow.dedup.Unique;
 import io.querator.queue.transfer.TransferTarget;
 import io.querator.storage.PartitionKey;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// An item that a complete or a split sends to a queue.
 ///
 /// @param anchor the key of that queue's partition 0
-public record FollowUp(TransferTarget target, PartitionKey anchor, Command.NewItem item) {
+public record FollowUp(TransferTarget target, PartitionKey anchor, AddCommand.NewItem item) {
   static long bytes(List<FollowUp> items) {
     return items.isEmpty()
         ? 0
@@ -38,10 +38,10 @@ public record FollowUp(TransferTarget target, PartitionKey anchor, Command.NewIt
   }
 
   /// Returns the item that the target queue adds for an outgoing row.
-  public static Command.NewItem arrived(ItemContent outgoing) {
+  public static AddCommand.NewItem arrived(ItemContent outgoing) {
     ItemExtra extra = ItemExtra.decode(outgoing.extra());
     ItemChain.Send send = requireNonNull(extra.chain().send(), "send");
-    return new Command.NewItem(
+    return new AddCommand.NewItem(
         outgoing.with(extra.with(extra.chain().arrived())),
         send.enqueueAt(),
         unique(send.unique()));

@@ -62,7 +62,7 @@ record PartArrivals(ItemMoves moves, Joins joins) {
   }
 
   /// Returns the due times of the results that these reports would repeat. A part is reported twice
-  /// if [io.querator.queue.Command.FailParts] crosses its own report. One of the two reports is
+  /// if [io.querator.queue.JobCommand.FailParts] crosses its own report. One of the two reports is
   /// then a failure without an origin, so a join without failures needs no read.
   private Set<Long> storedResults(List<PartReport> reports) {
     List<DueRange> ranges = new ArrayList<>();

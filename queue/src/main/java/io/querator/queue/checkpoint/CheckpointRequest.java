@@ -6,7 +6,7 @@ import io.querator.storage.state.checkpoint.CheckpointRecord;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// What a [io.querator.queue.Command.Checkpoints] asks for. `R` is the type of the result.
+/// What a [io.querator.queue.JobCommand.Checkpoints] asks for. `R` is the type of the result.
 public sealed interface CheckpointRequest<R> {
   /// A name counts as this many items towards the limits of a turn, because the turn may have to
   /// read a large stored value for it.

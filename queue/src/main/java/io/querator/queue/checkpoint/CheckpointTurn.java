@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.checkpoint.TurnRecords.Name;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.ItemMoves;
@@ -65,9 +67,9 @@ public final class CheckpointTurn {
 
   /// Whether `command` must be passed to [#prepare].
   public static boolean concerns(Command<?> command, PartitionMemory memory) {
-    return command instanceof Command.Checkpoints<?>
+    return command instanceof JobCommand.Checkpoints<?>
         || (memory.checkpoints.inUse
-            && (command instanceof Command.Split || command instanceof Command.Release));
+            && (command instanceof LeaseCommand.Split || command instanceof LeaseCommand.Release));
   }
 
   /// Reads what all `commands` need, with one query for each kind of record that is not cached.
@@ -81,19 +83,19 @@ public final class CheckpointTurn {
     Set<Long> toCheck = new HashSet<>();
     for (Command<?> command : commands) {
       switch (command) {
-        case Command.Checkpoints<?>(CheckpointRequest.Write write) when isLeased(write.id()) -> {
+        case JobCommand.Checkpoints<?>(CheckpointRequest.Write write) when isLeased(write.id()) -> {
           names.add(Name.of(records.origin(write.id()), write.checkpoint()));
           if (needsReleaseCheck(write)) {
             toCheck.add(write.id().position());
           }
         }
-        case Command.Checkpoints<?>(CheckpointRequest.Signal signal) -> {
+        case JobCommand.Checkpoints<?>(CheckpointRequest.Signal signal) -> {
           jobs.add(signal.origin());
           names.add(Name.of(signal.origin(), signal.checkpoint()));
           positions.add(signal.id().position());
         }
-        case Command.Checkpoints<?>(CheckpointRequest.IndexOf job) -> jobs.add(job.origin());
-        case Command.Split(var id, var request) when isLeased(id) ->
+        case JobCommand.Checkpoints<?>(CheckpointRequest.IndexOf job) -> jobs.add(job.origin());
+        case LeaseCommand.Split(var id, var request) when isLeased(id) ->
             names.addAll(signals(id, request.until()));
         default -> {}
       }
@@ -113,10 +115,10 @@ public final class CheckpointTurn {
 
   private static Stream<ItemId> leaseIds(Command<?> command) {
     return switch (command) {
-      case Command.Checkpoints<?>(CheckpointRequest.Write write) -> Stream.of(write.id());
-      case Command.Checkpoints<?>(CheckpointRequest.IndexOfLeased job) -> Stream.of(job.id());
-      case Command.Split split -> Stream.of(split.id());
-      case Command.Release release -> release.ids().stream();
+      case JobCommand.Checkpoints<?>(CheckpointRequest.Write write) -> Stream.of(write.id());
+      case JobCommand.Checkpoints<?>(CheckpointRequest.IndexOfLeased job) -> Stream.of(job.id());
+      case LeaseCommand.Split split -> Stream.of(split.id());
+      case LeaseCommand.Release release -> release.ids().stream();
       default -> Stream.of();
     };
   }

@@ -5,8 +5,8 @@ import io.querator.storage.state.StoredSchedule;
 import java.util.List;
 import java.util.Optional;
 
-/// An operation on the cron schedules of a queue, sent in a [Command.Schedules]. `R` is the type of
-/// its result.
+/// An operation on the cron schedules of a queue, sent in a [ControlCommand.Schedules]. `R` is the
+/// type of its result.
 public sealed interface CronRequest<R> {
   int SCHEDULES_MAX = 1_000;
 

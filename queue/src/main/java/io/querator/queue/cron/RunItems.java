@@ -1,5 +1,6 @@
 package io.querator.queue.cron;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
@@ -69,9 +70,9 @@ public record RunItems(ItemMoves moves, IncomingItems incoming) {
           case QUEUE -> Unique.WAITING;
           case ALLOW -> null;
         };
-    Command.NewItem item = new Command.NewItem(content, Command.AT_ONCE, unique);
+    AddCommand.NewItem item = new AddCommand.NewItem(content, Command.AT_ONCE, unique);
     Produced produced =
-        incoming.produce(new Command.Produce(List.of(item), moves.now(), null, true));
+        incoming.produce(new AddCommand.Produce(List.of(item), moves.now(), null, true));
     return new CronRun.Ended(produced.ids().getFirst(), !produced.duplicates().isEmpty());
   }
 

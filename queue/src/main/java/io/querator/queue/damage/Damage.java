@@ -1,7 +1,12 @@
 package io.querator.queue.damage;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.storage.catalog.Subscription;
 import io.querator.storage.item.ItemHead;
@@ -177,12 +182,12 @@ public final class Damage {
       return true;
     }
     return switch (command) {
-      case Command.Accept accept -> has(accept.sender().receiptKey());
-      case Command.AcceptOutbox accept ->
+      case TransferCommand.Accept accept -> has(accept.sender().receiptKey());
+      case TransferCommand.AcceptOutbox accept ->
           has(new StateKey(StateKind.OUTBOX_RECEIPT, accept.outbox()));
-      case Command.IsSettled _ -> holdsTransfers();
-      case Command.Checkpoints<?>(CheckpointRequest.Signal signal) -> holdsJob(signal.origin());
-      case Command.Checkpoints<?>(CheckpointRequest.IndexOf job) -> holdsJob(job.origin());
+      case TransferCommand.IsSettled _ -> holdsTransfers();
+      case JobCommand.Checkpoints<?>(CheckpointRequest.Signal signal) -> holdsJob(signal.origin());
+      case JobCommand.Checkpoints<?>(CheckpointRequest.IndexOf job) -> holdsJob(job.origin());
       default -> false;
     };
   }
@@ -191,19 +196,19 @@ public final class Damage {
   /// unique item needs to know, because it is not a duplicate of a cancelled job.
   private static boolean ignoresLeases(Command<?> command) {
     return switch (command) {
-      case Command.Produce produce ->
+      case AddCommand.Produce produce ->
           produce.newItems().stream().allMatch(item -> item.unique() == null);
-      case Command.AcceptOutbox accept -> ignoresLeases(accept.produce());
-      case Command.AtAffinityKey<?> routed -> ignoresLeases(routed.brought());
-      case Command.FindKey _,
-          Command.FindAffinityKeys _,
-          Command.Configure _,
-          Command.ChangePart _,
-          Command.Reload _,
-          Command.WakeDead _,
-          Command.IsSettled _,
-          Command.Cursors _,
-          Command.Holders _ ->
+      case TransferCommand.AcceptOutbox accept -> ignoresLeases(accept.produce());
+      case AddCommand.AtAffinityKey<?> routed -> ignoresLeases(routed.brought());
+      case AddCommand.FindKey _,
+          AddCommand.FindAffinityKeys _,
+          ControlCommand.Configure _,
+          ControlCommand.ChangePart _,
+          ControlCommand.Reload _,
+          TransferCommand.WakeDead _,
+          TransferCommand.IsSettled _,
+          TransferCommand.Cursors _,
+          InspectCommand.Holders _ ->
           true;
       default -> false;
     };

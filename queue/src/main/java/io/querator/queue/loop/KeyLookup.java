@@ -1,6 +1,6 @@
 package io.querator.queue.loop;
 
-import io.querator.queue.Command.NewItem;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.flow.dedup.ItemIdentity;
 import io.querator.queue.flow.dedup.KeyFilters;
 import io.querator.queue.memory.PartitionMemory;

@@ -1,9 +1,9 @@
 package io.querator.queue.loop;
 
-import io.querator.queue.Command;
 import io.querator.queue.CommitListener;
 import io.querator.queue.CommitTimes;
 import io.querator.queue.CommitWatch;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionStats;
@@ -319,11 +319,11 @@ public final class PartitionLoop {
   private boolean followLoopCommands(List<Submission<?>> commands) {
     boolean reloads = current.hasDamageChanged();
     for (Submission<?> submission : commands) {
-      if (submission.command instanceof Command.Configure(var configured)
+      if (submission.command instanceof ControlCommand.Configure(var configured)
           && configured.scope().version() >= state.settings.scope().version()) {
         state.settings = configured;
       }
-      reloads |= submission.command instanceof Command.Reload;
+      reloads |= submission.command instanceof ControlCommand.Reload;
     }
     return !reloads || state.load(null);
   }

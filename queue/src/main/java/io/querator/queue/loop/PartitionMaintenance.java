@@ -1,8 +1,11 @@
 package io.querator.queue.loop;
 
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.turn.Turn;
 import io.querator.storage.OpenResult.Opened;
@@ -72,10 +75,11 @@ public final class PartitionMaintenance {
 
   /// Triggers the housekeeping that a command of the current turn makes necessary.
   public void decided(Command<?> command, PartitionMemory memory, long now) {
-    if (command instanceof Command.WakeDead || command instanceof Command.Configure) {
+    if (command instanceof TransferCommand.WakeDead
+        || command instanceof ControlCommand.Configure) {
       memory.lanes.dead.wake(now);
     }
-    if (command instanceof Command.Clear) {
+    if (command instanceof RemovalCommand.Clear) {
       background.collectGarbage(memory, now);
     }
   }

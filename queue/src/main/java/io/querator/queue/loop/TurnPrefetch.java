@@ -1,7 +1,14 @@
 package io.querator.queue.loop;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.flow.affinity.ArrivalKeys;
 import io.querator.queue.flow.dedup.ItemIdentity;
@@ -34,7 +41,7 @@ import java.util.Set;
 public record TurnPrefetch(
     boolean hasAskedKeys,
     Map<KeyHash, KeyEntry> keys,
-    Map<Command.NewItem, ItemIdentity> identities,
+    Map<AddCommand.NewItem, ItemIdentity> identities,
     Map<Long, ItemHead> heads) {
   static final TurnPrefetch NONE = new TurnPrefetch(false, Map.of(), Map.of(), Map.of());
 
@@ -53,13 +60,16 @@ public record TurnPrefetch(
     for (Submission<?> submission : commands) {
       addKeys(submission.command, keys);
       switch (submission.command) {
-        case Command.ClearPage(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
-        case Command.Reschedule(var ids, _) ->
+        case RemovalCommand.ClearPage(var ids, _) ->
             ids.forEach(id -> addPosition(id, memory, positions));
-        case Command.RunNow(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
-        case Command.Cancel(var ids, _, _) -> ids.forEach(id -> addPosition(id, memory, positions));
-        case Command.Delete(var ids) -> ids.forEach(id -> addPosition(id, memory, positions));
-        case Command.Redrive(var items) ->
+        case JobCommand.Reschedule(var ids, _) ->
+            ids.forEach(id -> addPosition(id, memory, positions));
+        case JobCommand.RunNow(var ids, _) -> ids.forEach(id -> addPosition(id, memory, positions));
+        case JobCommand.Cancel(var ids, _, _) ->
+            ids.forEach(id -> addPosition(id, memory, positions));
+        case RemovalCommand.Delete(var ids) ->
+            ids.forEach(id -> addPosition(id, memory, positions));
+        case RemovalCommand.Redrive(var items) ->
             items.forEach(item -> addPosition(item.id(), memory, positions));
         default -> {}
       }
@@ -76,11 +86,11 @@ public record TurnPrefetch(
 
   private static void addKeys(Command<?> command, KeyLookup keys) {
     switch (command) {
-      case Command.Produce(var items, _, var key, _) -> {
+      case AddCommand.Produce(var items, _, var key, _) -> {
         if (key != null) {
           keys.requests.add(key.key());
         }
-        for (Command.NewItem item : items) {
+        for (AddCommand.NewItem item : items) {
           if (item.unique() != null) {
             keys.addUnique(item);
           } else {
@@ -88,14 +98,14 @@ public record TurnPrefetch(
           }
         }
       }
-      case Command.Import(var imports, _) ->
+      case AddCommand.Import(var imports, _) ->
           imports.forEach(item -> {
             if (!item.sourceId().isEmpty()) {
               keys.unfiltered.add(ItemMoves.sourceKey(item.sourceId()));
             }
             addUniqueKey(item.content(), keys);
           });
-      case Command.Accept accept ->
+      case TransferCommand.Accept accept ->
           accept
               .transfers()
               .forEach(one -> {
@@ -108,62 +118,62 @@ public record TurnPrefetch(
                   case REPORT -> {}
                 }
               });
-      case Command.AcceptOutbox accept -> addKeys(accept.produce(), keys);
-      case Command.LegacyTakeDead(var dead) ->
+      case TransferCommand.AcceptOutbox accept -> addKeys(accept.produce(), keys);
+      case TransferCommand.LegacyTakeDead(var dead) ->
           dead.forEach(item -> {
             keys.unfiltered.addAll(ReceivedRecord.hashes(item.sourceId()));
             addUniqueKey(item.content(), keys);
             keys.unfiltered.add(ItemMoves.sourceKey(item.sourceId()));
           });
-      case Command.AtAffinityKey<?> atAffinityKey -> {
+      case AddCommand.AtAffinityKey<?> atAffinityKey -> {
         addKeys(atAffinityKey.brought(), keys);
         List<KeyHash> arrivals =
-            atAffinityKey.brought() instanceof Command.Produce ? keys.requests : keys.unfiltered;
+            atAffinityKey.brought() instanceof AddCommand.Produce ? keys.requests : keys.unfiltered;
         for (int item = 0; item < atAffinityKey.items(); item++) {
           arrivals.addAll(ArrivalKeys.of(atAffinityKey, item));
         }
       }
-      case Command.FindAffinityKeys question -> keys.unfiltered.addAll(question.keys());
-      case Command.FindKey(var key) -> keys.unfiltered.add(key);
-      case Command.Complete _,
-          Command.Retry _,
-          Command.Split _,
-          Command.Checkpoints<?> _,
-          Command.Watch _,
-          Command.Cursors _,
-          Command.JoinsInGroups _,
-          Command.ReportBlocked _,
-          Command.FailParts _,
-          Command.Release _,
-          Command.Extend _,
-          Command.CheckLeases _,
-          Command.Cancel _,
-          Command.CancelParts _,
-          Command.Next _,
-          Command.GiveBack _,
-          Command.Clear _,
-          Command.ClearPage _,
-          Command.IsSettled _,
-          Command.LegacyForgetDead _,
-          Command.Delete _,
-          Command.RunNow _,
-          Command.Reschedule _,
-          Command.Redrive _,
-          Command.Describe _,
-          Command.Holders _,
-          Command.WhoIsNext _,
-          Command.Locate _,
-          Command.Schedules<?> _,
-          Command.Configure _,
-          Command.WakeDead _,
-          Command.ChangePart _,
-          Command.Reload _ -> {}
+      case AddCommand.FindAffinityKeys question -> keys.unfiltered.addAll(question.keys());
+      case AddCommand.FindKey(var key) -> keys.unfiltered.add(key);
+      case LeaseCommand.Complete _,
+          LeaseCommand.Retry _,
+          LeaseCommand.Split _,
+          JobCommand.Checkpoints<?> _,
+          JobCommand.Watch _,
+          TransferCommand.Cursors _,
+          JobCommand.JoinsInGroups _,
+          JobCommand.ReportBlocked _,
+          JobCommand.FailParts _,
+          LeaseCommand.Release _,
+          LeaseCommand.Extend _,
+          LeaseCommand.CheckLeases _,
+          JobCommand.Cancel _,
+          JobCommand.CancelParts _,
+          LeaseCommand.Next _,
+          LeaseCommand.GiveBack _,
+          RemovalCommand.Clear _,
+          RemovalCommand.ClearPage _,
+          TransferCommand.IsSettled _,
+          TransferCommand.LegacyForgetDead _,
+          RemovalCommand.Delete _,
+          JobCommand.RunNow _,
+          JobCommand.Reschedule _,
+          RemovalCommand.Redrive _,
+          InspectCommand.Describe _,
+          InspectCommand.Holders _,
+          InspectCommand.WhoIsNext _,
+          InspectCommand.Locate _,
+          ControlCommand.Schedules<?> _,
+          ControlCommand.Configure _,
+          TransferCommand.WakeDead _,
+          ControlCommand.ChangePart _,
+          ControlCommand.Reload _ -> {}
     }
   }
 
   private static void addFollowUpKeys(ItemContent outgoing, KeyLookup keys) {
     if (ItemChain.mayBeUnique(outgoing.extra())) {
-      addKeys(new Command.Produce(List.of(FollowUp.arrived(outgoing)), 0, null), keys);
+      addKeys(new AddCommand.Produce(List.of(FollowUp.arrived(outgoing)), 0, null), keys);
     }
   }
 

@@ -1,6 +1,8 @@
 package io.querator.queue.transfer;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.RedriveArrivals;
 import io.querator.queue.cron.CronRun;
@@ -36,7 +38,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
   private static final int ORPHANS_MAX = 2;
 
   /// @return the decision about the sender's latest batch, which may be a later one
-  public BatchDecision accept(Command.Accept command) {
+  public BatchDecision accept(TransferCommand.Accept command) {
     Map<TransferSender, TransferReceipt> receipts = moves.memory().transfers.receipts;
     TransferReceipt latest = receipts.get(command.sender());
     if (latest != null && isDecided(command.batch(), latest.decision())) {
@@ -53,7 +55,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
   }
 
   /// @return the decision about the outbox's latest batch, which may be a later one
-  public BatchDecision accept(Command.AcceptOutbox command) {
+  public BatchDecision accept(TransferCommand.AcceptOutbox command) {
     Map<String, BatchDecision> receipts = moves.memory().transfers.outboxReceipts;
     BatchDecision latest = receipts.get(command.outbox());
     if (latest != null && isDecided(command.batch(), latest)) {
@@ -70,7 +72,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     return batch.number() <= latest.batch().number();
   }
 
-  private BatchDecision decide(Command.Accept command) {
+  private BatchDecision decide(TransferCommand.Accept command) {
     // The receipt of a deleted sender may be gone, so its batch may have been accepted before.
     if (command.isCancellation() || !targets.exists(command.sender())) {
       return BatchDecision.declined(command.batch());
@@ -79,7 +81,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
         .orElseGet(() -> BatchDecision.declined(command.batch()));
   }
 
-  private BatchDecision decide(Command.AcceptOutbox command) {
+  private BatchDecision decide(TransferCommand.AcceptOutbox command) {
     BatchDecision declined = BatchDecision.declined(command.batch());
     if (command.isCancellation()) {
       return declined;
@@ -99,11 +101,11 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
       return Optional.of(add.get());
     }
     return new AffinityGuard(moves, incoming)
-        .take(new Command.AtAffinityKey<>(admission, items), _ -> add.get())
+        .take(new AddCommand.AtAffinityKey<>(admission, items), _ -> add.get())
         .map(BatchDecision.class::cast);
   }
 
-  private BatchDecision add(Command.Accept command) {
+  private BatchDecision add(TransferCommand.Accept command) {
     List<Transfer> transfers = command.transfers();
     moves.cancels().parts().arriving(transfers);
     incoming.prepare(transfers.stream().map(transfer -> transfer.item().content()));
@@ -116,7 +118,7 @@ public record IncomingTransfers(ItemMoves moves, IncomingItems incoming, Transfe
     List<Transfer> added = new ArrayList<>();
     List<RedriveNotice> notices = new ArrayList<>();
     List<BatchDecision.Run> runs = new ArrayList<>();
-    List<Command.NewItem> followUps = new ArrayList<>();
+    List<AddCommand.NewItem> followUps = new ArrayList<>();
     for (int i = 0; i < transfers.size(); i++) {
       TransferItem item = transfers.get(i).item();
       if (!moves.memory().usesJobFormat() && ItemChain.needsJobFormat(item.content().extra())) {

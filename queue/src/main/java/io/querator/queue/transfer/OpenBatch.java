@@ -1,6 +1,6 @@
 package io.querator.queue.transfer;
 
-import io.querator.queue.Command;
+import io.querator.queue.TransferCommand;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.state.TransferBatch;
 import io.querator.storage.state.TransferSender;
@@ -19,10 +19,10 @@ final class OpenBatch {
   boolean rejected;
 
   /// The command with the items, until it is sent. It is never sent a second time.
-  private Command.@Nullable Accept unsent;
+  private TransferCommand.@Nullable Accept unsent;
 
   /// @param unsent null for a batch that was loaded from the store
-  OpenBatch(TransferBatch stored, List<ItemHead> heads, Command.@Nullable Accept unsent) {
+  OpenBatch(TransferBatch stored, List<ItemHead> heads, TransferCommand.@Nullable Accept unsent) {
     this.stored = stored;
     this.unsent = unsent;
     heads.forEach(head -> rows.put(head.position(), head));
@@ -34,7 +34,8 @@ final class OpenBatch {
 
   /// The batch with its items the first time, and its cancellation after that.
   TransferTargets.Offer nextOffer(TransferSender sender) {
-    Command.Accept command = unsent == null ? Command.Accept.cancel(sender, stored.id()) : unsent;
+    TransferCommand.Accept command =
+        unsent == null ? TransferCommand.Accept.cancel(sender, stored.id()) : unsent;
     unsent = null;
     return new TransferTargets.Offer(stored.queue(), stored.target(), command);
   }

@@ -2,11 +2,11 @@ package io.querator.queue.transfer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionContext;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.transfer.legacy.LegacyDeliveries;
@@ -167,7 +167,8 @@ public final class OutgoingTransfers {
 
     TransferSender sender =
         new TransferSender(moves.settings().queue(), memory.key(), lane.source());
-    Command.Accept offer = new Command.Accept(sender, id, routed.transfers(), routed.admission());
+    TransferCommand.Accept offer =
+        new TransferCommand.Accept(sender, id, routed.transfers(), routed.admission());
     lane.open(new OpenBatch(batch, routed.rows(), offer));
   }
 

@@ -32,7 +32,8 @@ public record ReceiptCheck(
         TransferState.readOutboxReceipts(store, opened));
   }
 
-  /// @param hasSettled whether a sender is gone, or has answered [Command.IsSettled] with true
+  /// @param hasSettled whether a sender is gone, or has answered [TransferCommand.IsSettled] with
+  ///   true
   public boolean isSettled(Predicate<TransferSender> hasSettled) {
     return receipts.stream()
         .filter(receipt -> receipt.decision().accepted())

@@ -1,8 +1,8 @@
 package io.querator.queue.transfer;
 
-import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.Outcome;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
@@ -89,5 +89,5 @@ public interface TransferTargets extends CancelTargets {
   record Route(PartitionKey partition, List<Integer> items, @Nullable Admission admission) {}
 
   /// A command for one partition of `queue`.
-  record Offer(String queue, PartitionKey partition, Command.Accept command) {}
+  record Offer(String queue, PartitionKey partition, TransferCommand.Accept command) {}
 }

@@ -12,7 +12,7 @@ sealed interface AttemptEnd {
 
   /// The worker reports a failure, and asks for another attempt.
   ///
-  /// @param retryAt see [Command.RetryItem#retryAt]
+  /// @param retryAt see [LeaseCommand.RetryItem#retryAt]
   record Failed(long retryAt, String error) implements AttemptEnd {}
 
   /// The worker reports a failure that another attempt would not fix.

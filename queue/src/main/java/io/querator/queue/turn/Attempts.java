@@ -1,7 +1,7 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.Command;
 import io.querator.queue.DropReason;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.memory.Lease;
@@ -103,7 +103,7 @@ final class Attempts {
       return die(head, DropReason.ATTEMPTS_EXHAUSTED, error);
     }
     long readyAt =
-        retryAt == Command.RetryItem.BY_QUEUE
+        retryAt == LeaseCommand.RetryItem.BY_QUEUE
             ? moves.now() + moves.settings().drawRetryDelay(head.attempts(), random)
             : retryAt;
     moves.requeue(head, head.attempts(), readyAt, error);

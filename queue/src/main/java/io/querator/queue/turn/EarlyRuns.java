@@ -2,8 +2,8 @@ package io.querator.queue.turn;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.queue.suspend.Suspension;
@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Executes [Command.RunNow]: an item is treated as if its delay had just ended. Owned by the
+/// Executes [JobCommand.RunNow]: an item is treated as if its delay had just ended. Owned by the
 /// partition loop; lives for one command.
 record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
-  Command.Skipped run(Command.RunNow command) {
+  JobCommand.Skipped run(JobCommand.RunNow command) {
     List<ItemId> skipped = new ArrayList<>();
     List<ItemId> joins = new ArrayList<>();
     List<ItemHead> scheduled = new ArrayList<>();
@@ -47,7 +47,7 @@ record EarlyRuns(Turn turn, ItemMoves moves, RemovalCommands rows) {
     List<ItemHead> first = Heads.first(scheduled, moves.changes().movableByCommand());
     moves.hasDeferred |= first.size() < scheduled.size();
     wake(first);
-    return new Command.Skipped(skipped, joins);
+    return new JobCommand.Skipped(skipped, joins);
   }
 
   /// Ends the delay of items that wait for their parts. They must move in the turn that accepts the

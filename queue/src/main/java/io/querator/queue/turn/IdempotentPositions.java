@@ -1,7 +1,8 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
 import io.querator.queue.ItemId;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemExtra;
@@ -21,7 +22,7 @@ public final class IdempotentPositions {
   /// @param first the position of the first item
   /// @param scheduled how many of the items were stored as delayed
   public static KeyEntry entry(
-      Command.RequestKey key, List<NewItem> items, long first, int scheduled, ItemMoves moves) {
+      AddCommand.RequestKey key, List<NewItem> items, long first, int scheduled, ItemMoves moves) {
     return IdempotencyRecord.encode(
         key.key(),
         key.request(),

@@ -1,8 +1,9 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.ImportItem;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.Command;
-import io.querator.queue.Command.ImportItem;
-import io.querator.queue.Command.NewItem;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
 import io.querator.queue.flow.dedup.ItemIdentity;
@@ -67,8 +68,8 @@ public final class IncomingItems {
     return known == null ? ItemIdentity.of(item) : known;
   }
 
-  public Produced produce(Command.Produce produce) {
-    Command.RequestKey key = produce.key();
+  public Produced produce(AddCommand.Produce produce) {
+    AddCommand.RequestKey key = produce.key();
     KeyEntry seen = key == null ? null : known(key.key());
     if (key != null && seen != null) {
       return repeated(seen, produce, key);
@@ -105,7 +106,7 @@ public final class IncomingItems {
   }
 
   /// Returns the result of a produce whose idempotency key is already stored as `entry`.
-  public Produced repeated(KeyEntry entry, Command.Produce produce, Command.RequestKey key) {
+  public Produced repeated(KeyEntry entry, AddCommand.Produce produce, AddCommand.RequestKey key) {
     return produce.hasUnique()
         ? new UniqueAnswers(moves, produce, key).read(entry)
         : Produced.seen(entry, memory.key(), produce, key);
@@ -117,7 +118,7 @@ public final class IncomingItems {
   /// An item that is due, or almost due, normally skips the schedule. It would then overtake the
   /// scheduled items that are due before it but have not been woken yet. That matters for an
   /// outbox, whose rows can arrive at any point of their delay.
-  public Command.Produce behindDueItems(Command.Produce produce) {
+  public AddCommand.Produce behindDueItems(AddCommand.Produce produce) {
     long earliest = moves.now() + ItemMoves.IMMEDIATE_MICROS + 1;
     boolean isLoading = memory.delayed.size() == 0 && !memory.delayed.isComplete();
     if (memory.delayed.firstDue() > earliest && !isLoading) {
@@ -125,7 +126,7 @@ public final class IncomingItems {
     }
     List<NewItem> items =
         produce.newItems().stream().map(item -> notBefore(earliest, item)).toList();
-    return new Command.Produce(items, produce.arrivedAt(), produce.key(), produce.wantsIds());
+    return new AddCommand.Produce(items, produce.arrivedAt(), produce.key(), produce.wantsIds());
   }
 
   private static NewItem notBefore(long earliest, NewItem item) {
@@ -241,7 +242,7 @@ public final class IncomingItems {
   /// Adds imported items, and skips those whose source id was already imported.
   ///
   /// @return for each item its new row, or empty if it was skipped
-  List<Optional<ItemHead>> imported(Command.Import command) {
+  List<Optional<ItemHead>> imported(AddCommand.Import command) {
     long createdAt = Math.max(moves.now(), command.arrivedAt());
     List<Optional<ItemHead>> answers = new ArrayList<>(command.imports().size());
     TreeMap<Long, List<ItemHead>> byDeadline = new TreeMap<>();

@@ -3,9 +3,9 @@ package io.querator.queue.turn;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
 
-import io.querator.queue.Command;
-import io.querator.queue.Command.Extended;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.LeaseCommand.Extended;
 import io.querator.queue.memory.Lease;
 import io.querator.queue.memory.PartitionMemory;
 import io.querator.storage.item.ItemHead;
@@ -38,7 +38,7 @@ final class LateCommands {
     this.removals = removals;
   }
 
-  List<ItemId> complete(Command.Complete complete) {
+  List<ItemId> complete(LeaseCommand.Complete complete) {
     follow(complete.ids());
     List<ItemId> lost =
         complete.ids().stream()
@@ -46,7 +46,7 @@ final class LateCommands {
                 !waiting.containsKey(id) && !leases.mayComplete(leasedAgain.getOrDefault(id, id)))
             .toList();
     if (lost.isEmpty() || complete.partial()) {
-      leases.complete(new Command.Complete(current(complete.ids()), true));
+      leases.complete(new LeaseCommand.Complete(current(complete.ids()), true));
       waiting.values().stream().distinct().forEach(this::completeWaiting);
     } else {
       leases.endCancelled(current(lost));
@@ -60,14 +60,14 @@ final class LateCommands {
     }
   }
 
-  List<Extended> extend(Command.Extend extend) {
+  List<Extended> extend(LeaseCommand.Extend extend) {
     follow(extend.ids());
     Set<ItemId> ignored =
         extend.ids().stream().filter(id -> shortensLaterReceive(id, extend)).collect(toSet());
     Iterator<Extended> extended =
         leases
             .extend(
-                new Command.Extend(
+                new LeaseCommand.Extend(
                     current(extend.ids().stream().filter(id -> !ignored.contains(id)).toList()),
                     extend.leaseMicros(),
                     extend.exact(),
@@ -91,7 +91,7 @@ final class LateCommands {
 
   /// Whether an outdated id would take a FIFO message from the SQS client that has received it
   /// since. That happens when the call that released the message is repeated.
-  private boolean shortensLaterReceive(ItemId id, Command.Extend extend) {
+  private boolean shortensLaterReceive(ItemId id, LeaseCommand.Extend extend) {
     ItemId current = leasedAgain.get(id);
     if (current == null || !extend.exact() || !memory.leases.isHeldBySqs(current.position())) {
       return false;

@@ -1,9 +1,10 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.Command;
-import io.querator.queue.Command.Extended;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.LeaseCommand.Extended;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.flow.GroupHeadMarker;
 import io.querator.queue.memory.Lease;
@@ -39,7 +40,7 @@ final class LeaseCommands {
     this.replies = replies;
   }
 
-  List<ItemId> complete(Command.Complete complete) {
+  List<ItemId> complete(LeaseCommand.Complete complete) {
     List<ItemId> lost = lostOrCancelled(complete.ids());
     if (lost.isEmpty() || complete.partial()) {
       complete(complete.ids(), complete.completions());
@@ -49,7 +50,7 @@ final class LeaseCommands {
     return lost;
   }
 
-  List<ItemId> retry(Command.Retry retry) {
+  List<ItemId> retry(LeaseCommand.Retry retry) {
     List<ItemId> lost = lost(ids(retry.retries()));
     if (lost.isEmpty() || retry.partial()) {
       retry.retries().forEach(this::retry);
@@ -57,7 +58,7 @@ final class LeaseCommands {
     return lost;
   }
 
-  List<ItemId> release(Command.Release release) {
+  List<ItemId> release(LeaseCommand.Release release) {
     List<ItemId> lost = lost(release.ids());
     Set<Lease> named = new LinkedHashSet<>();
     for (ItemId id : release.ids()) {
@@ -73,7 +74,7 @@ final class LeaseCommands {
     return lost;
   }
 
-  List<ItemId> next(Command.Next next) {
+  List<ItemId> next(LeaseCommand.Next next) {
     List<ItemId> lost = lostOrCancelled(next.completed());
     List<ItemId> lostToo = lost(ids(next.failed()));
     complete(next.completed(), next.completions());
@@ -124,7 +125,7 @@ final class LeaseCommands {
     }
   }
 
-  boolean split(Command.Split split) {
+  boolean split(LeaseCommand.Split split) {
     ItemHead head = find(split.id());
     return head != null
         && attempts.end(head, new AttemptEnd.Split(split.request())) != Attempts.Fate.CANCELLED;
@@ -198,7 +199,7 @@ final class LeaseCommands {
 
   // Extending leases
 
-  List<Extended> extend(Command.Extend extend) {
+  List<Extended> extend(LeaseCommand.Extend extend) {
     boolean byQueue = extend.leaseMicros() == 0 && !extend.exact();
     long micros = byQueue ? moves.settings().leaseMicros() : extend.leaseMicros();
     Set<Long> wanted = new HashSet<>();
@@ -264,8 +265,8 @@ final class LeaseCommands {
   }
 
   /// Reports the leases, release counts and group delays of the given positions.
-  Command.Description describe(Command.Describe describe) {
-    List<Command.LeaseState> states = new ArrayList<>();
+  InspectCommand.Description describe(InspectCommand.Describe describe) {
+    List<InspectCommand.LeaseState> states = new ArrayList<>();
     Map<Long, Integer> releases = new HashMap<>();
     Map<Long, Long> groupDelays = new HashMap<>();
     for (long position : describe.positions()) {
@@ -273,7 +274,7 @@ final class LeaseCommands {
       if (lease != null) {
         int attempts = lease.head(position).attempts();
         states.add(
-            new Command.LeaseState(
+            new InspectCommand.LeaseState(
                 position,
                 lease.deadline,
                 attempts,
@@ -290,13 +291,13 @@ final class LeaseCommands {
         groupDelays.put(position, delay.until());
       }
     }
-    return new Command.Description(
+    return new InspectCommand.Description(
         memory.marks(), states, releases, groupDelays, memory.lastNumber());
   }
 
   // Undelivered leases
 
-  boolean giveBack(Command.GiveBack command) {
+  boolean giveBack(LeaseCommand.GiveBack command) {
     for (ItemId id : command.ids()) {
       Lease lease = find(id) == null ? null : memory.leases.find(id.position());
       if (lease != null && (command.deadline() == 0 || command.deadline() == lease.deadline)) {

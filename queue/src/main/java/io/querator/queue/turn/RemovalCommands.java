@@ -1,7 +1,8 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.cancel.CancelResult;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.memory.Lease;
@@ -28,7 +29,7 @@ public final class RemovalCommands {
     this.stored = stored;
   }
 
-  boolean clear(Command.Clear clear) {
+  boolean clear(RemovalCommand.Clear clear) {
     if (clear.ready()) {
       if (clear.leased()) {
         memory.leases.leases().forEach(lease -> moves.changes().endLease(lease.id));
@@ -51,7 +52,7 @@ public final class RemovalCommands {
     return true;
   }
 
-  Command.ClearedPage clear(Command.ClearPage page) {
+  RemovalCommand.ClearedPage clear(RemovalCommand.ClearPage page) {
     boolean changed = false;
     for (ItemId id : page.ids()) {
       ItemHead head = stored.get(id.position());
@@ -64,10 +65,10 @@ public final class RemovalCommands {
         changed = true;
       }
     }
-    return new Command.ClearedPage(changed, memory.placedAt(moves.now()));
+    return new RemovalCommand.ClearedPage(changed, memory.placedAt(moves.now()));
   }
 
-  boolean delete(Command.Delete delete) {
+  boolean delete(RemovalCommand.Delete delete) {
     for (ItemId id : delete.ids()) {
       if (id.partition().equals(memory.key())) {
         delete(id);
@@ -87,13 +88,13 @@ public final class RemovalCommands {
     }
   }
 
-  CancelResult cancel(Command.Cancel cancel) {
+  CancelResult cancel(JobCommand.Cancel cancel) {
     return moves.cancels().cancel(cancel, stored);
   }
 
-  Command.Redriven redrive(Command.Redrive redrive) {
+  RemovalCommand.Redriven redrive(RemovalCommand.Redrive redrive) {
     int sent = 0;
-    for (Command.RedriveItem item : redrive.redriven()) {
+    for (RemovalCommand.RedriveItem item : redrive.redriven()) {
       ItemHead head = ready(item.id());
       if (head != null && !moves.defers(head)) {
         takeFromWindow(head);
@@ -103,7 +104,7 @@ public final class RemovalCommands {
     }
     TransferLane lane = memory.lanes.redriven;
     boolean arrived = lane.isEmpty() && lane.isComplete();
-    return new Command.Redriven(sent, arrived, lane.isPassOver(), lane.unavailable());
+    return new RemovalCommand.Redriven(sent, arrived, lane.isPassOver(), lane.unavailable());
   }
 
   /// Returns the item with this id if it is waiting, otherwise null.

@@ -1,7 +1,7 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.flow.dedup.UniqueKeys;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
@@ -17,16 +17,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Executes [Command.Reschedule]. An item is treated as if it had been produced for the new time,
-/// except that an item of a group that has already started stays first in its group. Owned by the
-/// partition loop; lives for one command.
+/// Executes [JobCommand.Reschedule]. An item is treated as if it had been produced for the new
+/// time, except that an item of a group that has already started stays first in its group. Owned by
+/// the partition loop; lives for one command.
 record Rescheduling(ItemMoves moves, RemovalCommands rows) {
 
   /// What a move needs to know from an item's `extra`.
   private record Candidate(ItemHead head, ItemFlow flow, boolean hasStarted) {}
 
   /// @return the ids of the items that cannot be moved
-  List<ItemId> run(Command.Reschedule command) {
+  List<ItemId> run(JobCommand.Reschedule command) {
     Set<ItemId> skipped = new LinkedHashSet<>(command.ids());
     List<Candidate> candidates =
         read(skipped.stream().flatMap(id -> Stream.ofNullable(find(id))).toList());

@@ -1,9 +1,16 @@
 package io.querator.queue.turn;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.DropReason;
+import io.querator.queue.InspectCommand;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.cancel.CancelTurn;
 import io.querator.queue.checkpoint.CheckpointTurn;
@@ -299,63 +306,65 @@ public final class Turn {
   private <R> R value(Command<R> command) {
     return (R)
         switch (command) {
-          case Command.Produce produce -> incoming.produce(produce);
-          case Command.Import imported -> incoming.imported(imported);
-          case Command.Accept accept ->
+          case AddCommand.Produce produce -> incoming.produce(produce);
+          case AddCommand.Import imported -> incoming.imported(imported);
+          case TransferCommand.Accept accept ->
               new IncomingTransfers(moves, incoming, context.transfers()).accept(accept);
-          case Command.AcceptOutbox accept ->
+          case TransferCommand.AcceptOutbox accept ->
               new IncomingTransfers(moves, incoming, context.transfers()).accept(accept);
-          case Command.IsSettled(var target) -> transfers().isSettled(target);
-          case Command.LegacyTakeDead dead ->
+          case TransferCommand.IsSettled(var target) -> transfers().isSettled(target);
+          case TransferCommand.LegacyTakeDead dead ->
               new LegacyArrivals(moves, incoming, context.transfers()).take(dead);
-          case Command.AtAffinityKey<?> atAffinityKey ->
+          case AddCommand.AtAffinityKey<?> atAffinityKey ->
               new AffinityGuard(moves, incoming).take(atAffinityKey, this::value);
-          case Command.FindAffinityKeys question ->
+          case AddCommand.FindAffinityKeys question ->
               new AffinityGuard(moves, incoming).find(question);
-          case Command.FindKey(var key) -> Optional.ofNullable(incoming.known(key));
-          case Command.Complete complete when complete.follow() -> late().complete(complete);
-          case Command.Complete complete -> leased.complete(complete);
-          case Command.Split split -> leased.split(split);
-          case Command.Watch(var position) -> memory().chains.watches.watch(position);
-          case Command.JoinsInGroups _ -> memory().chains.suspended.joinsInGroups();
-          case Command.ReportBlocked(var blocked) -> memory().chains.suspended.report(blocked);
-          case Command.FailParts(var reports) -> {
+          case AddCommand.FindKey(var key) -> Optional.ofNullable(incoming.known(key));
+          case LeaseCommand.Complete complete when complete.follow() -> late().complete(complete);
+          case LeaseCommand.Complete complete -> leased.complete(complete);
+          case LeaseCommand.Split split -> leased.split(split);
+          case JobCommand.Watch(var position) -> memory().chains.watches.watch(position);
+          case JobCommand.JoinsInGroups _ -> memory().chains.suspended.joinsInGroups();
+          case JobCommand.ReportBlocked(var blocked) -> memory().chains.suspended.report(blocked);
+          case JobCommand.FailParts(var reports) -> {
             reports.forEach(moves.chain()::arrived);
             yield true;
           }
-          case Command.Checkpoints<?>(var request) -> moves.checkpoints().answer(request);
-          case Command.Cursors _ -> memory().chains.cursors();
-          case Command.Retry retry -> leased.retry(retry);
-          case Command.Release release -> leased.release(release);
-          case Command.Extend extend -> extend(extend);
-          case Command.CheckLeases(var ids) -> leased.check(ids);
-          case Command.Cancel cancel -> removals.cancel(cancel);
-          case Command.CancelParts parts -> moves.cancels().parts().accept(parts);
-          case Command.Next next -> leased.next(next);
-          case Command.GiveBack lease -> leased.giveBack(lease);
-          case Command.Describe describe -> leased.describe(describe);
-          case Command.Holders _ -> new PartitionInspector(moves).holders();
-          case Command.WhoIsNext _ -> new PartitionInspector(moves).lineup();
-          case Command.Locate(var id) -> new PartitionInspector(moves).locate(id);
-          case Command.Schedules<?>(var request) -> cron().answer(request);
-          case Command.Clear clear -> removals.clear(clear);
-          case Command.ClearPage page -> removals.clear(page);
-          case Command.Reschedule reschedule -> new Rescheduling(moves, removals).run(reschedule);
-          case Command.RunNow run -> new EarlyRuns(this, moves, removals).run(run);
-          case Command.Delete delete -> removals.delete(delete);
-          case Command.Redrive redrive -> removals.redrive(redrive);
-          case Command.LegacyForgetDead(var keys) -> {
+          case JobCommand.Checkpoints<?>(var request) -> moves.checkpoints().answer(request);
+          case TransferCommand.Cursors _ -> memory().chains.cursors();
+          case LeaseCommand.Retry retry -> leased.retry(retry);
+          case LeaseCommand.Release release -> leased.release(release);
+          case LeaseCommand.Extend extend -> extend(extend);
+          case LeaseCommand.CheckLeases(var ids) -> leased.check(ids);
+          case JobCommand.Cancel cancel -> removals.cancel(cancel);
+          case JobCommand.CancelParts parts -> moves.cancels().parts().accept(parts);
+          case LeaseCommand.Next next -> leased.next(next);
+          case LeaseCommand.GiveBack lease -> leased.giveBack(lease);
+          case InspectCommand.Describe describe -> leased.describe(describe);
+          case InspectCommand.Holders _ -> new PartitionInspector(moves).holders();
+          case InspectCommand.WhoIsNext _ -> new PartitionInspector(moves).lineup();
+          case InspectCommand.Locate(var id) -> new PartitionInspector(moves).locate(id);
+          case ControlCommand.Schedules<?>(var request) -> cron().answer(request);
+          case RemovalCommand.Clear clear -> removals.clear(clear);
+          case RemovalCommand.ClearPage page -> removals.clear(page);
+          case JobCommand.Reschedule reschedule ->
+              new Rescheduling(moves, removals).run(reschedule);
+          case JobCommand.RunNow run -> new EarlyRuns(this, moves, removals).run(run);
+          case RemovalCommand.Delete delete -> removals.delete(delete);
+          case RemovalCommand.Redrive redrive -> removals.redrive(redrive);
+          case TransferCommand.LegacyForgetDead(var keys) -> {
             keys.forEach(moves.changes()::removeKey);
             yield true;
           }
-          case Command.ChangePart(var change) -> memory().limit.change(change, moves);
+          case ControlCommand.ChangePart(var change) -> memory().limit.change(change, moves);
           // The loop and its maintenance execute these.
-          case Command.Configure _, Command.WakeDead _, Command.Reload _ -> true;
+          case ControlCommand.Configure _, TransferCommand.WakeDead _, ControlCommand.Reload _ ->
+              true;
         };
   }
 
-  private List<Command.Extended> extend(Command.Extend extend) {
-    List<Command.Extended> results =
+  private List<LeaseCommand.Extended> extend(LeaseCommand.Extend extend) {
+    List<LeaseCommand.Extended> results =
         extend.follow() ? late().extend(extend) : leased.extend(extend);
     if (extend.exact()) {
       time.expireLeases(); // A lease that was shortened to zero ends in this turn.

@@ -1,6 +1,6 @@
 package io.querator.queue.turn;
 
-import io.querator.queue.Command;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.loop.LoopMessage;
 import io.querator.queue.loop.PartitionMaintenance;
@@ -103,7 +103,7 @@ public final class TurnBuilder {
   private boolean beginWaiting(List<Submission<?>> commands, PartitionMemory memory) {
     boolean any = false;
     for (Submission<?> submission : commands) {
-      if (submission.command instanceof Command.Next next) {
+      if (submission.command instanceof LeaseCommand.Next next) {
         room.begin(next.waiter(), memory.key());
         any = true;
       }

@@ -142,8 +142,8 @@ public final class WaitingRoom {
     }
   }
 
-  /// Admits `waiter` without letting it wait yet. The turn that executes its [Command.Next] calls
-  /// [#begin].
+  /// Admits `waiter` without letting it wait yet. The turn that executes its [LeaseCommand.Next]
+  /// calls [#begin].
   public Parked admit(Waiter waiter) {
     lock.lock();
     try {

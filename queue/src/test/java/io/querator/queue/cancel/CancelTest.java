@@ -3,12 +3,16 @@ package io.querator.queue.cancel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
 import io.querator.storage.catalog.KeepRule;
 import io.querator.storage.item.ItemChain;
 import io.querator.storage.item.ItemContent;
@@ -42,8 +46,8 @@ final class CancelTest {
   }
 
   private List<ItemId> produce(int count, ItemContent content) {
-    return done(new Command.Produce(
-            Collections.nCopies(count, new Command.NewItem(content, Command.AT_ONCE)),
+    return done(new AddCommand.Produce(
+            Collections.nCopies(count, new AddCommand.NewItem(content, Command.AT_ONCE)),
             0,
             null,
             true))
@@ -65,12 +69,12 @@ final class CancelTest {
   }
 
   private CancelResult cancel(List<ItemId> ids) {
-    return done(new Command.Cancel(ids, "stop", CancelScope.ALL));
+    return done(new JobCommand.Cancel(ids, "stop", CancelScope.ALL));
   }
 
   private void cancelParent() {
     done(
-        new Command.CancelParts(
+        new JobCommand.CancelParts(
             List.of(new Cancellation(List.of(PARENT), "stop", CancelScope.ALL)), false));
   }
 
@@ -83,8 +87,8 @@ final class CancelTest {
     queue.duringCommit = accesses::incrementAndGet;
     queue.duringRead = accesses::incrementAndGet;
 
-    assertThat(done(new Command.CheckLeases(ids)))
-        .extracting(Command.Extended::cancelReason)
+    assertThat(done(new LeaseCommand.CheckLeases(ids)))
+        .extracting(LeaseCommand.Extended::cancelReason)
         .containsExactly("stop", null);
     assertThat(accesses).hasValue(0);
   }
@@ -98,7 +102,7 @@ final class CancelTest {
     cancelParent();
     queue.restart();
 
-    assertThat(done(new Command.CheckLeases(ids)))
+    assertThat(done(new LeaseCommand.CheckLeases(ids)))
         .allMatch(lease -> "stop".equals(lease.cancelReason()));
   }
 
@@ -129,7 +133,7 @@ final class CancelTest {
     List<ItemId> ids = lease(2);
     cancel(ids.subList(1, 2));
 
-    done(new Command.GiveBack(ids, 0));
+    done(new LeaseCommand.GiveBack(ids, 0));
     queue.restart();
 
     assertThat(lease(2)).containsExactly(ids.getFirst());
@@ -141,9 +145,9 @@ final class CancelTest {
     List<ItemId> ids = lease(2);
     cancel(ids.subList(0, 1));
 
-    assertThat(done(new Command.Complete(ids))).containsExactly(ids.getFirst());
-    assertThat(done(new Command.CheckLeases(ids)))
-        .extracting(Command.Extended::isLost)
+    assertThat(done(new LeaseCommand.Complete(ids))).containsExactly(ids.getFirst());
+    assertThat(done(new LeaseCommand.CheckLeases(ids)))
+        .extracting(LeaseCommand.Extended::isLost)
         .containsExactly(true, false);
   }
 
@@ -152,7 +156,7 @@ final class CancelTest {
     queue.produce("a");
     cancel(lease(1));
 
-    done(new Command.Clear(true, false, true));
+    done(new RemovalCommand.Clear(true, false, true));
 
     assertThat(queue.storedState(StateKind.CANCEL_MARK)).isEmpty();
   }
@@ -183,8 +187,8 @@ final class CancelTest {
                     CancelScope.ALL))
             .toList();
 
-    assertThat(done(new Command.CancelParts(many, false))).isEmpty();
+    assertThat(done(new JobCommand.CancelParts(many, false))).isEmpty();
     queue.settle();
-    assertThat(done(new Command.CancelParts(many, false))).isPresent();
+    assertThat(done(new JobCommand.CancelParts(many, false))).isPresent();
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.querator.queue.Command;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
+import io.querator.queue.TransferCommand;
 import io.querator.storage.Faults.CommitFault;
 import io.querator.storage.state.BatchDecision;
 import io.querator.storage.state.ScheduleDefinition.Overlap;
@@ -74,7 +75,7 @@ final class CronFaultsTest {
     Function<Command<?>, Outcome<?>> target = requireNonNull(queue.first.recipient);
     queue.first.recipient =
         command ->
-            command instanceof Command.Accept accept && accept.isCancellation()
+            command instanceof TransferCommand.Accept accept && accept.isCancellation()
                 ? new Outcome.Done<>(BatchDecision.declined(accept.batch()))
                 : target.apply(command);
     queue.put(Overlap.ALLOW);

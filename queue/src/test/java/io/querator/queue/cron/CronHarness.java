@@ -3,8 +3,9 @@ package io.querator.queue.cron;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.FlowHarness;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
@@ -85,7 +86,7 @@ final class CronHarness implements RunTargets {
   }
 
   <R> R ask(CronRequest<R> request) {
-    return ((Outcome.Done<R>) first.call(new Command.Schedules<>(request))).value();
+    return ((Outcome.Done<R>) first.call(new ControlCommand.Schedules<>(request))).value();
   }
 
   List<StoredSchedule> list() {
@@ -122,7 +123,7 @@ final class CronHarness implements RunTargets {
   }
 
   void complete(List<LeasedItem> items) {
-    assertThat(affinityKey.call(new Command.Complete(FlowHarness.ids(items))))
+    assertThat(affinityKey.call(new LeaseCommand.Complete(FlowHarness.ids(items))))
         .isEqualTo(new Outcome.Done<>(List.of()));
   }
 

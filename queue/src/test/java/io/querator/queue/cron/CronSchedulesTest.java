@@ -14,6 +14,7 @@ import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
+import io.querator.queue.RemovalCommand;
 import io.querator.storage.Micros;
 import io.querator.storage.state.ScheduleDefinition.Overlap;
 import io.querator.storage.state.ScheduleDefinition.Timing;
@@ -223,11 +224,11 @@ final class CronSchedulesTest {
   void isNoItemAndOutlivesClearAndExpiry(int schedules, int items) {
     LoopHarness first = queue.first;
     IntStream.range(0, schedules).forEach(i -> queue.put(minutely("s" + i, Overlap.SKIP, "")));
-    first.call(new Command.Clear(true, true, true));
+    first.call(new RemovalCommand.Clear(true, true, true));
     queue.put(Overlap.SKIP);
     first.settle();
     first.call(
-        new Command.Delete(
+        new RemovalCommand.Delete(
             first.storedRows().stream().map(row -> ItemId.of(LoopHarness.KEY, row)).toList()));
     IntStream.range(0, items).forEach(_ -> first.produce("plain"));
 

@@ -3,21 +3,25 @@ package io.querator.queue.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.ImportItem;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.Command;
-import io.querator.queue.Command.Clear;
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.ImportItem;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Release;
-import io.querator.queue.Command.Retry;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.ControlCommand;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Release;
+import io.querator.queue.LeaseCommand.Retry;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand.Clear;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.Epoch;
@@ -89,7 +93,10 @@ final class GivenBackTest {
     partition.restart();
     LeasedItem twice = partition.lease(1).getFirst();
     assertThat(twice.extra()).isEqualTo(ItemExtra.NONE.released(2));
-    assertThat(partition.call(new Command.Describe(new long[] {twice.id().position()})).toString())
+    assertThat(
+            partition
+                .call(new InspectCommand.Describe(new long[] {twice.id().position()}))
+                .toString())
         .contains("=2}");
     partition.call(new Release(List.of(twice.id()), 1_000_000));
     partition.advance(Duration.ofSeconds(1));
@@ -114,7 +121,7 @@ final class GivenBackTest {
     LoopHarness partition = LoopHarness.simple();
     partition.produce("a");
 
-    partition.call(new Command.GiveBack(ids(partition.lease(1)), 0));
+    partition.call(new LeaseCommand.GiveBack(ids(partition.lease(1)), 0));
 
     assertThat(releases(partition)).isZero();
   }
@@ -190,7 +197,7 @@ final class GivenBackTest {
     ImportItem item =
         new ImportItem(
             LoopHarness.content("a", ""), "", now + 5_000_000, ImportItem.NOT_GIVEN, 0, 0);
-    partition.call(new Command.Import(List.of(item), now));
+    partition.call(new AddCommand.Import(List.of(item), now));
     Epoch epoch = new Epoch(partition.loop.stats().epoch());
     ItemId id = ItemId.of(LoopHarness.KEY, now, Position.ready(epoch, 1));
 
@@ -323,7 +330,7 @@ final class GivenBackTest {
     LoopHarness partition = partition(0, RetryRule.NONE);
     ItemContent content = LoopHarness.content("a", "").with(ItemExtra.of(Map.of("tenant", "7")));
     NewItem item = new NewItem(content, Command.AT_ONCE);
-    partition.call(new Command.Produce(List.of(item), partition.clock.micros(), null));
+    partition.call(new AddCommand.Produce(List.of(item), partition.clock.micros(), null));
     LeasedItem first = partition.lease(1).getFirst();
     assertThat(first.extra()).isEqualTo(ItemExtra.of(Map.of("tenant", "7")));
     String origin = first.id().toString();
@@ -359,7 +366,7 @@ final class GivenBackTest {
     QueueSettings paused =
         new QueueSettings("", LoopHarness.LEASE, HOUR, 0, "", RetryRule.NONE, true, Flow.NONE);
     LoopHarness partition = LoopHarness.simple();
-    partition.call(new Command.Configure(paused));
+    partition.call(new ControlCommand.Configure(paused));
     partition.produce("a");
     Waiter waiter = partition.wait("client", 1);
     partition.settle();
@@ -367,7 +374,7 @@ final class GivenBackTest {
     assertThat(waiter.answer()).isNotDone();
     assertThat(partition.loop.stats().hasReady()).as("no call needs to look here").isFalse();
     assertThat(partition.loop.stats().waiting()).isEqualTo(1);
-    partition.call(new Command.Configure(open));
+    partition.call(new ControlCommand.Configure(open));
     assertThat(LoopHarness.items(waiter)).extracting(LoopHarness::payload).containsExactly("a");
   }
 }

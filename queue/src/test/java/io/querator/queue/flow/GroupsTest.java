@@ -3,10 +3,11 @@ package io.querator.queue.flow;
 import static io.querator.queue.FlowHarness.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
 import io.querator.queue.FlowHarness;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
+import io.querator.queue.RemovalCommand;
 import io.querator.storage.catalog.FlowLimit;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import java.time.Duration;
@@ -141,7 +142,7 @@ class GroupsTest {
         .forEach(items -> small.retry(items.getFirst(), DELAY));
 
     assertThat(small.loop.storedLeases()).filteredOn(GroupHeadMarker::is).hasSize(160);
-    assertThat(small.ask(new Command.WhoIsNext()).tooManyMarkers()).isTrue();
+    assertThat(small.ask(new InspectCommand.WhoIsNext()).tooManyMarkers()).isTrue();
     small.produce("other//1");
     small.loop.restart();
     assertThat(small.workOff(10)).containsExactly("other//1");
@@ -184,7 +185,7 @@ class GroupsTest {
     queue.produce("/a/1", "/a/2");
     queue.retry(queue.loop.lease(1).getFirst(), DELAY);
 
-    queue.ask(new Command.Clear(true, false, false));
+    queue.ask(new RemovalCommand.Clear(true, false, false));
     queue.produce("/a/3");
     queue.loop.restart();
 
@@ -204,7 +205,8 @@ class GroupsTest {
 
   @Test
   void hasAClearLookAgainForAnItemThatCameBack() {
-    Command.ClearPage page = new Command.ClearPage(queue.produce("/a/1").ids(), false);
+    RemovalCommand.ClearPage page =
+        new RemovalCommand.ClearPage(queue.produce("/a/1").ids(), false);
     LeasedItem leased = queue.loop.lease(1).getFirst();
     assertThat(queue.ask(page).changed()).isFalse();
 

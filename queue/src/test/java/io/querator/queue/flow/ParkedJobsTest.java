@@ -3,12 +3,17 @@ package io.querator.queue.flow;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.checkpoint.CheckpointRequest;
 import io.querator.queue.flow.dedup.Unique;
@@ -78,15 +83,15 @@ final class ParkedJobsTest {
     return new ItemFlow(Subqueue.PRIORITY_NORMAL, "", name);
   }
 
-  private static Command.Produce produce(
+  private static AddCommand.Produce produce(
       LoopHarness loop, String payload, ItemFlow flow, @Nullable Unique unique) {
     ItemContent content = LoopHarness.content(payload, "").with(ItemExtra.NONE.with(flow));
-    var item = new Command.NewItem(content, Command.AT_ONCE, unique);
-    return new Command.Produce(List.of(item), loop.clock.micros(), null, true);
+    var item = new AddCommand.NewItem(content, Command.AT_ONCE, unique);
+    return new AddCommand.Produce(List.of(item), loop.clock.micros(), null, true);
   }
 
-  private static Command.Split waitFor(LeasedItem job, Duration timeout) {
-    return new Command.Split(
+  private static LeaseCommand.Split waitFor(LeasedItem job, Duration timeout) {
+    return new LeaseCommand.Split(
         job.id(),
         new SplitRequest(List.of(), "", Micros.of(timeout), false, "", List.of("go"), false));
   }
@@ -111,7 +116,7 @@ final class ParkedJobsTest {
     List<String> payloads = new ArrayList<>();
     for (List<LeasedItem> jobs = loop.lease(50); !jobs.isEmpty(); jobs = loop.lease(50)) {
       jobs.forEach(job -> payloads.add(LoopHarness.payload(job)));
-      loop.call(new Command.Complete(jobs.stream().map(LeasedItem::id).toList()));
+      loop.call(new LeaseCommand.Complete(jobs.stream().map(LeasedItem::id).toList()));
     }
     return payloads;
   }
@@ -157,8 +162,8 @@ final class ParkedJobsTest {
     assertThat(drain(loop)).isEmpty();
 
     switch (how) {
-      case "clear" -> loop.call(new Command.Clear(true, false, false));
-      case "delete" -> loop.call(new Command.Delete(ids(loop, ItemHead::isQueued)));
+      case "clear" -> loop.call(new RemovalCommand.Clear(true, false, false));
+      case "delete" -> loop.call(new RemovalCommand.Delete(ids(loop, ItemHead::isQueued)));
       default -> {
         loop.advance(Duration.ofDays(60));
         // The scan for expired items pauses after each page of parked jobs.
@@ -215,7 +220,7 @@ final class ParkedJobsTest {
     loop.clock.advance(Duration.ofSeconds(-5));
     loop.restart();
 
-    loop.call(new Command.RunNow(parked(loop)));
+    loop.call(new JobCommand.RunNow(parked(loop)));
     loop.advance(Duration.ofMinutes(1));
 
     assertThat(drain(loop)).containsExactly("first");
@@ -223,7 +228,7 @@ final class ParkedJobsTest {
 
   private static Lineup lineup(LoopHarness loop) {
     loop.settle();
-    return ((Outcome.Done<Lineup>) loop.call(new Command.WhoIsNext())).value();
+    return ((Outcome.Done<Lineup>) loop.call(new InspectCommand.WhoIsNext())).value();
   }
 
   @Test
@@ -240,7 +245,7 @@ final class ParkedJobsTest {
     assertThat(drain(loop)).containsExactly("other");
     var signal = new CheckpointRecord(CheckpointRecord.Kind.SIGNAL, "go", "", 0);
     loop.call(
-        new Command.Checkpoints<>(
+        new JobCommand.Checkpoints<>(
             new CheckpointRequest.Signal(parked(loop).getFirst(), job.id().toString(), signal)));
     assertThat(drain(loop)).containsExactly("urgent", "first", "second");
   }
@@ -249,7 +254,7 @@ final class ParkedJobsTest {
   void theLineupNamesAParkedJobThatBlocksItsGroup() {
     LoopHarness loop = withManyMarkers(1);
     startWaiting(loop, "a", 1, DAY);
-    loop.call(new Command.Clear(true, false, false));
+    loop.call(new RemovalCommand.Clear(true, false, false));
     loop.call(produce(loop, "second", group("a0"), null));
 
     assertThat(drain(loop)).isEmpty();
@@ -266,9 +271,9 @@ final class ParkedJobsTest {
 
     Command<?> removal =
         switch (how) {
-          case "cancel" -> new Command.Cancel(parked(loop), "", CancelScope.ALL);
-          case "delete" -> new Command.Delete(parked(loop));
-          default -> new Command.Clear(false, true, false);
+          case "cancel" -> new JobCommand.Cancel(parked(loop), "", CancelScope.ALL);
+          case "delete" -> new RemovalCommand.Delete(parked(loop));
+          default -> new RemovalCommand.Clear(false, true, false);
         };
     loop.call(removal);
 
@@ -382,7 +387,7 @@ final class ParkedJobsTest {
       }
       leased.removeAll(leasedWith(job));
       if (random.nextInt(4) == 0) {
-        loop.submit(new Command.Release(List.of(job.id()), 0));
+        loop.submit(new LeaseCommand.Release(List.of(job.id()), 0));
       } else {
         loop.submit(waitFor(job, Duration.ofSeconds(random.nextInt(1, 60))));
       }
@@ -397,8 +402,8 @@ final class ParkedJobsTest {
       List<ItemId> ids = ids(loop, row -> positions.contains(row.position()));
       Command<?> command =
           random.nextBoolean()
-              ? new Command.RunNow(ids)
-              : new Command.Reschedule(ids, loop.clock.micros() + 5_000_000);
+              ? new JobCommand.RunNow(ids)
+              : new JobCommand.Reschedule(ids, loop.clock.micros() + 5_000_000);
       loop.submit(command);
     }
 
@@ -412,8 +417,8 @@ final class ParkedJobsTest {
               ids(loop, row -> row.position() == ParkedJobRecord.decode(key).position());
           Command<?> removal =
               random.nextBoolean()
-                  ? new Command.Cancel(job, "", CancelScope.ALL)
-                  : new Command.Delete(job);
+                  ? new JobCommand.Cancel(job, "", CancelScope.ALL)
+                  : new RemovalCommand.Delete(job);
           loop.call(removal);
           requireNonNull(groups.get(flow)).removeFirst();
         }
@@ -421,7 +426,7 @@ final class ParkedJobsTest {
     }
 
     private void complete(LeasedItem job) {
-      loop.call(new Command.Complete(List.of(job.id())));
+      loop.call(new LeaseCommand.Complete(List.of(job.id())));
       jobsOf(job).removeFirst();
     }
 

@@ -2,18 +2,21 @@ package io.querator.queue.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.Command;
-import io.querator.queue.Command.Clear;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.Produced;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand.Clear;
 import io.querator.queue.waiting.Waiter;
 import io.querator.storage.Samples;
 import io.querator.storage.item.ItemExtra;
@@ -127,7 +130,7 @@ final class PrioritiesTest {
     harness.restart();
     produce("2a 3a");
     ask(
-        new Command.Retry(
+        new LeaseCommand.Retry(
             List.of(new RetryItem(harness.lease(1).getFirst().id(), inASecond(), false))));
     harness.restart();
 
@@ -142,7 +145,7 @@ final class PrioritiesTest {
     lease(1);
     Waiter waiter = harness.wait("other", 1);
 
-    ask(new Command.Retry(List.of(new RetryItem(urgent, Command.AT_ONCE, false))));
+    ask(new LeaseCommand.Retry(List.of(new RetryItem(urgent, Command.AT_ONCE, false))));
 
     assertThat(text(LoopHarness.items(waiter))).isEqualTo("3a");
   }
@@ -172,7 +175,8 @@ final class PrioritiesTest {
     withSmallWindows();
     produce("1a 1b 5a 5b");
     harness.call(
-        new Command.Configure(new QueueSettings(LoopHarness.LEASE, LoopHarness.LEASE, 0, "")));
+        new ControlCommand.Configure(
+            new QueueSettings(LoopHarness.LEASE, LoopHarness.LEASE, 0, "")));
     produce("1c 5c");
     harness.settle();
 
@@ -191,7 +195,7 @@ final class PrioritiesTest {
             item("5a", inASecond()),
             item("3b", Command.AT_ONCE));
     KeyHash key = KeyHash.of('i', "key");
-    Produce produce = new Produce(items, 0, new Command.RequestKey(key, key), true);
+    Produce produce = new Produce(items, 0, new AddCommand.RequestKey(key, key), true);
     List<ItemId> ids = ask(produce).ids();
 
     assertThat(ask(produce)).isEqualTo(new Produced(Produced.Result.REPEATED, ids));

@@ -2,8 +2,8 @@ package io.querator.queue.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
 import io.querator.queue.FlowHarness;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.waiting.Waiter;
@@ -25,7 +25,8 @@ final class PushDeferralTest {
     loop.room.leave(waiter, Outcome.Reason.TIMEOUT);
     LoopHarness.items(waiter)
         .forEach(item ->
-            queue.ask(new Command.Release(List.of(item.id()), Micros.of(Duration.ofMinutes(1)))));
+            queue.ask(
+                new LeaseCommand.Release(List.of(item.id()), Micros.of(Duration.ofMinutes(1)))));
   }
 
   @ParameterizedTest

@@ -4,8 +4,8 @@ import static io.querator.queue.FlowHarness.ids;
 import static io.querator.queue.FlowHarness.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Extend;
 import io.querator.queue.FlowHarness;
+import io.querator.queue.LeaseCommand.Extend;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;

@@ -4,10 +4,11 @@ import static io.querator.queue.FlowHarness.tenants;
 import static io.querator.queue.FlowHarness.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.flow.affinity.Presence;
 import io.querator.queue.flow.dedup.Unique;
@@ -89,7 +90,7 @@ class TenantNumbersTest {
   void ignoresTheClearedRowsOfAnEarlierOwnerOfTheNumber() {
     FlowHarness queue = new FlowHarness(paused(A));
     queue.produce(20, A + "//#");
-    queue.ask(new Command.Clear(true, true, true));
+    queue.ask(new RemovalCommand.Clear(true, true, true));
     queue.produce(B + "//1");
 
     queue.loop.restart();
@@ -119,7 +120,7 @@ class TenantNumbersTest {
     Layout elsewhere = new Layout(1, 2, 1 - affinityKey.partition(2));
 
     Optional<Presence> presence =
-        queue.ask(new Command.FindAffinityKeys(elsewhere, Set.of(affinityKey), Set.of()));
+        queue.ask(new AddCommand.FindAffinityKeys(elsewhere, Set.of(affinityKey), Set.of()));
 
     assertThat(presence.orElseThrow().displacedKeys()).isEqualTo(Set.of(affinityKey));
   }

@@ -4,8 +4,9 @@ import static io.querator.queue.FlowHarness.tenants;
 import static io.querator.queue.FlowHarness.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.FlowHarness;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.storage.Micros;
@@ -139,11 +140,11 @@ class TenantsTest {
     queue.produce(20, "mail//#");
     queue.loop.advance(Duration.ofMinutes(1));
 
-    queue.ask(new Command.GiveBack(FlowHarness.ids(queue.loop.lease(1)), 0));
+    queue.ask(new LeaseCommand.GiveBack(FlowHarness.ids(queue.loop.lease(1)), 0));
     List<LeasedItem> again = queue.loop.lease(1);
     queue.loop.advance(Duration.ofMillis(100));
     List<String> later = queue.workOff(10);
-    queue.ask(new Command.GiveBack(FlowHarness.ids(again), 0));
+    queue.ask(new LeaseCommand.GiveBack(FlowHarness.ids(again), 0));
 
     assertThat(texts(again)).containsExactly("mail//0");
     assertThat(later).containsExactly("mail//1");
@@ -169,7 +170,7 @@ class TenantsTest {
     queue.loop.lease(2);
 
     queue.ask(
-        new Command.Configure(
+        new ControlCommand.Configure(
             FlowHarness.settings(
                 new Flow(Duration.ZERO, new FlowLimit(3, 0, 0, false), 0, List.of()))));
 

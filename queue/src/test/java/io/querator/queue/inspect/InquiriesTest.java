@@ -2,13 +2,14 @@ package io.querator.queue.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Extend;
-import io.querator.queue.Command.Holders;
-import io.querator.queue.Command.Locate;
-import io.querator.queue.Command.Release;
+import io.querator.queue.InspectCommand.Holders;
+import io.querator.queue.InspectCommand.Locate;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Extend;
+import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
@@ -89,8 +90,8 @@ final class InquiriesTest {
   void knowsWhenAScheduledItemIsDue() {
     long due = partition.clock.micros() + 90 * SECOND;
     partition.call(
-        new Command.Produce(
-            List.of(new Command.NewItem(LoopHarness.content("later", ""), due)),
+        new AddCommand.Produce(
+            List.of(new AddCommand.NewItem(LoopHarness.content("later", ""), due)),
             partition.clock.micros(),
             null));
 

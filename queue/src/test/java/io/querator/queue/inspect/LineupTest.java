@@ -3,10 +3,11 @@ package io.querator.queue.inspect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.querator.queue.Command;
 import io.querator.queue.FlowHarness;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.inspect.Lineup.Cause;
 import io.querator.queue.inspect.Lineup.GroupWait;
 import io.querator.queue.inspect.Lineup.Tally;
@@ -23,7 +24,7 @@ class LineupTest {
   private static final Duration DELAY = Duration.ofSeconds(40);
 
   private static Lineup lineup(FlowHarness queue) {
-    return queue.ask(new Command.WhoIsNext());
+    return queue.ask(new InspectCommand.WhoIsNext());
   }
 
   @Test
@@ -83,7 +84,8 @@ class LineupTest {
 
     queue.retry(first, DELAY);
     List<GroupWait> waits = lineup(queue).groups();
-    ItemLocation.InSubqueue where = (ItemLocation.InSubqueue) queue.ask(new Command.Locate(last));
+    ItemLocation.InSubqueue where =
+        (ItemLocation.InSubqueue) queue.ask(new InspectCommand.Locate(last));
     queue.loop.advance(DELAY);
     assertThat(lineup(queue).groups()).isEmpty();
 
@@ -100,7 +102,7 @@ class LineupTest {
     FlowHarness queue = new FlowHarness(Flow.NONE);
     ItemId plain = queue.produce("a//1!", "a//2", "//3").ids().getLast();
 
-    assertThat(queue.ask(new Command.Locate(plain)))
+    assertThat(queue.ask(new InspectCommand.Locate(plain)))
         .isEqualTo(new ItemLocation.Waiting(1, 1, false));
   }
 
@@ -125,7 +127,7 @@ class LineupTest {
     List<ItemId> ids = queue.produce("off//1").ids();
     queue.loop.restart();
 
-    queue.ask(new Command.ClearPage(ids, false));
+    queue.ask(new RemovalCommand.ClearPage(ids, false));
 
     assertThat(lineup(queue)).isEqualTo(Lineup.NONE);
   }

@@ -2,8 +2,8 @@ package io.querator.queue.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Extend;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Extend;
 import io.querator.queue.PartitionLimits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

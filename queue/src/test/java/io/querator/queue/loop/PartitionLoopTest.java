@@ -2,16 +2,17 @@ package io.querator.queue.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Command;
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
-import io.querator.queue.Command.Retry;
-import io.querator.queue.Command.RetryItem;
 import io.querator.queue.CommitListener;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Retry;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
@@ -22,6 +23,8 @@ import io.querator.queue.Outcome.Refused;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.Produced;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.legacy.LegacyTransfers;
 import io.querator.queue.waiting.LeaseAnswer;
@@ -307,7 +310,7 @@ final class PartitionLoopTest {
       partition.loop.step();
     }
 
-    partition.call(new Command.WakeDead());
+    partition.call(new TransferCommand.WakeDead());
     partition.settle();
     partition.delivery = LegacyTransfers.Delivery.TAKEN;
     partition.advance(Duration.ofSeconds(2));
@@ -416,13 +419,14 @@ final class PartitionLoopTest {
   void takesADeadItemOnceEvenIfItsKeyIsForgottenMeanwhile() {
     LoopHarness partition = LoopHarness.simple();
     TransferItem item = new TransferItem("source", LoopHarness.items("dead").getFirst().content());
-    partition.call(new Command.LegacyTakeDead(List.of(item)));
+    partition.call(new TransferCommand.LegacyTakeDead(List.of(item)));
     partition.settle();
-    partition.call(new Command.LegacyForgetDead(List.of(ReceivedRecord.hash(item.sourceId()))));
+    partition.call(
+        new TransferCommand.LegacyForgetDead(List.of(ReceivedRecord.hash(item.sourceId()))));
     partition.settle();
 
     // from an earlier owner of the source, held up on its way
-    partition.call(new Command.LegacyTakeDead(List.of(item)));
+    partition.call(new TransferCommand.LegacyTakeDead(List.of(item)));
     partition.settle();
 
     assertThat(partition.lease(5)).extracting(LoopHarness::payload).containsExactly("dead");
@@ -437,7 +441,7 @@ final class PartitionLoopTest {
     partition.call(new Complete(List.of(ids.getLast())));
     partition.settle();
 
-    partition.call(new Command.GiveBack(ids, 0));
+    partition.call(new LeaseCommand.GiveBack(ids, 0));
     partition.settle();
 
     List<LeasedItem> again = partition.lease(5);
@@ -476,7 +480,7 @@ final class PartitionLoopTest {
     partition.produce("a", "b", "c");
     ItemId leased = partition.lease(1).getFirst().id();
 
-    partition.call(new Command.Clear(true, false, false));
+    partition.call(new RemovalCommand.Clear(true, false, false));
     partition.produce("d");
     partition.restart();
 

@@ -2,9 +2,9 @@ package io.querator.queue.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Release;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import java.time.Duration;

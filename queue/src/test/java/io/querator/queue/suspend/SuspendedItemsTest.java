@@ -2,10 +2,12 @@ package io.querator.queue.suspend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LoopHarness;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.transfer.TransferTarget;
@@ -37,7 +39,7 @@ final class SuspendedItemsTest {
     List<ItemId> ids = FlowHarness.ids(flow.loop.lease(count));
     SplitRequest request =
         new SplitRequest(Collections.nCopies(parts, PART), "", Micros.of(TIMEOUT));
-    ids.forEach(id -> flow.ask(new Command.Split(id, request)));
+    ids.forEach(id -> flow.ask(new LeaseCommand.Split(id, request)));
     return ids;
   }
 
@@ -66,9 +68,9 @@ final class SuspendedItemsTest {
     split(2, "//#", 1);
     split(3, "/g#/a", 1);
 
-    flow.ask(new Command.Clear(false, true, false));
+    flow.ask(new RemovalCommand.Clear(false, true, false));
     assertJoins(3, 3);
-    flow.ask(new Command.Clear(true, false, false));
+    flow.ask(new RemovalCommand.Clear(true, false, false));
     split(1, "//later", 1);
     flow.loop.advance(Duration.ofMinutes(1));
 
@@ -95,14 +97,14 @@ final class SuspendedItemsTest {
   @ValueSource(booleans = {false, true})
   void countsAPartOnceThatIsFailedAndAlsoReports(boolean failedFirst) {
     String parent = split(1, "/g/a", 2).getFirst().toString();
-    long join = flow.ask(new Command.JoinsInGroups()).getFirst();
+    long join = flow.ask(new JobCommand.JoinsInGroups()).getFirst();
     PartReport failed =
         new PartReport(parent, join, 0, "", ItemChain.Ending.failed("no_queue"), "", "parts", 0);
     PartReport completed =
         new PartReport(parent, join, 0, "origin", ItemChain.Ending.completed(""), "", "parts", 0);
 
-    flow.ask(new Command.FailParts(Collections.nCopies(2, failedFirst ? failed : completed)));
-    flow.ask(new Command.FailParts(List.of(failedFirst ? completed : failed)));
+    flow.ask(new JobCommand.FailParts(Collections.nCopies(2, failedFirst ? failed : completed)));
+    flow.ask(new JobCommand.FailParts(List.of(failedFirst ? completed : failed)));
 
     assertJoins(1, 1);
   }

@@ -5,9 +5,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.RequestKey;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.FlowHarness;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
@@ -47,7 +49,7 @@ final class ClockJumpTest {
 
   @Test
   void keepsTheDeadlineOfARequest() {
-    var request = partition.submit(new Command.Produce(LoopHarness.items("a"), 0, null));
+    var request = partition.submit(new AddCommand.Produce(LoopHarness.items("a"), 0, null));
 
     sleep();
 
@@ -120,7 +122,7 @@ final class ClockJumpTest {
 
     sleep();
     partition.advance(ofSeconds(50));
-    queue.ask(new Command.Extend(FlowHarness.ids(leased), 0));
+    queue.ask(new LeaseCommand.Extend(FlowHarness.ids(leased), 0));
     partition.advance(ofSeconds(50));
 
     assertThat(queue.complete(leased)).isEmpty();
@@ -130,7 +132,8 @@ final class ClockJumpTest {
   void addsNoTokensForASleep() {
     FlowLimit limit = new FlowLimit(0, 1, 100, false);
     queue.ask(
-        new Command.Configure(FlowHarness.settings(new Flow(Duration.ZERO, limit, 0, List.of()))));
+        new ControlCommand.Configure(
+            FlowHarness.settings(new Flow(Duration.ZERO, limit, 0, List.of()))));
     queue.produce(20, "//#");
 
     sleep();
@@ -159,7 +162,8 @@ final class ClockJumpTest {
 
   @Test
   void expiresItemsThatWouldAlsoHaveExpiredWithoutTheJump() {
-    queue.ask(new Command.Configure(new QueueSettings(ofSeconds(1), ofMinutes(1), 0, "dead")));
+    queue.ask(
+        new ControlCommand.Configure(new QueueSettings(ofSeconds(1), ofMinutes(1), 0, "dead")));
     queue.produce("//before");
 
     sleep();
@@ -192,7 +196,7 @@ final class ClockJumpTest {
   @Test
   void recognizesARepeatedProduceForTenMinutes() {
     RequestKey key = new RequestKey(KeyHash.of('i', "key"), KeyHash.of('r', "request"));
-    Command.Produce produce = new Command.Produce(LoopHarness.items("a"), 0, key);
+    AddCommand.Produce produce = new AddCommand.Produce(LoopHarness.items("a"), 0, key);
     queue.ask(produce);
 
     sleep();

@@ -1,11 +1,15 @@
 package io.querator.queue.transfer;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.cancel.CancelResult;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
@@ -129,7 +133,7 @@ final class CancelHistory {
           partition
               .owner()
               .call(
-                  new Command.Produce(
+                  new AddCommand.Produce(
                       List.of(newItem(""), newItem("")), cluster.clock.micros(), null));
       case 1, 2, 3, 4, 5, 6, 7 -> lease(partition, 2);
       case 8, 9, 10, 11, 12, 13, 14, 15 -> work();
@@ -174,13 +178,13 @@ final class CancelHistory {
     if (random.nextInt(4) == 0) {
       work(); // The job may move between the lookup and the command.
     }
-    if (partition.anyOwner(random).call(new Command.Cancel(ids, "stop", CancelScope.ALL))
+    if (partition.anyOwner(random).call(new JobCommand.Cancel(ids, "stop", CancelScope.ALL))
             instanceof Outcome.Done<CancelResult>(var result)
         && result.states().getFirst() != CancelResult.State.MOVED) {
       ledger.cancelled.add(job);
       onTheirWay.add(new Cancelled(partition, job, row.extra().origin()));
       if (defect == CancelDefect.LEASE_ENDED_EARLY) {
-        partition.owner().call(new Command.Release(ids, 0));
+        partition.owner().call(new LeaseCommand.Release(ids, 0));
       }
     }
   }
@@ -200,12 +204,12 @@ final class CancelHistory {
     SimulatedPartition dead = cluster.partitions(DEAD).getFirst();
     dead.owner()
         .call(
-            new Command.Redrive(
+            new RemovalCommand.Redrive(
                 dead.rows().stream()
                     .filter(row -> row.head().isQueued())
                     .limit(max)
                     .map(row ->
-                        new Command.RedriveItem(
+                        new RemovalCommand.RedriveItem(
                             ItemId.of(dead.key, row.head()),
                             new TransferTarget(row.extra().death().from(), random.nextInt(3))
                                 .toString()))
@@ -214,10 +218,10 @@ final class CancelHistory {
 
   // What workers do
 
-  private Command.NewItem newItem(String group) {
+  private AddCommand.NewItem newItem(String group) {
     ItemExtra extra = ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, "", group));
     boolean delayed = group.isEmpty() && random.nextInt(6) == 0;
-    return new Command.NewItem(
+    return new AddCommand.NewItem(
         LoopHarness.content("i" + ++names, "").with(extra),
         delayed ? cluster.clock.micros() + 3_000_000 : Command.AT_ONCE);
   }
@@ -226,7 +230,7 @@ final class CancelHistory {
     List<FollowUp> items = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       String queue = pick(TARGETS);
-      Command.NewItem item = newItem(random.nextBoolean() ? group : "");
+      AddCommand.NewItem item = newItem(random.nextBoolean() ? group : "");
       record.accept(ChainLedger.payload(item.content()));
       items.add(
           new FollowUp(new TransferTarget(queue, random.nextInt(3)), cluster.anchor(queue), item));
@@ -264,7 +268,7 @@ final class CancelHistory {
       case 5 -> retry(one, false);
       case 6, 7 -> retry(one, true);
       case 8 ->
-          one.partition().owner().call(new Command.Release(ids, random.nextInt(2) * 500_000L));
+          one.partition().owner().call(new LeaseCommand.Release(ids, random.nextInt(2) * 500_000L));
       case 9 -> {} // The worker crashes, so its lease expires.
       default ->
           complete(one, items(random.nextInt(3), "g", job -> ledger.followUp(job, one.job())));
@@ -273,11 +277,11 @@ final class CancelHistory {
 
   private void checkLease(Held one) {
     List<ItemId> ids = List.of(one.item().id());
-    Command<List<Command.Extended>> check =
-        random.nextBoolean() ? new Command.CheckLeases(ids) : new Command.Extend(ids, 0);
+    Command<List<LeaseCommand.Extended>> check =
+        random.nextBoolean() ? new LeaseCommand.CheckLeases(ids) : new LeaseCommand.Extend(ids, 0);
     if (isRunning(one)
         && one.partition().owner().call(check)
-            instanceof Outcome.Done<List<Command.Extended>>(var leases)) {
+            instanceof Outcome.Done<List<LeaseCommand.Extended>>(var leases)) {
       if (leases.getFirst().cancelReason() == null) {
         ledger.forbid(one.job(), "was not reported to its worker");
       } else {
@@ -292,14 +296,15 @@ final class CancelHistory {
     one.partition()
         .anyOwner(random)
         .call(
-            new Command.Retry(List.of(new Command.RetryItem(one.item().id(), at, dead, "failed"))));
+            new LeaseCommand.Retry(
+                List.of(new LeaseCommand.RetryItem(one.item().id(), at, dead, "failed"))));
   }
 
   private void complete(Held one, List<FollowUp> then) {
     plant(CancelDefect.COMPLETE_UNCHECKED, one);
     ItemId id = one.item().id();
-    Command.Complete complete =
-        new Command.Complete(
+    LeaseCommand.Complete complete =
+        new LeaseCommand.Complete(
             List.of(id), random.nextBoolean(), false, Map.of(id, new Completion("", then)));
     if (one.partition().anyOwner(random).call(complete)
             instanceof Outcome.Done<List<ItemId>>(var lost)
@@ -318,7 +323,7 @@ final class CancelHistory {
     one.partition()
         .anyOwner(random)
         .call(
-            new Command.Split(
+            new LeaseCommand.Split(
                 one.item().id(),
                 new SplitRequest(parts, "", timeout, required, "", List.of(), false)));
   }

@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.ManualClock;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.SplitRequest;
@@ -266,7 +269,7 @@ final class ChainHistory {
       case 0 ->
           partition
               .owner()
-              .call(new Command.Clear(random.nextBoolean(), false, random.nextBoolean()));
+              .call(new RemovalCommand.Clear(random.nextBoolean(), false, random.nextBoolean()));
       case 1 -> deleteItem(partition);
       case 2 -> {
         cluster.partitions(DOOMED).forEach(SimulatedPartition::stop);
@@ -324,26 +327,26 @@ final class ChainHistory {
     if (!rows.isEmpty()) {
       partition
           .owner()
-          .call(new Command.Delete(List.of(ItemId.of(partition.key, pick(rows).head()))));
+          .call(new RemovalCommand.Delete(List.of(ItemId.of(partition.key, pick(rows).head()))));
     }
   }
 
   // What workers do
 
-  private Command.NewItem newItem(String group) {
+  private AddCommand.NewItem newItem(String group) {
     ItemContent content =
         new ItemContent(
             random.nextBoolean() ? COPIED_KIND : "other", "", "", ("i" + ++names).getBytes(UTF_8));
     long at =
         group.isEmpty() && random.nextInt(8) == 0 ? clock.micros() + 3_000_000 : Command.AT_ONCE;
-    return new Command.NewItem(
+    return new AddCommand.NewItem(
         content.with(ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, "", group))), at);
   }
 
   private void produce(SimulatedPartition partition) {
     partition
         .owner()
-        .call(new Command.Produce(List.of(newItem(""), newItem("")), clock.micros(), null));
+        .call(new AddCommand.Produce(List.of(newItem(""), newItem("")), clock.micros(), null));
   }
 
   /// @param groups what the names of the items' groups start with
@@ -351,7 +354,7 @@ final class ChainHistory {
     List<FollowUp> items = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       String queue = pick(queues);
-      Command.NewItem item = newItem(random.nextInt(3) == 0 ? groups + random.nextInt(2) : "");
+      AddCommand.NewItem item = newItem(random.nextInt(3) == 0 ? groups + random.nextInt(2) : "");
       if (queue.equals(DOOMED)) {
         ledger.mayBeLostWithItsQueue(ChainLedger.payload(item.content()));
       }
@@ -385,9 +388,9 @@ final class ChainHistory {
           one.partition()
               .owner()
               .call(
-                  new Command.Retry(
+                  new LeaseCommand.Retry(
                       List.of(
-                          new Command.RetryItem(
+                          new LeaseCommand.RetryItem(
                               one.item().id(),
                               clock.micros() + random.nextInt(500_000),
                               random.nextBoolean(),
@@ -407,7 +410,7 @@ final class ChainHistory {
         one.partition()
             .anyOwner(random)
             .call(
-                new Command.Complete(
+                new LeaseCommand.Complete(
                     List.of(id), true, false, Map.of(id, new Completion(result, then))));
     Effect effect = effect(outcome, List.of());
     record(result, one, then, 0, effect);
@@ -441,7 +444,7 @@ final class ChainHistory {
     Outcome<Boolean> outcome =
         one.partition()
             .anyOwner(random)
-            .call(new Command.Split(one.item().id(), new SplitRequest(parts, memo, timeout)));
+            .call(new LeaseCommand.Split(one.item().id(), new SplitRequest(parts, memo, timeout)));
     record(memo, one, parts, until, effect(outcome, true));
   }
 

@@ -2,15 +2,19 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.DatabaseClocks;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.ManualClock;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.TurnObserver;
 import io.querator.queue.chain.SplitRequest;
 import io.querator.queue.checkpoint.CheckpointReader;
@@ -156,7 +160,8 @@ final class CheckpointHistory {
   private void disturb() {
     switch (random.nextInt(8)) {
       case 0 ->
-          jobs.owner().call(new Command.Clear(true, random.nextBoolean(), random.nextBoolean()));
+          jobs.owner()
+              .call(new RemovalCommand.Clear(true, random.nextBoolean(), random.nextBoolean()));
       case 1, 2 -> network.deliverLateCopy();
       case 3 -> dead.takeOver();
       default -> jobs.takeOver();
@@ -169,7 +174,7 @@ final class CheckpointHistory {
     if (rows.isEmpty() || choice < 2) {
       produce();
     } else if (choice == 2) {
-      add(new Command.Delete(List.of(ItemId.of(jobs.key, pick(rows).head()))), _ -> {});
+      add(new RemovalCommand.Delete(List.of(ItemId.of(jobs.key, pick(rows).head()))), _ -> {});
     } else if (held.isEmpty() || choice < 10) {
       signal(pick(rows), pick(SIGNALS));
     } else {
@@ -180,29 +185,29 @@ final class CheckpointHistory {
   private void produce() {
     String group = random.nextInt(3) == 0 ? "group " + random.nextInt(3) : "";
     ItemExtra extra = ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, "", group));
-    var item = new Command.NewItem(LoopHarness.content("job", "").with(extra), Command.AT_ONCE);
-    add(new Command.Produce(List.of(item), clock.micros(), null), _ -> {});
+    var item = new AddCommand.NewItem(LoopHarness.content("job", "").with(extra), Command.AT_ONCE);
+    add(new AddCommand.Produce(List.of(item), clock.micros(), null), _ -> {});
   }
 
   private void signal(StoredItem row, String name) {
     var signal = new CheckpointRecord(Kind.SIGNAL, name, "value " + ++values, 0);
     add(
-        new Command.Checkpoints<>(
+        new JobCommand.Checkpoints<>(
             new CheckpointRequest.Signal(ItemId.of(jobs.key, row.head()), origin(row), signal)),
         outcome -> ledger(origin(row)).wrote(null, signal, false, outcome));
   }
 
   /// Like a node, this resumes the jobs whose dead letters say that they had checkpoints.
   private void redrive() {
-    List<Command.RedriveItem> items = new ArrayList<>();
+    List<RemovalCommand.RedriveItem> items = new ArrayList<>();
     for (StoredItem row : dead.rows()) {
       boolean resumes = row.extra().chain().hadCheckpoints() && !ledger(origin(row)).restarts;
       items.add(
-          new Command.RedriveItem(
+          new RemovalCommand.RedriveItem(
               ItemId.of(dead.key, row.head()),
               new TransferTarget(JOBS, 0, resumes ? "redrive" : "").toString()));
     }
-    dead.owner().call(new Command.Redrive(items));
+    dead.owner().call(new RemovalCommand.Redrive(items));
   }
 
   // What workers do
@@ -246,24 +251,24 @@ final class CheckpointHistory {
 
   private void work(LeasedItem item) {
     switch (random.nextInt(22)) {
-      case 0 -> end(item, new Command.Complete(List.of(item.id())));
+      case 0 -> end(item, new LeaseCommand.Complete(List.of(item.id())));
       case 1, 2, 3 ->
           end(
               item,
-              new Command.Retry(
+              new LeaseCommand.Retry(
                   List.of(
-                      new Command.RetryItem(
+                      new LeaseCommand.RetryItem(
                           item.id(), Command.AT_ONCE, random.nextBoolean(), "failed"))));
       case 4, 5, 6 -> {
         long timeout = random.nextBoolean() ? Micros.of(LONG) : 2_000_000;
         List<String> until = SIGNALS.subList(0, random.nextInt(1, 3));
         end(
             item,
-            new Command.Split(
+            new LeaseCommand.Split(
                 item.id(), new SplitRequest(List.of(), "", timeout, false, "", until, false)));
       }
       case 7 -> {
-        end(item, new Command.Release(List.of(item.id()), 0));
+        end(item, new LeaseCommand.Release(List.of(item.id()), 0));
         if (!ledger(origin(item)).hasCheckpoints()) {
           held.remove(item); // Such a job keeps its id, so the node cannot tell its workers apart.
         }
@@ -304,7 +309,7 @@ final class CheckpointHistory {
 
   private void write(LeasedItem item, CheckpointRecord checkpoint, boolean replace) {
     add(
-        new Command.Checkpoints<>(new CheckpointRequest.Write(item.id(), checkpoint, replace)),
+        new JobCommand.Checkpoints<>(new CheckpointRequest.Write(item.id(), checkpoint, replace)),
         outcome -> ledger(origin(item)).wrote(item, checkpoint, replace, outcome));
   }
 
@@ -380,7 +385,7 @@ final class CheckpointHistory {
       }
       dead.owner().loop.step();
       lease(100);
-      held.forEach(item -> add(new Command.Complete(List.of(item.id())), _ -> {}));
+      held.forEach(item -> add(new LeaseCommand.Complete(List.of(item.id())), _ -> {}));
       held.clear();
       jobs.rows().stream()
           .filter(row -> row.head().isUnfinished())

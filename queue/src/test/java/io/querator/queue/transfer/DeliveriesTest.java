@@ -3,13 +3,16 @@ package io.querator.queue.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
-import io.querator.queue.Command.RedriveItem;
-import io.querator.queue.Command.RetryItem;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.RemovalCommand.RedriveItem;
 import io.querator.queue.Rows;
 import io.querator.queue.transfer.legacy.LegacyTransfers.Delivery;
 import io.querator.storage.item.ItemExtra;
@@ -51,7 +54,7 @@ final class DeliveriesTest {
 
   private void deadLetter(String... payloads) {
     partition.call(
-        new Command.Retry(
+        new LeaseCommand.Retry(
             leased(payloads).stream()
                 .map(id -> new RetryItem(id, Command.AT_ONCE, true, ""))
                 .toList()));
@@ -60,9 +63,9 @@ final class DeliveriesTest {
   /// Redrives items whose payloads are their numbers.
   private void redrive(int count, IntFunction<String> target) {
     List<ItemId> ids = leased(numbers(0, count).toArray(String[]::new));
-    partition.call(new Command.Release(ids, 0));
+    partition.call(new LeaseCommand.Release(ids, 0));
     partition.call(
-        new Command.Redrive(
+        new RemovalCommand.Redrive(
             IntStream.range(0, count)
                 .mapToObj(i -> new RedriveItem(ids.get(i), target.apply(i)))
                 .toList()));
@@ -115,11 +118,11 @@ final class DeliveriesTest {
     ItemExtra group = ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, "", "group"));
     partition.refuses = items -> names(items).contains("0");
     for (String payload : numbers(0, 3)) {
-      Command.NewItem item =
-          new Command.NewItem(LoopHarness.content(payload, "").with(group), Command.AT_ONCE);
-      partition.call(new Command.Produce(List.of(item), partition.clock.micros(), null));
+      AddCommand.NewItem item =
+          new AddCommand.NewItem(LoopHarness.content(payload, "").with(group), Command.AT_ONCE);
+      partition.call(new AddCommand.Produce(List.of(item), partition.clock.micros(), null));
       ItemId id = partition.lease(1).getFirst().id();
-      partition.call(new Command.Retry(List.of(new RetryItem(id, Command.AT_ONCE, true, ""))));
+      partition.call(new LeaseCommand.Retry(List.of(new RetryItem(id, Command.AT_ONCE, true, ""))));
     }
     partition.settle();
 

@@ -2,9 +2,11 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.LeasedItem;
+import io.querator.queue.TransferCommand;
 import io.querator.storage.Micros;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.state.BatchDecision;
@@ -24,11 +26,11 @@ final class OutboxBatchesTest {
   private long lastNumber;
 
   private BatchDecision send(String text, long enqueueAt) {
-    List<Command.NewItem> items =
-        List.of(new Command.NewItem(FlowHarness.content(text), enqueueAt));
-    Command.Produce produce = new Command.Produce(items, partition.loop.clock.micros(), null);
+    List<AddCommand.NewItem> items =
+        List.of(new AddCommand.NewItem(FlowHarness.content(text), enqueueAt));
+    AddCommand.Produce produce = new AddCommand.Produce(items, partition.loop.clock.micros(), null);
     return partition.ask(
-        new Command.AcceptOutbox(OUTBOX, new BatchId(++lastNumber, 1), produce, null));
+        new TransferCommand.AcceptOutbox(OUTBOX, new BatchId(++lastNumber, 1), produce, null));
   }
 
   private long in(Duration time) {
@@ -80,7 +82,7 @@ final class OutboxBatchesTest {
     partition.loop.advance(Duration.ofDays(30));
     partition.loop.restart();
 
-    assertThat(partition.ask(Command.AcceptOutbox.cancel(OUTBOX, receipt.batch())))
+    assertThat(partition.ask(TransferCommand.AcceptOutbox.cancel(OUTBOX, receipt.batch())))
         .isEqualTo(receipt)
         .matches(BatchDecision::accepted);
   }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.TransferCommand;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.catalog.QueueDefinition.Flow;
 import io.querator.storage.catalog.QueueDefinition.RetryRule;
@@ -48,23 +50,25 @@ final class ReceiptsTest {
   private BatchDecision offer(TransferSender from, long number, String payload) {
     TransferItem item = new TransferItem("id-" + payload, LoopHarness.content(payload, ""));
     Transfer transfer = new Transfer(Transfer.Reason.DEAD_LETTER, TransferTarget.of("dead"), item);
-    return decide(new Command.Accept(from, new BatchId(number, 1), List.of(transfer), null));
+    return decide(
+        new TransferCommand.Accept(from, new BatchId(number, 1), List.of(transfer), null));
   }
 
-  private BatchDecision decide(Command.Accept command) {
+  private BatchDecision decide(TransferCommand.Accept command) {
     return ((Outcome.Done<BatchDecision>) target.call(command)).value();
   }
 
   private List<String> consume() {
     List<LeasedItem> items = target.lease(10);
-    target.call(new Command.Complete(items.stream().map(LeasedItem::id).toList()));
+    target.call(new LeaseCommand.Complete(items.stream().map(LeasedItem::id).toList()));
     return items.stream().map(LoopHarness::payload).toList();
   }
 
   private void deadLetter(String payload) {
     sender.produce(payload);
     ItemId id = sender.lease(1).getFirst().id();
-    sender.call(new Command.Retry(List.of(new Command.RetryItem(id, Command.AT_ONCE, true))));
+    sender.call(
+        new LeaseCommand.Retry(List.of(new LeaseCommand.RetryItem(id, Command.AT_ONCE, true))));
     sender.settle();
   }
 
@@ -77,14 +81,14 @@ final class ReceiptsTest {
     target.restart();
 
     assertThat(offer(SENDER, 5, "a")).isEqualTo(first);
-    assertThat(decide(Command.Accept.cancel(SENDER, first.batch())).accepted()).isTrue();
+    assertThat(decide(TransferCommand.Accept.cancel(SENDER, first.batch())).accepted()).isTrue();
     assertThat(consume()).isEmpty();
     assertThat(target.storedKeys()).isEmpty();
   }
 
   @Test
   void declinesABatchThatArrivesAfterItsCancellation() {
-    decide(Command.Accept.cancel(SENDER, new BatchId(5, 1)));
+    decide(TransferCommand.Accept.cancel(SENDER, new BatchId(5, 1)));
     target.restart();
 
     assertThat(offer(SENDER, 5, "a").accepted()).isFalse();
@@ -112,10 +116,10 @@ final class ReceiptsTest {
   @ParameterizedTest
   @ValueSource(longs = {0, 1L << 50})
   void aSenderThatWasRestoredFromABackupLosesNothing(long numbersAhead) {
-    List<Command.Accept> offers = new ArrayList<>();
+    List<TransferCommand.Accept> offers = new ArrayList<>();
     sender.recipient =
         command -> {
-          Command.Accept accept = (Command.Accept) command;
+          TransferCommand.Accept accept = (TransferCommand.Accept) command;
           if (offers.isEmpty()) {
             offer(SENDER, accept.batch().number() + numbersAhead, "before the restore");
           }
@@ -150,7 +154,9 @@ final class ReceiptsTest {
         };
     sender.settle();
 
-    assertThat(sent).hasExactlyElementsOfTypes(Command.LegacyTakeDead.class, Command.Accept.class);
+    assertThat(sent)
+        .hasExactlyElementsOfTypes(
+            TransferCommand.LegacyTakeDead.class, TransferCommand.Accept.class);
     assertThat(consume()).containsExactly("old", "new");
     assertThat(sender.loop.usesBatches()).isTrue();
     assertThat(target.loop.usesBatches()).isTrue();

@@ -2,14 +2,17 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
-import io.querator.queue.Command.RedriveItem;
-import io.querator.queue.Command.Redriven;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.RemovalCommand.RedriveItem;
+import io.querator.queue.RemovalCommand.Redriven;
 import io.querator.queue.Rows;
 import io.querator.queue.transfer.legacy.LegacyTransfers.Delivery;
 import io.querator.storage.Faults.CommitFault;
@@ -39,13 +42,13 @@ final class RedriveTest {
   private ItemId produced(String payload) {
     partition.produce(payload);
     LeasedItem item = partition.lease(1).getFirst();
-    partition.call(new Command.Release(List.of(item.id()), 0));
+    partition.call(new LeaseCommand.Release(List.of(item.id()), 0));
     return item.id();
   }
 
   private Outcome<Redriven> redrive(String to, ItemId... ids) {
     return partition.call(
-        new Command.Redrive(Stream.of(ids).map(id -> new RedriveItem(id, to)).toList()));
+        new RemovalCommand.Redrive(Stream.of(ids).map(id -> new RedriveItem(id, to)).toList()));
   }
 
   private List<TransferItem> sentTo(String queue) {
@@ -80,7 +83,7 @@ final class RedriveTest {
 
     assertThat(redrive("orders", leased.id()))
         .isEqualTo(new Outcome.Done<>(new Redriven(0, true, true, Set.of())));
-    assertThat(partition.call(new Command.Complete(List.of(leased.id()))))
+    assertThat(partition.call(new LeaseCommand.Complete(List.of(leased.id()))))
         .isEqualTo(new Outcome.Done<>(List.of()));
   }
 
@@ -90,11 +93,11 @@ final class RedriveTest {
     ItemExtra dead =
         new ItemExtra(
             Map.of("tenant", "7"), origin, "no such user", new Death("orders", "attempts", 5, 10));
-    Command.NewItem item =
-        new Command.NewItem(LoopHarness.content("a", "").with(dead), Command.AT_ONCE);
-    partition.call(new Command.Produce(List.of(item), partition.clock.micros(), null));
+    AddCommand.NewItem item =
+        new AddCommand.NewItem(LoopHarness.content("a", "").with(dead), Command.AT_ONCE);
+    partition.call(new AddCommand.Produce(List.of(item), partition.clock.micros(), null));
     ItemId id = partition.lease(1).getFirst().id();
-    partition.call(new Command.Release(List.of(id), 0));
+    partition.call(new LeaseCommand.Release(List.of(id), 0));
 
     redrive("orders", id);
     partition.settle();
@@ -130,7 +133,7 @@ final class RedriveTest {
 
     LeasedItem back = partition.lease(1).getFirst();
     assertThat(LoopHarness.payload(back)).isEqualTo("a");
-    partition.call(new Command.Release(List.of(back.id()), 0));
+    partition.call(new LeaseCommand.Release(List.of(back.id()), 0));
     redrive("orders", back.id());
     partition.settle();
 
@@ -162,11 +165,12 @@ final class RedriveTest {
     }
     small.produce(payloads.toArray(String[]::new));
     small.lease(20).forEach(item -> ids.add(item.id()));
-    small.call(new Command.Release(ids, 0));
+    small.call(new LeaseCommand.Release(ids, 0));
 
     Outcome<Redriven> sent =
         small.call(
-            new Command.Redrive(ids.stream().map(id -> new RedriveItem(id, "orders")).toList()));
+            new RemovalCommand.Redrive(
+                ids.stream().map(id -> new RedriveItem(id, "orders")).toList()));
     assertThat(sent).isEqualTo(new Outcome.Done<>(new Redriven(20, false, false, Set.of())));
     small.settle();
     small.restart();

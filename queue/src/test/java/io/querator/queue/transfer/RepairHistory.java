@@ -3,10 +3,13 @@ package io.querator.queue.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.chain.Completion;
 import io.querator.queue.chain.FollowUp;
 import io.querator.queue.chain.RedriveArrivals;
@@ -105,7 +108,7 @@ final class RepairHistory {
       case 0, 1 ->
           partition
               .owner()
-              .call(new Command.Produce(List.of(newItem("")), cluster.clock.micros(), null));
+              .call(new AddCommand.Produce(List.of(newItem("")), cluster.clock.micros(), null));
       case 2, 3, 4, 5, 6, 7, 8 -> lease(partition, 3);
       case 9, 10, 11 -> redrive();
       case 12 -> cluster.network.deliverLateCopy();
@@ -122,27 +125,29 @@ final class RepairHistory {
     if (random.nextInt(3) == 0) {
       cluster.repartition(JOBS, random.nextInt(1, 4));
     } else if (!kept.isEmpty()) {
-      partition.owner().call(new Command.Delete(List.of(ItemId.of(partition.key, pick(kept)))));
+      partition
+          .owner()
+          .call(new RemovalCommand.Delete(List.of(ItemId.of(partition.key, pick(kept)))));
     }
   }
 
   /// Unlike a node, this also sends the jobs that obviously cannot be resumed.
   private void redrive() {
     List<PartitionKey> keys = cluster.partitions(JOBS).stream().map(one -> one.key).toList();
-    List<Command.RedriveItem> items = new ArrayList<>();
+    List<RemovalCommand.RedriveItem> items = new ArrayList<>();
     for (StoredItem row : dead.rows()) {
       int index =
           keys.indexOf(RedriveArrivals.partitionOf(row.extra(), keys::contains).orElseThrow());
       boolean resumes = row.extra().chain().hasProgress() && random.nextInt(4) > 0;
       TransferTarget target = new TransferTarget(JOBS, index, resumes ? "redrive" : "");
-      items.add(new Command.RedriveItem(ItemId.of(dead.key, row.head()), target.toString()));
+      items.add(new RemovalCommand.RedriveItem(ItemId.of(dead.key, row.head()), target.toString()));
     }
-    dead.owner().call(new Command.Redrive(items));
+    dead.owner().call(new RemovalCommand.Redrive(items));
   }
 
-  private Command.NewItem newItem(String group) {
+  private AddCommand.NewItem newItem(String group) {
     ItemContent content = new ItemContent("", "", "", ("job " + ++names).getBytes(UTF_8));
-    return new Command.NewItem(
+    return new AddCommand.NewItem(
         content.with(ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, "", group))),
         Command.AT_ONCE);
   }
@@ -161,19 +166,19 @@ final class RepairHistory {
     Held one = held.remove(random.nextInt(held.size()));
     SimulatedPartition.Owner owner = one.partition().anyOwner(random);
     switch (random.nextInt(9)) {
-      case 0, 1 -> owner.call(new Command.Split(one.id(), split()));
+      case 0, 1 -> owner.call(new LeaseCommand.Split(one.id(), split()));
       case 2, 3, 4, 5 ->
           owner.call(
-              new Command.Retry(
+              new LeaseCommand.Retry(
                   List.of(
-                      new Command.RetryItem(
+                      new LeaseCommand.RetryItem(
                           one.id(), Command.AT_ONCE, random.nextInt(4) > 0, "failed"))));
       default -> owner.call(complete(one.id()));
     }
   }
 
-  private Command.Complete complete(ItemId id) {
-    return new Command.Complete(
+  private LeaseCommand.Complete complete(ItemId id) {
+    return new LeaseCommand.Complete(
         List.of(id), true, false, Map.of(id, new Completion("result " + ++names, List.of())));
   }
 

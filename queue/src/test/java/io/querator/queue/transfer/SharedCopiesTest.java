@@ -3,7 +3,9 @@ package io.querator.queue.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.QueueSettings;
 import io.querator.storage.Batch;
 import io.querator.storage.CommitResult;
@@ -235,7 +237,7 @@ final class SharedCopiesTest {
                       one.id(), one.name(), one.to(), one.anchor(), List.of(), null, until, false))
               .toList();
       partition.settings = partition.settings.withKeeping(rule.with(changed));
-      partition.owner().call(new Command.Configure(partition.settings));
+      partition.owner().call(new ControlCommand.Configure(partition.settings));
       settle();
     }
 
@@ -245,7 +247,8 @@ final class SharedCopiesTest {
       partition
           .owner()
           .call(
-              new Command.Produce(List.of(new Command.NewItem(event, Command.AT_ONCE)), now, null));
+              new AddCommand.Produce(
+                  List.of(new AddCommand.NewItem(event, Command.AT_ONCE)), now, null));
     }
 
     void publishAndSettle() {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.Outcome;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunTargets;
@@ -164,7 +165,7 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
   }
 
   private Outcome<BatchDecision> deliver(Offer offer) {
-    Command.Accept command = offer.command();
+    TransferCommand.Accept command = offer.command();
     SimulatedPartition target = find(offer.partition()).orElse(null);
     if (target == null) {
       return new Outcome.NotExecuted<>(Outcome.Reason.DELETED);
@@ -240,7 +241,7 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
 
   @Override
   public Delivery deliver(TransferTarget target, List<TransferItem> items) {
-    return switch (call(first(target), new Command.LegacyTakeDead(items))) {
+    return switch (call(first(target), new TransferCommand.LegacyTakeDead(items))) {
       case Outcome.Done<Boolean> _ -> fails() ? Delivery.FAILED : Delivery.TAKEN;
       case Outcome.Refused<Boolean> _ -> Delivery.REFUSED;
       case Outcome.NotExecuted<Boolean> _, Outcome.Unknown<Boolean> _ -> Delivery.FAILED;
@@ -254,6 +255,6 @@ final class SimulatedNetwork implements TransferTargets, LegacyTransfers, RunTar
 
   @Override
   public void forget(TransferTarget target, List<KeyHash> keys) {
-    call(first(target), new Command.LegacyForgetDead(keys));
+    call(first(target), new TransferCommand.LegacyForgetDead(keys));
   }
 }

@@ -1,6 +1,6 @@
 package io.querator.queue.transfer;
 
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
@@ -53,8 +53,8 @@ record SimulatedQueue(long version, int active, List<SimulatedPartition> partiti
         keys.stream().filter(key -> !key.isNone()).collect(Collectors.toSet());
     Map<AffinityKey, Integer> staying = new HashMap<>();
     for (int index = 0; index < partitions.size() && !groups.isEmpty(); index++) {
-      Command.FindAffinityKeys question =
-          new Command.FindAffinityKeys(layout(index), groups, Set.of());
+      AddCommand.FindAffinityKeys question =
+          new AddCommand.FindAffinityKeys(layout(index), groups, Set.of());
       if (!(ask.call(partitions.get(index), question)
               instanceof Outcome.Done<Optional<Presence>>(var presence))
           || presence.isEmpty()) {

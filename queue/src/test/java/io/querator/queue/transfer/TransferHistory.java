@@ -2,15 +2,20 @@ package io.querator.queue.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.DatabaseClocks;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.ManualClock;
 import io.querator.queue.Outcome;
 import io.querator.queue.PartitionContext;
 import io.querator.queue.PartitionLimits;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.TurnObserver;
 import io.querator.queue.budget.MemoryPools;
 import io.querator.queue.cron.CronRequest;
@@ -220,12 +225,12 @@ final class TransferHistory {
   // What users do
 
   private void produce(SimulatedPartition sender) {
-    List<Command.NewItem> some = new ArrayList<>();
+    List<AddCommand.NewItem> some = new ArrayList<>();
     for (int i = random.nextInt(1, 5); i > 0; i--) {
       String reference = random.nextInt(40) == 0 ? LoopHarness.POISON : "";
-      some.add(new Command.NewItem(nextContent(reference), Command.AT_ONCE));
+      some.add(new AddCommand.NewItem(nextContent(reference), Command.AT_ONCE));
     }
-    sender.owner().call(new Command.Produce(some, clock.micros(), null));
+    sender.owner().call(new AddCommand.Produce(some, clock.micros(), null));
   }
 
   /// Creates, replaces or deletes the sender's schedule. Its runs share groups with other items.
@@ -244,11 +249,11 @@ final class TransferHistory {
             Duration.ZERO,
             false,
             "");
-    sender.owner().call(new Command.Schedules<>(new CronRequest.Put(schedule, false)));
+    sender.owner().call(new ControlCommand.Schedules<>(new CronRequest.Put(schedule, false)));
   }
 
   private void deleteSchedule(SimulatedPartition sender) {
-    sender.owner().call(new Command.Schedules<>(new CronRequest.Delete(SCHEDULE)));
+    sender.owner().call(new ControlCommand.Schedules<>(new CronRequest.Delete(SCHEDULE)));
   }
 
   private ItemContent nextContent(String reference) {
@@ -258,14 +263,15 @@ final class TransferHistory {
   }
 
   private void redrive(SimulatedPartition sender) {
-    List<Command.RedriveItem> some = new ArrayList<>();
+    List<RemovalCommand.RedriveItem> some = new ArrayList<>();
     for (StoredItem row : sender.rows()) {
       if (row.head().isQueued() && random.nextInt(4) > 0) {
         TransferTarget target = new TransferTarget(pick(TARGETS), random.nextInt(3));
-        some.add(new Command.RedriveItem(ItemId.of(sender.key, row.head()), target.toString()));
+        some.add(
+            new RemovalCommand.RedriveItem(ItemId.of(sender.key, row.head()), target.toString()));
       }
     }
-    sender.owner().call(new Command.Redrive(some));
+    sender.owner().call(new RemovalCommand.Redrive(some));
   }
 
   private void reject(SimulatedPartition sender) {
@@ -276,9 +282,9 @@ final class TransferHistory {
     observe();
     owner.room.leave(waiter, Outcome.Reason.TIMEOUT);
     owner.call(
-        new Command.Retry(
+        new LeaseCommand.Retry(
             LoopHarness.items(waiter).stream()
-                .map(item -> new Command.RetryItem(item.id(), Command.AT_ONCE, true))
+                .map(item -> new LeaseCommand.RetryItem(item.id(), Command.AT_ONCE, true))
                 .toList()));
   }
 
@@ -287,7 +293,7 @@ final class TransferHistory {
     List<ItemId> ids =
         target.rows().stream().map(row -> ItemId.of(target.key, row.head())).toList();
     if (!ids.isEmpty() && (network.reliable || random.nextInt(4) > 0)) {
-      target.owner().call(new Command.Delete(ids));
+      target.owner().call(new RemovalCommand.Delete(ids));
     }
   }
 
@@ -296,20 +302,20 @@ final class TransferHistory {
     if (!rows.isEmpty()) {
       StoredItem row = pick(rows);
       ledger.deleting(row);
-      sender.owner().call(new Command.Delete(List.of(ItemId.of(sender.key, row.head()))));
+      sender.owner().call(new RemovalCommand.Delete(List.of(ItemId.of(sender.key, row.head()))));
     }
   }
 
   private void clear(SimulatedPartition sender) {
     SimulatedPartition.Owner owner = sender.owner();
     ledger.clearing(sender, clock.micros());
-    owner.call(new Command.Clear(false, true, false));
+    owner.call(new RemovalCommand.Clear(false, true, false));
   }
 
   private void changeDeadQueue(SimulatedPartition sender) {
     ledger.deadLettersAreOrdered = false;
     sender.settings = sending(pick(TARGETS));
-    sender.owner().call(new Command.Configure(sender.settings));
+    sender.owner().call(new ControlCommand.Configure(sender.settings));
   }
 
   private void deleteOrCreateQueue() {
@@ -382,7 +388,8 @@ final class TransferHistory {
   private boolean hasSettled(TransferSender sender, PartitionKey target) {
     SimulatedPartition partition =
         senders.stream().filter(one -> one.key.equals(sender.partition())).findAny().orElseThrow();
-    Outcome<Boolean> outcome = partition.anyOwner(random).call(new Command.IsSettled(target));
+    Outcome<Boolean> outcome =
+        partition.anyOwner(random).call(new TransferCommand.IsSettled(target));
     observe();
     return outcome.equals(new Outcome.Done<>(true));
   }

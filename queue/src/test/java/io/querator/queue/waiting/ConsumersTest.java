@@ -2,12 +2,12 @@ package io.querator.queue.waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Extend;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.Release;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.Complete;
+import io.querator.queue.LeaseCommand.Extend;
+import io.querator.queue.LeaseCommand.Release;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome.Reason;

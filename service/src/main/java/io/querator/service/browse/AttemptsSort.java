@@ -1,7 +1,7 @@
 package io.querator.service.browse;
 
-import io.querator.queue.Command.Describe;
-import io.querator.queue.Command.Description;
+import io.querator.queue.InspectCommand.Describe;
+import io.querator.queue.InspectCommand.Description;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;

@@ -1,8 +1,5 @@
 package io.querator.service.browse;
 
-import io.querator.queue.Command.Clear;
-import io.querator.queue.Command.ClearPage;
-import io.querator.queue.Command.ClearedPage;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;
@@ -10,6 +7,9 @@ import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Outcome.Unknown;
 import io.querator.queue.Partition;
+import io.querator.queue.RemovalCommand.Clear;
+import io.querator.queue.RemovalCommand.ClearPage;
+import io.querator.queue.RemovalCommand.ClearedPage;
 import io.querator.service.ServedQueue;
 import io.querator.service.routing.PartitionSlot;
 import io.querator.storage.Micros;

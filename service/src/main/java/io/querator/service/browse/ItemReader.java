@@ -1,9 +1,9 @@
 package io.querator.service.browse;
 
-import io.querator.queue.Command.Describe;
-import io.querator.queue.Command.Description;
-import io.querator.queue.Command.LeaseState;
-import io.querator.queue.Command.Locate;
+import io.querator.queue.InspectCommand.Describe;
+import io.querator.queue.InspectCommand.Description;
+import io.querator.queue.InspectCommand.LeaseState;
+import io.querator.queue.InspectCommand.Locate;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;

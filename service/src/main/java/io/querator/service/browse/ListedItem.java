@@ -2,7 +2,7 @@ package io.querator.service.browse;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command.LeaseState;
+import io.querator.queue.InspectCommand.LeaseState;
 import io.querator.queue.ItemId;
 import io.querator.queue.suspend.Suspension;
 import io.querator.storage.item.StoredItem;

@@ -1,7 +1,7 @@
 package io.querator.service.catalog;
 
 import io.querator.client.Limits;
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
@@ -134,10 +134,10 @@ public final class PartitionDrains implements OwnerTask {
     // Read the low-water marks before the partition is closed. Any item that arrives in the
     // meantime is above them, so the final check finds it.
     Partition partition = slot.partition(deadline());
-    Outcome<Command.Description> described =
-        slot.call(new Command.Describe(new long[0]), deadline());
+    Outcome<InspectCommand.Description> described =
+        slot.call(new InspectCommand.Describe(new long[0]), deadline());
     if (partition == null
-        || !(described instanceof Outcome.Done<Command.Description>(var description))
+        || !(described instanceof Outcome.Done<InspectCommand.Description>(var description))
         || !queue.affinityKeys().isVacated(slot, deadline())
         || !slot.isCertainlyEmpty()
         // The counts leave out the results of parts. A partition that is closed in vain must wait

@@ -1,9 +1,10 @@
 package io.querator.service.catalog;
 
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.QueueSettings;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.QueuePartition;
 import io.querator.service.Queues;
@@ -187,7 +188,7 @@ public record QueueUpdater(
       ServedQueue queue, PartitionSlot slot, QueueSettings settings) {
     CompletableFuture<Boolean> first = new CompletableFuture<>();
     thread.runInBackground(() -> {
-      Outcome<Boolean> outcome = slot.call(new Command.Configure(settings), deadline());
+      Outcome<Boolean> outcome = slot.call(new ControlCommand.Configure(settings), deadline());
       boolean done = outcome instanceof Outcome.Done<Boolean>;
       first.complete(done);
       boolean over =
@@ -211,7 +212,7 @@ public record QueueUpdater(
   private void wakeDeadLetters(String name) {
     for (ServedQueue queue : queues.withDeadQueue(name)) {
       for (PartitionSlot slot : queue.partitions()) {
-        thread.runInBackground(() -> slot.call(new Command.WakeDead(), deadline()));
+        thread.runInBackground(() -> slot.call(new TransferCommand.WakeDead(), deadline()));
       }
     }
   }

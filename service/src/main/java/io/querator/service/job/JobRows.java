@@ -1,6 +1,7 @@
 package io.querator.service.job;
 
 import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;
@@ -75,8 +76,8 @@ final class JobRows {
     return queue.call(slot, command, deadline);
   }
 
-  Command.Description describe(long... positions) {
-    return value(call(new Command.Describe(positions)));
+  InspectCommand.Description describe(long... positions) {
+    return value(call(new InspectCommand.Describe(positions)));
   }
 
   /// Makes sure that a job was not missed because the partition has moved during the lookup.
@@ -108,8 +109,8 @@ final class JobRows {
     if (heads.isEmpty()) {
       return List.of();
     }
-    Command.Description now = describe(Heads.positions(heads));
-    Map<Long, Command.LeaseState> leases = now.leasesByPosition();
+    InspectCommand.Description now = describe(Heads.positions(heads));
+    Map<Long, InspectCommand.LeaseState> leases = now.leasesByPosition();
     if (heads.stream().anyMatch(head -> head.isKept() && !isOwnWrite(head))) {
       awaitReplicas();
     }
@@ -150,7 +151,7 @@ final class JobRows {
 
   /// Waits until a kept row that was just read is durable.
   void confirm(ItemHead kept) {
-    if (!(call(new Command.Describe(new long[0])) instanceof Done<?>) || !isOwnWrite(kept)) {
+    if (!(call(new InspectCommand.Describe(new long[0])) instanceof Done<?>) || !isOwnWrite(kept)) {
       awaitReplicas();
     }
   }

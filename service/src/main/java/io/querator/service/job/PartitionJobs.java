@@ -1,11 +1,12 @@
 package io.querator.service.job;
 
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
+import io.querator.queue.RemovalCommand;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.damage.Damage;
 import io.querator.service.browse.ItemReader;
@@ -100,7 +101,7 @@ public final class PartitionJobs {
     List<Job> jobs = List.copyOf(found.values());
     while (!jobs.isEmpty()) {
       List<ItemId> current = jobs.stream().map(Job::id).distinct().toList();
-      Outcome<Boolean> deleted = search.rows.call(new Command.Delete(current));
+      Outcome<Boolean> deleted = search.rows.call(new RemovalCommand.Delete(current));
       if (!(deleted instanceof Done<Boolean>)) {
         return failed(deleted);
       }
@@ -131,7 +132,7 @@ public final class PartitionJobs {
             .filter(id -> id.partition().equals(rows.slot.key()) && damage.find(id) != null)
             .toList();
     Outcome<Boolean> deleted =
-        damaged.isEmpty() ? new Done<>(true) : rows.call(new Command.Delete(damaged));
+        damaged.isEmpty() ? new Done<>(true) : rows.call(new RemovalCommand.Delete(damaged));
     return deleted instanceof Done<Boolean>
         ? new Done<>(Stream.concat(found.stream(), damaged.stream()).collect(Collectors.toSet()))
         : failed(deleted);
@@ -187,7 +188,7 @@ public final class PartitionJobs {
   }
 
   private static Optional<Watched> watchAt(JobRows rows, ItemId id, ItemReader items) {
-    CompletableFuture<Boolean> changed = rows.value(rows.call(new Command.Watch(id.position())));
+    CompletableFuture<Boolean> changed = rows.value(rows.call(new JobCommand.Watch(id.position())));
     Optional<ListedItem> item = Optional.empty();
     try {
       item = readAt(rows, id, items);

@@ -1,6 +1,7 @@
 package io.querator.service.join;
 
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
+import io.querator.queue.JobCommand;
 import io.querator.queue.chain.ChainReader;
 import io.querator.queue.memory.LowWaterMarks;
 import io.querator.queue.suspend.BlockedJoins;
@@ -61,7 +62,8 @@ final class JoinRound {
     this.before = before;
     reader = new ChainReader(rows.partition().store(), rows.partition().opened());
     deleted =
-        new DeletedQueues(service, reports -> rows.ask(new Command.FailParts(reports), deadline()));
+        new DeletedQueues(
+            service, reports -> rows.ask(new JobCommand.FailParts(reports), deadline()));
   }
 
   /// @throws StorageException if the partition or its storage is unavailable
@@ -84,13 +86,13 @@ final class JoinRound {
         blocked.put(position, found.get());
       }
     }
-    rows.ask(new Command.ReportBlocked(BlockedJoins.of(blocked.values())), deadline());
+    rows.ask(new JobCommand.ReportBlocked(BlockedJoins.of(blocked.values())), deadline());
     return new Findings(
         Map.copyOf(blocked), batchEnd == Long.MAX_VALUE ? Long.MIN_VALUE : batchEnd - 1);
   }
 
   private void readJoins() {
-    List<Long> inGroups = rows.ask(new Command.JoinsInGroups(), deadline());
+    List<Long> inGroups = rows.ask(new JobCommand.JoinsInGroups(), deadline());
     for (List<Long> page :
         inGroups.stream().sorted().gather(Gatherers.windowFixed(BATCH_JOINS)).toList()) {
       read(
@@ -98,7 +100,7 @@ final class JoinRound {
               .store()
               .heads(reader.opened(), page.stream().mapToLong(Long::longValue).toArray()));
     }
-    LowWaterMarks marks = rows.ask(new Command.Describe(new long[0]), deadline()).marks();
+    LowWaterMarks marks = rows.ask(new InspectCommand.Describe(new long[0]), deadline()).marks();
     // A split resets the attempts, and sets an expiry time that has passed when the item wakes.
     HeadPages.Source delayed =
         new HeadPages(reader.store(), reader.opened())

@@ -1,6 +1,6 @@
 package io.querator.service.join;
 
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
 import io.querator.storage.PartitionKey;
 import io.querator.storage.item.ItemChain;
@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Interprets the row of a part, together with what the partition loop knows about it.
 record PartRow(
-    ItemHead head, ItemExtra extra, Command.@Nullable LeaseState lease, Command.Description now) {
+    ItemHead head,
+    ItemExtra extra,
+    InspectCommand.@Nullable LeaseState lease,
+    InspectCommand.Description now) {
 
   PartState state() {
     if (head.state() == RowState.OUTGOING) {

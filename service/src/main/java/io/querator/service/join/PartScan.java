@@ -1,6 +1,6 @@
 package io.querator.service.join;
 
-import io.querator.queue.Command;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.Partition;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.budget.MemoryPool;
@@ -79,7 +79,7 @@ final class PartScan {
       }
       case ITEMS -> {
         // A partition that is still loading does not know yet whether it has ever had parts.
-        rows.ask(new Command.Describe(new long[0]), deadline);
+        rows.ask(new InspectCommand.Describe(new long[0]), deadline);
         if (partition.usesChains()) {
           scanItems(heads);
           readReports();
@@ -139,13 +139,13 @@ final class PartScan {
       return;
     }
     long[] positions = Heads.positions(page.stream().map(ExtraPages.Row::head).toList());
-    Command.Description now = rows.ask(new Command.Describe(positions), deadline);
-    Map<Long, Command.LeaseState> leases =
+    InspectCommand.Description now = rows.ask(new InspectCommand.Describe(positions), deadline);
+    Map<Long, InspectCommand.LeaseState> leases =
         now.leases().stream()
-            .collect(Collectors.toMap(Command.LeaseState::position, lease -> lease));
+            .collect(Collectors.toMap(InspectCommand.LeaseState::position, lease -> lease));
     long bytes = 0;
     for (ExtraPages.Row row : page) {
-      Command.LeaseState lease = leases.get(row.head().position());
+      InspectCommand.LeaseState lease = leases.get(row.head().position());
       SeenPart part = seen(new PartRow(row.head(), row.extra(), lease, now));
       bytes += PART_BYTES + 2L * part.trouble().error().length();
       found.add(part);

@@ -1,9 +1,9 @@
 package io.querator.service.lease;
 
 import io.querator.cluster.NodeId;
-import io.querator.queue.Command.GiveBack;
-import io.querator.queue.Command.Next;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.GiveBack;
+import io.querator.queue.LeaseCommand.Next;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.waiting.LeaseAnswer;

@@ -1,6 +1,6 @@
 package io.querator.service.ownership;
 
-import io.querator.queue.Command;
+import io.querator.queue.TransferCommand;
 import io.querator.service.Queues;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceThread;
@@ -60,7 +60,8 @@ public final class DatabaseFailovers {
       for (PartitionSlot slot : queue.partitions()) {
         if (slot.isServedHere() && slot.record().storage().equals(storage.name())) {
           var _ =
-              slot.call(new Command.WakeDead(), Micros.of(clock.instant().plus(RELOAD_TIMEOUT)));
+              slot.call(
+                  new TransferCommand.WakeDead(), Micros.of(clock.instant().plus(RELOAD_TIMEOUT)));
         }
       }
     }

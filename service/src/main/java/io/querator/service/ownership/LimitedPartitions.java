@@ -2,7 +2,7 @@ package io.querator.service.ownership;
 
 import static java.util.Objects.requireNonNull;
 
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Partition;
 import io.querator.queue.flow.FlowStats;
@@ -80,9 +80,10 @@ final class LimitedPartitions implements LimitCoordinator.Partitions {
   private Outcome<PartAnswer> call(PartitionSlot slot, PartChange change) {
     long deadline = Micros.of(clock.instant().plus(TIMEOUT));
     if (slot.index() == first.index()) {
-      return first.call(new Command.ChangePart(change), deadline);
+      return first.call(new ControlCommand.ChangePart(change), deadline);
     }
-    Outcome<PartAnswer> outcome = router.tryOnOwner(slot, new Command.ChangePart(change), deadline);
+    Outcome<PartAnswer> outcome =
+        router.tryOnOwner(slot, new ControlCommand.ChangePart(change), deadline);
     if (!slot.isServedHere()) {
       slot.load()
           .remoteFlow(

@@ -1,14 +1,14 @@
 package io.querator.service.produce;
 
-import io.querator.queue.Command;
-import io.querator.queue.Command.LegacyTakeDead;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Produced;
 import io.querator.queue.ProducedParts;
+import io.querator.queue.TransferCommand.LegacyTakeDead;
 import io.querator.queue.flow.affinity.Admission;
 import io.querator.queue.flow.affinity.Layout;
 import io.querator.queue.flow.affinity.Presence;
@@ -263,7 +263,7 @@ public final class AffinityCalls {
   }
 
   /// Imports either all items or none into `slot`, which must be open on this node.
-  public Imported importInto(PartitionSlot slot, Command.Import command, long deadline) {
+  public Imported importInto(PartitionSlot slot, AddCommand.Import command, long deadline) {
     List<Sought> items =
         IntStream.range(0, command.items())
             .mapToObj(item ->
@@ -280,7 +280,7 @@ public final class AffinityCalls {
     }
     var outcome =
         slot.call(
-            new Command.AtAffinityKey<>(found.admission(slot, items, true), command), deadline);
+            new AddCommand.AtAffinityKey<>(found.admission(slot, items, true), command), deadline);
     if (!(outcome instanceof Outcome.Done<Optional<List<Optional<ItemHead>>>>(var heads))) {
       return new Imported.Tried(new Placed<>(slot.index(), outcome).failed());
     }
@@ -316,8 +316,8 @@ public final class AffinityCalls {
   /// Returns whether `slot`, which must be open on this node, has nothing left of any displaced
   /// key.
   public boolean isVacated(PartitionSlot slot, long deadline) {
-    Command.FindAffinityKeys question =
-        new Command.FindAffinityKeys(
+    AddCommand.FindAffinityKeys question =
+        new AddCommand.FindAffinityKeys(
             AffinityResolver.layout(view.get().record(), slot), Set.of(), Set.of());
     return slot.call(question, deadline) instanceof Outcome.Done<Optional<Presence>>(var presence)
         && presence.filter(Presence::vacated).isPresent();

@@ -2,6 +2,7 @@ package io.querator.service.produce;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
@@ -157,8 +158,8 @@ final class AffinityDelivery<R> {
 
   private Sent<R> send(Found found, PartitionSlot slot, List<Sought> items, long deadline) {
     Admission admission = found.admission(slot, items, items.size() == cargo.affinityKeys().size());
-    Command.AtAffinityKey<R> command =
-        new Command.AtAffinityKey<>(admission, cargo.only().apply(numbers(items)));
+    AddCommand.AtAffinityKey<R> command =
+        new AddCommand.AtAffinityKey<>(admission, cargo.only().apply(numbers(items)));
     return new Sent<>(slot, items, router.tryOnOwner(slot, command, deadline));
   }
 

@@ -1,6 +1,6 @@
 package io.querator.service.produce;
 
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
@@ -144,8 +144,8 @@ final class AffinityResolver {
 
   private Outcome<Optional<Presence>> ask(
       View view, PartitionSlot slot, List<Sought> items, long deadline) {
-    Command.FindAffinityKeys question =
-        new Command.FindAffinityKeys(
+    AddCommand.FindAffinityKeys question =
+        new AddCommand.FindAffinityKeys(
             layout(view.record(), slot),
             items.stream().map(Sought::affinityKey).collect(Collectors.toSet()),
             items.stream().flatMap(item -> item.keys().stream()).collect(Collectors.toSet()));

@@ -2,9 +2,9 @@ package io.querator.service.produce;
 
 import io.querator.client.Limits;
 import io.querator.cluster.NodeId;
-import io.querator.queue.Command.FindKey;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.AddCommand.FindKey;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.Outcome.NotExecuted;

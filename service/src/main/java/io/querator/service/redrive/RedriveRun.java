@@ -1,10 +1,10 @@
 package io.querator.service.redrive;
 
-import io.querator.queue.Command;
-import io.querator.queue.Command.RedriveItem;
-import io.querator.queue.Command.Redriven;
 import io.querator.queue.Outcome;
 import io.querator.queue.Partition;
+import io.querator.queue.RemovalCommand;
+import io.querator.queue.RemovalCommand.RedriveItem;
+import io.querator.queue.RemovalCommand.Redriven;
 import io.querator.queue.time.NodeClock;
 import io.querator.service.ServedQueue;
 import io.querator.service.redrive.RedriveRecords.Update;
@@ -144,7 +144,7 @@ final class RedriveRun {
   }
 
   private Outcome<Redriven> send(List<RedriveItem> batch) {
-    return queue.call(slot, new Command.Redrive(batch), deadline());
+    return queue.call(slot, new RemovalCommand.Redrive(batch), deadline());
   }
 
   private long deadline() {

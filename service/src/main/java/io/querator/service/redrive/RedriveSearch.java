@@ -1,8 +1,8 @@
 package io.querator.service.redrive;
 
-import io.querator.queue.Command.RedriveItem;
 import io.querator.queue.ItemId;
 import io.querator.queue.Outcome;
+import io.querator.queue.RemovalCommand.RedriveItem;
 import io.querator.service.ServedQueue;
 import io.querator.service.browse.ItemReader;
 import io.querator.service.browse.ListedItem;

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 /// again and retries, for up to five seconds. For example:
 ///
 /// ```java
-/// Outcome<Optional<KeyEntry>> found = router.onOwner(slot, new Command.FindKey(key), deadline);
+/// Outcome<Optional<KeyEntry>> found = router.onOwner(slot, new AddCommand.FindKey(key), deadline);
 /// ```
 public final class PartitionRouter {
   private static final Duration MOVE_WAIT_MAX = Duration.ofSeconds(5);

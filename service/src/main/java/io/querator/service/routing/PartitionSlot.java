@@ -3,6 +3,7 @@ package io.querator.service.routing;
 import static java.util.Objects.requireNonNull;
 
 import io.querator.cluster.NodeId;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
@@ -12,6 +13,7 @@ import io.querator.queue.PartitionStats;
 import io.querator.queue.PartitionStats.Status;
 import io.querator.queue.PendingWork;
 import io.querator.queue.Produced;
+import io.querator.queue.TransferCommand;
 import io.querator.service.relocation.PartitionCopy;
 import io.querator.service.stats.PartitionReport;
 import io.querator.storage.Epoch;
@@ -363,7 +365,7 @@ public final class PartitionSlot {
     }
     return switch (settled) {
       case State.Open(var partition) -> {
-        if (command instanceof Command.LegacyTakeDead) {
+        if (command instanceof TransferCommand.LegacyTakeDead) {
           // The partition deduplicates transferred items by idempotency keys.
           keyedAt = clock.instant();
         }
@@ -377,16 +379,16 @@ public final class PartitionSlot {
 
   /// Executes a produce command. Its items count as waiting in [PartitionLoad] until the call
   /// returns.
-  public Outcome<Produced> produce(Command.Produce command, long deadline) {
+  public Outcome<Produced> produce(AddCommand.Produce command, long deadline) {
     return produce(command, deadline, () -> false);
   }
 
-  /// Like [#produce(Command.Produce, long)], but rejects the command if this partition hangs and
+  /// Like [#produce(AddCommand.Produce, long)], but rejects the command if this partition hangs and
   /// another partition could take it.
   ///
   /// @param hasOther returns whether such a partition exists
   public Outcome<Produced> produce(
-      Command.Produce command, long deadline, BooleanSupplier hasOther) {
+      AddCommand.Produce command, long deadline, BooleanSupplier hasOther) {
     load.beginProduce(command.items());
     try {
       return call(command, deadline, hasOther);

@@ -2,8 +2,8 @@ package io.querator.service.routing;
 
 import io.querator.cluster.NodeId;
 import io.querator.queue.Command;
-import io.querator.queue.Command.GiveBack;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.Outcome;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.inspect.LeaseHolder;

@@ -1,7 +1,8 @@
 package io.querator.service.transfer;
 
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Outcome;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTarget;
@@ -93,7 +94,7 @@ final class LegacyTransferCalls implements LegacyTransfers {
         return outcome;
       }
     }
-    return router.tryOnOwner(slot, new Command.LegacyTakeDead(plain), deadline());
+    return router.tryOnOwner(slot, new TransferCommand.LegacyTakeDead(plain), deadline());
   }
 
   @Override
@@ -105,7 +106,7 @@ final class LegacyTransferCalls implements LegacyTransfers {
     ItemFlow flow = ItemExtra.decode(run.content().extra()).flow();
     for (PartitionSlot slot : queue.affinityKeys().candidates(flow.tenant(), flow.group())) {
       for (KeyHash key : ReceivedRecord.hashes(run.sourceId())) {
-        if (!(router.tryOnOwner(slot, new Command.FindKey(key), deadline())
+        if (!(router.tryOnOwner(slot, new AddCommand.FindKey(key), deadline())
             instanceof Outcome.Done<Optional<KeyEntry>>(var found))) {
           return new Outcome.NotExecuted<>(Outcome.Reason.FAILING);
         }
@@ -132,7 +133,7 @@ final class LegacyTransferCalls implements LegacyTransfers {
 
   private void forget(ServedQueue queue, PartitionSlot slot, List<KeyHash> keys) {
     Outcome<Boolean> outcome =
-        router.tryOnOwner(slot, new Command.LegacyForgetDead(keys), deadline());
+        router.tryOnOwner(slot, new TransferCommand.LegacyForgetDead(keys), deadline());
     if (!(outcome instanceof Outcome.Done<Boolean>)) {
       log.atDebug()
           .addKeyValue("queue", queue.name())

@@ -3,6 +3,7 @@ package io.querator.service.transfer;
 import io.querator.queue.Command;
 import io.querator.queue.DropReason;
 import io.querator.queue.Outcome;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.cancel.CancelTargets;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
@@ -129,7 +130,7 @@ public final class TransferCalls implements TransferTargets {
   /// @throws StorageException.Unavailable if the sender does not answer
   public boolean hasSettled(TransferSender sender, PartitionKey target) {
     Outcome<Boolean> outcome =
-        execute(sender.queue(), sender.partition(), new Command.IsSettled(target));
+        execute(sender.queue(), sender.partition(), new TransferCommand.IsSettled(target));
     if (outcome instanceof Outcome.Done<Boolean>(var settled)) {
       return settled;
     }

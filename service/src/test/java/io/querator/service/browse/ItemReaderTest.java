@@ -2,14 +2,14 @@ package io.querator.service.browse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command.Clear;
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.Delete;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Done;
+import io.querator.queue.RemovalCommand.Clear;
+import io.querator.queue.RemovalCommand.Delete;
 import io.querator.queue.budget.MemoryPool;
 import io.querator.queue.budget.Reservation;
 import io.querator.queue.waiting.LeaseAnswer;

@@ -4,13 +4,18 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.NotExecuted;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
+import io.querator.queue.RemovalCommand;
 import io.querator.service.ServedQueue;
 import io.querator.service.Storage;
 import io.querator.service.TestService;
@@ -72,9 +77,10 @@ class JobLocatorTest {
   void needsAFewReadsWithKeepHoweverLongTheQueueIs(int length) {
     ServedQueue queue = create(KEEPING);
     ItemId completed = produce(queue, 1, "").getFirst();
-    call(queue, new Command.Complete(List.of(service.lease(queue, 1).items().getFirst().id())));
+    call(
+        queue, new LeaseCommand.Complete(List.of(service.lease(queue, 1).items().getFirst().id())));
     List<ItemId> ids = produce(queue, length, "shared");
-    call(queue, new Command.Delete(ids.subList(0, 1)));
+    call(queue, new RemovalCommand.Delete(ids.subList(0, 1)));
     delay(queue, ids.subList(2, length));
 
     List<Cost> costs =
@@ -95,7 +101,7 @@ class JobLocatorTest {
     List<ItemId> ids = produce(queue, 1_000, "");
     call(
         queue,
-        new Command.Complete(
+        new LeaseCommand.Complete(
             service.lease(queue, 400).items().stream().map(LeasedItem::id).toList()));
     delay(queue, ids.subList(500, 1_000));
 
@@ -109,11 +115,11 @@ class JobLocatorTest {
     ServedQueue queue = create(PLAIN);
     List<ItemId> old = produce(queue, 2, "");
     produce(queue, 400, "");
-    call(queue, new Command.Delete(old.subList(0, 1)));
+    call(queue, new RemovalCommand.Delete(old.subList(0, 1)));
     delay(queue, old);
     configure(queue, KEEPING);
     produce(queue, 2_000, "");
-    call(queue, new Command.Reload());
+    call(queue, new ControlCommand.Reload());
 
     Cost both = costOf(() -> assertThat(locate(queue, old)).containsOnlyKeys(old.getLast()));
 
@@ -172,11 +178,12 @@ class JobLocatorTest {
   void leavesNoKeysBehind() {
     ServedQueue queue = create(KEEPING);
     List<ItemId> ids = produce(queue, 30, "name");
-    call(queue, new Command.Complete(List.of(service.lease(queue, 1).items().getFirst().id())));
-    call(queue, new Command.Delete(ids.subList(1, 2)));
+    call(
+        queue, new LeaseCommand.Complete(List.of(service.lease(queue, 1).items().getFirst().id())));
+    call(queue, new RemovalCommand.Delete(ids.subList(1, 2)));
     delay(queue, ids.subList(2, 10));
 
-    call(queue, new Command.Clear(true, true, true));
+    call(queue, new RemovalCommand.Clear(true, true, true));
     assertThat(locate(queue, "name").map(Job::origin)).contains(ids.getFirst());
     configure(queue, PLAIN);
 
@@ -193,7 +200,7 @@ class JobLocatorTest {
 
   private void configure(ServedQueue queue, QueueDefinition definition) {
     service.node.definitions().update(queue.name(), _ -> definition, service.soon());
-    call(queue, new Command.Configure(queue.settings()));
+    call(queue, new ControlCommand.Configure(queue.settings()));
   }
 
   private List<ItemId> produce(ServedQueue queue, int count, String alias) {
@@ -201,8 +208,8 @@ class JobLocatorTest {
         TestService.content("a").with(ItemExtra.NONE.with(new ItemAlias(alias, 0)));
     return call(
             queue,
-            new Command.Produce(
-                Collections.nCopies(count, new Command.NewItem(content, Command.AT_ONCE)),
+            new AddCommand.Produce(
+                Collections.nCopies(count, new AddCommand.NewItem(content, Command.AT_ONCE)),
                 0,
                 null,
                 true))
@@ -210,7 +217,7 @@ class JobLocatorTest {
   }
 
   private void delay(ServedQueue queue, List<ItemId> ids) {
-    call(queue, new Command.Reschedule(ids, service.soon() + Micros.of(Duration.ofHours(1))));
+    call(queue, new JobCommand.Reschedule(ids, service.soon() + Micros.of(Duration.ofHours(1))));
   }
 
   private Map<ItemId, Job> locate(ServedQueue queue, List<ItemId> ids) {
@@ -301,10 +308,12 @@ class JobLocatorTest {
     if (state.equals("delayed")) {
       delay(queue, ids);
     } else if (state.equals("completed")) {
-      call(queue, new Command.Complete(List.of(service.lease(queue, 1).items().getFirst().id())));
+      call(
+          queue,
+          new LeaseCommand.Complete(List.of(service.lease(queue, 1).items().getFirst().id())));
     }
     List<ItemId> gone = produce(queue, 1, "");
-    call(queue, new Command.Delete(gone));
+    call(queue, new RemovalCommand.Delete(gone));
     damagedAt = requireNonNull(locate(queue, ids).get(ids.getFirst())).id().position();
     Partition partition = requireNonNull(slot(queue).partitionNow());
     assertThat(partition.store().items(partition.opened(), new long[] {damagedAt})).isEmpty();

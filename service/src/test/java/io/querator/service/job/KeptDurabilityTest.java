@@ -3,8 +3,8 @@ package io.querator.service.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.querator.queue.Command.Complete;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.Outcome;
 import io.querator.queue.chain.ChainReader;
 import io.querator.service.ServedQueue;

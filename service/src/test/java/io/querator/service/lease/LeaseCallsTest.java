@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.cluster.NodeId;
-import io.querator.queue.Command.GiveBack;
+import io.querator.queue.LeaseCommand.GiveBack;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.waiting.LeaseAnswer;

@@ -13,8 +13,9 @@ import io.querator.cluster.Ownership;
 import io.querator.cluster.OwnershipCommand.Evict;
 import io.querator.cluster.OwnershipCommand.Leave;
 import io.querator.cluster.OwnershipTable;
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.Partition;
@@ -207,7 +208,7 @@ class ClusterAssignmentTest {
 
   private static CompletableFuture<Outcome<Produced>> produce(Partition partition, Instant now) {
     NewItem item = new NewItem(new ItemContent("", "", "", new byte[1]), Command.AT_ONCE);
-    Command.Produce produce = new Command.Produce(List.of(item), Micros.of(now), null);
+    AddCommand.Produce produce = new AddCommand.Produce(List.of(item), Micros.of(now), null);
     long deadline = Micros.of(now.plus(PATIENCE.multipliedBy(2)));
     return CompletableFuture.supplyAsync(
         () -> partition.call(produce, deadline), Thread::startVirtualThread);

@@ -6,10 +6,10 @@ import static io.querator.service.produce.AffinityHarness.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Outcome.Reason;

@@ -2,11 +2,13 @@ package io.querator.service.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.InspectCommand;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.Produced;
@@ -173,7 +175,7 @@ final class AffinityHarness implements AutoCloseable {
   List<LeasedItem> lease() {
     List<LeasedItem> items = new ArrayList<>();
     for (PartitionSlot slot : queue().partitions()) {
-      slot.call(new Command.Holders(), soon()); // a turn, by which it sees the clock
+      slot.call(new InspectCommand.Holders(), soon()); // a turn, by which it sees the clock
       if (slot.hasReady()
           && queue().leaseHere(new Waiter("worker", 100), slot, soon())
               instanceof LeaseAnswer.Leased leased) {
@@ -184,11 +186,13 @@ final class AffinityHarness implements AutoCloseable {
   }
 
   void complete(LeasedItem item) {
-    end(item, new Command.Complete(List.of(item.id())));
+    end(item, new LeaseCommand.Complete(List.of(item.id())));
   }
 
   void retry(LeasedItem item, Duration delay) {
-    end(item, new Command.Retry(List.of(new Command.RetryItem(item.id(), in(delay), false))));
+    end(
+        item,
+        new LeaseCommand.Retry(List.of(new LeaseCommand.RetryItem(item.id(), in(delay), false))));
   }
 
   private void end(LeasedItem item, Command<List<ItemId>> command) {

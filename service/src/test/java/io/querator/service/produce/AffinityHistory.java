@@ -6,10 +6,11 @@ import static io.querator.service.produce.AffinityHarness.item;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Produced;
@@ -126,7 +127,7 @@ public final class AffinityHistory {
           affinityKeys
               .queue()
               .partitions()
-              .forEach(slot -> slot.call(new Command.Reload(), affinityKeys.soon()));
+              .forEach(slot -> slot.call(new ControlCommand.Reload(), affinityKeys.soon()));
         }
       }
       case 13, 14 -> lease();

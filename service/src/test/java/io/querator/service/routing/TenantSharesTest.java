@@ -3,7 +3,9 @@ package io.querator.service.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.NodeId;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.flow.FlowStats;
 import io.querator.queue.flow.limit.LimitPart;
@@ -78,8 +80,9 @@ class TenantSharesTest {
 
   private void produce(PartitionSlot slot, String tenant, int count) {
     ItemExtra extra = ItemExtra.NONE.with(new ItemFlow(Subqueue.PRIORITY_NORMAL, tenant, ""));
-    var item = new Command.NewItem(TestService.content("").with(extra), Command.AT_ONCE);
-    var produce = new Command.Produce(Stream.generate(() -> item).limit(count).toList(), 0, null);
+    var item = new AddCommand.NewItem(TestService.content("").with(extra), Command.AT_ONCE);
+    var produce =
+        new AddCommand.Produce(Stream.generate(() -> item).limit(count).toList(), 0, null);
     assertThat(slot.call(produce, service.soon())).isInstanceOf(Outcome.Done.class);
   }
 
@@ -120,7 +123,8 @@ class TenantSharesTest {
 
   private LeaseAnswer.Leased next(ServedQueue queue, LeaseAnswer.Leased last) {
     var command =
-        new Command.Next(List.of(last.items().getFirst().id()), List.of(), new Waiter("worker", 1));
+        new LeaseCommand.Next(
+            List.of(last.items().getFirst().id()), List.of(), new Waiter("worker", 1));
     NextResult result =
         queue.next(queue.partitions().get(last.partition()), command, true, service.soon());
     return result instanceof NextResult.Executed(_, LeaseAnswer.Leased leased)

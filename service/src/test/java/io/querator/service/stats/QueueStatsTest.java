@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.querator.cluster.NodeId;
-import io.querator.queue.Command.Complete;
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.LeaseCommand.Complete;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome.Reason;
 import io.querator.queue.PendingWork;

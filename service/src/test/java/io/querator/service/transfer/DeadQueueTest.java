@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.querator.cluster.Release;
 import io.querator.queue.Command;
-import io.querator.queue.Command.Retry;
-import io.querator.queue.Command.RetryItem;
+import io.querator.queue.LeaseCommand.Retry;
+import io.querator.queue.LeaseCommand.RetryItem;
 import io.querator.queue.Outcome.Done;
 import io.querator.queue.PartitionStats;
 import io.querator.queue.waiting.LeaseAnswer;

@@ -8,7 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.Outcome;
+import io.querator.queue.RemovalCommand;
 import io.querator.service.ServedQueue;
 import io.querator.service.ServiceSettings;
 import io.querator.service.SteadyClock;
@@ -65,11 +67,12 @@ class InterruptedTransferTest {
     service.create("work", TestService.partitions(2));
     service.create("dead", TestService.partitions(1));
     ItemId id = produceAndLease("dead");
-    execute("dead", new Command.Release(List.of(id), 0));
+    execute("dead", new LeaseCommand.Release(List.of(id), 0));
     failSenderOnceTargetHasAnItem(slot("dead", 0), slot("work", 1));
-    execute("dead", new Command.Redrive(List.of(new Command.RedriveItem(id, "work~1"))));
+    execute(
+        "dead", new RemovalCommand.Redrive(List.of(new RemovalCommand.RedriveItem(id, "work~1"))));
     ItemId arrived = service.lease(service.find("work"), 1).items().getFirst().id();
-    slot("work", 1).call(new Command.Complete(List.of(arrived)), service.soon());
+    slot("work", 1).call(new LeaseCommand.Complete(List.of(arrived)), service.soon());
 
     receiptReads.set(0);
     service.node.definitions().update("work", before -> with(before, "", 1), service.soon());
@@ -88,7 +91,9 @@ class InterruptedTransferTest {
     service.create("work", with(TestService.DEFINITION, "first", 1));
     ItemId id = produceAndLease("work");
     failSenderOnceTargetHasAnItem(slot("work", 0), slot("first", 0));
-    execute("work", new Command.Retry(List.of(new Command.RetryItem(id, Command.AT_ONCE, true))));
+    execute(
+        "work",
+        new LeaseCommand.Retry(List.of(new LeaseCommand.RetryItem(id, Command.AT_ONCE, true))));
     EVENTUALLY.until(() -> isDown && !slot("first", 0).isCertainlyEmpty());
 
     service.node.definitions().update("work", before -> with(before, "second", 1), service.soon());
@@ -110,8 +115,8 @@ class InterruptedTransferTest {
 
     for (String to : List.of("work~1", "work~1", "work~0")) {
       ItemId id = produceAndLease("dead");
-      execute("dead", new Command.Release(List.of(id), 0));
-      execute("dead", new Command.Redrive(List.of(new Command.RedriveItem(id, to))));
+      execute("dead", new LeaseCommand.Release(List.of(id), 0));
+      execute("dead", new RemovalCommand.Redrive(List.of(new RemovalCommand.RedriveItem(id, to))));
     }
 
     EVENTUALLY.until(() -> slot("work", 0).hasReady());

@@ -1,5 +1,6 @@
 package io.querator.queue.flow.affinity;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.flow.FlowControl;
 import io.querator.queue.flow.dedup.IdempotentProduce;
@@ -42,7 +43,7 @@ public final class AffinityGuard {
     memory = moves.memory();
   }
 
-  public Optional<Presence> find(Command.FindAffinityKeys question) {
+  public Optional<Presence> find(AddCommand.FindAffinityKeys question) {
     Layout layout = question.layout();
     if (!memory.layout.follow(layout, moves)) {
       return Optional.empty();
@@ -74,7 +75,7 @@ public final class AffinityGuard {
   ///
   /// @param execute executes the wrapped command like any other command of the turn
   public Optional<Object> take(
-      Command.AtAffinityKey<?> command, Function<Command<?>, Object> execute) {
+      AddCommand.AtAffinityKey<?> command, Function<Command<?>, Object> execute) {
     Admission admission = command.admission();
     Layout layout = admission.layout();
     Set<AffinityKey> arriving = arriving(command);
@@ -93,13 +94,13 @@ public final class AffinityGuard {
         .forEach(
             (affinityKey, left) -> flow.subqueues.reindex(flow.tenants.lower(affinityKey, left)));
     return Optional.of(
-        command.brought() instanceof Command.Produce produce && produce.key() != null
+        command.brought() instanceof AddCommand.Produce produce && produce.key() != null
             ? new IdempotentProduce(moves, incoming, produce, produce.key()).add(admission)
             : execute.apply(command.brought()));
   }
 
   /// Returns the affinity keys of the items that are new, and not repeats of an earlier request.
-  private Set<AffinityKey> arriving(Command.AtAffinityKey<?> command) {
+  private Set<AffinityKey> arriving(AddCommand.AtAffinityKey<?> command) {
     List<AffinityKey> affinityKeys = command.admission().affinityKeys();
     return IntStream.range(0, affinityKeys.size())
         .filter(item -> ArrivalKeys.of(command, item).stream().noneMatch(this::isKnown))

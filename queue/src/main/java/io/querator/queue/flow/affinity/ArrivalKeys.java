@@ -1,6 +1,8 @@
 package io.querator.queue.flow.affinity;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
+import io.querator.queue.TransferCommand;
 import io.querator.storage.item.AffinityKey;
 import io.querator.storage.state.IdempotencyRecord;
 import io.querator.storage.state.KeyHash;
@@ -22,13 +24,15 @@ public final class ArrivalKeys {
   public static List<KeyHash> of(
       Command<?> command, int item, AffinityKey affinityKey, Layout layout) {
     return switch (command) {
-      case Command.Produce(_, _, var key, _) when key != null -> of(key.key(), affinityKey, layout);
-      case Command.LegacyTakeDead(var dead) -> ReceivedRecord.hashes(dead.get(item).sourceId());
+      case AddCommand.Produce(_, _, var key, _) when key != null ->
+          of(key.key(), affinityKey, layout);
+      case TransferCommand.LegacyTakeDead(var dead) ->
+          ReceivedRecord.hashes(dead.get(item).sourceId());
       default -> List.of();
     };
   }
 
-  public static List<KeyHash> of(Command.AtAffinityKey<?> command, int item) {
+  public static List<KeyHash> of(AddCommand.AtAffinityKey<?> command, int item) {
     Admission admission = command.admission();
     return of(command.brought(), item, admission.affinityKeys().get(item), admission.layout());
   }

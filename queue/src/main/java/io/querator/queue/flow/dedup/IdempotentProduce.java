@@ -1,6 +1,6 @@
 package io.querator.queue.flow.dedup;
 
-import io.querator.queue.Command;
+import io.querator.queue.AddCommand;
 import io.querator.queue.Produced;
 import io.querator.queue.ProducedParts;
 import io.querator.queue.flow.affinity.Admission;
@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 /// items of those affinity keys for which the idempotency key is not stored yet; see [ArrivalKeys].
 /// Owned by the partition loop; lives for one command.
 public record IdempotentProduce(
-    ItemMoves moves, IncomingItems incoming, Command.Produce produce, Command.RequestKey key) {
+    ItemMoves moves,
+    IncomingItems incoming,
+    AddCommand.Produce produce,
+    AddCommand.RequestKey key) {
   public Produced add(Admission admission) {
     SequencedSet<KeyHash> unknown = new LinkedHashSet<>();
     List<Integer> missing = new ArrayList<>();
@@ -60,11 +63,11 @@ public record IdempotentProduce(
     return parts.whole();
   }
 
-  private Produced add(List<Command.NewItem> items, SequencedSet<KeyHash> hashes) {
-    Command.RequestKey first = new Command.RequestKey(hashes.removeFirst(), key.request());
+  private Produced add(List<AddCommand.NewItem> items, SequencedSet<KeyHash> hashes) {
+    AddCommand.RequestKey first = new AddCommand.RequestKey(hashes.removeFirst(), key.request());
     Produced added =
         incoming.produce(
-            new Command.Produce(items, produce.arrivedAt(), first, produce.wantsIds()));
+            new AddCommand.Produce(items, produce.arrivedAt(), first, produce.wantsIds()));
     KeyEntry entry = Objects.requireNonNull(incoming.known(first.key()));
     hashes.forEach(hash -> moves.changes().addKey(entry.withHash(hash)));
     return added;

@@ -1,6 +1,6 @@
 package io.querator.queue.flow.dedup;
 
-import io.querator.queue.Command.NewItem;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemFlow;
 import io.querator.storage.item.Subqueue;

@@ -1,8 +1,8 @@
 package io.querator.queue.flow.dedup;
 
-import io.querator.queue.Command.NewItem;
-import io.querator.queue.Command.Produce;
-import io.querator.queue.Command.RequestKey;
+import io.querator.queue.AddCommand.NewItem;
+import io.querator.queue.AddCommand.Produce;
+import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
 import io.querator.queue.turn.IdempotentPositions;

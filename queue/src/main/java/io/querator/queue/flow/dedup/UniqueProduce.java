@@ -2,8 +2,8 @@ package io.querator.queue.flow.dedup;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
 import io.querator.queue.ItemId;
 import io.querator.queue.Produced;
 import io.querator.queue.flow.FlowControl;

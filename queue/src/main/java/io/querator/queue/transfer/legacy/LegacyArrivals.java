@@ -1,7 +1,7 @@
 package io.querator.queue.transfer.legacy;
 
-import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.chain.RedriveArrivals;
 import io.querator.queue.cron.CronRun;
 import io.querator.queue.cron.RunItems;
@@ -19,7 +19,7 @@ import io.querator.storage.state.ReceivedRecord;
 /// Takes items that were sent with the protocol of 0.2.0. Owned by the partition loop; lives for
 /// one turn.
 public record LegacyArrivals(ItemMoves moves, IncomingItems incoming, TransferTargets targets) {
-  public boolean take(Command.LegacyTakeDead command) {
+  public boolean take(TransferCommand.LegacyTakeDead command) {
     incoming.prepare(command.dead().stream().map(TransferItem::content));
     RedriveArrivals redriven = new RedriveArrivals(moves, incoming, targets);
     redriven.prefetch(command.dead().stream().filter(this::isRedriven));

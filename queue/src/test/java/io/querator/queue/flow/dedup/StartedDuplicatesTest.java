@@ -2,8 +2,11 @@ package io.querator.queue.flow.dedup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
 import io.querator.queue.Command;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
@@ -48,9 +51,9 @@ final class StartedDuplicatesTest {
 
   private String key = "k";
 
-  private Command.NewItem item(String payload, Unique unique) {
+  private AddCommand.NewItem item(String payload, Unique unique) {
     ItemFlow flow = new ItemFlow(Subqueue.PRIORITY_NORMAL, "", "g", key);
-    return new Command.NewItem(
+    return new AddCommand.NewItem(
         LoopHarness.content(payload, "").with(ItemExtra.NONE.with(flow)), Command.AT_ONCE, unique);
   }
 
@@ -58,8 +61,8 @@ final class StartedDuplicatesTest {
     produce(item(payload, unique));
   }
 
-  private void produce(Command.NewItem... items) {
-    assertThat(loop.call(new Command.Produce(List.of(items), loop.clock.micros(), null, true)))
+  private void produce(AddCommand.NewItem... items) {
+    assertThat(loop.call(new AddCommand.Produce(List.of(items), loop.clock.micros(), null, true)))
         .isInstanceOf(Outcome.Done.class);
   }
 
@@ -69,18 +72,18 @@ final class StartedDuplicatesTest {
   }
 
   /// The part never ends, so the job continues after an hour.
-  private static Command.Split gather(ItemId job) {
+  private static LeaseCommand.Split gather(ItemId job) {
     FollowUp part =
         new FollowUp(
             new TransferTarget("parts", 0),
             new PartitionKey(9),
             LoopHarness.items("part").getFirst());
-    return new Command.Split(
+    return new LeaseCommand.Split(
         job, new SplitRequest(List.of(part), "", Micros.of(HOUR), false, "all", List.of(), false));
   }
 
-  private static Command.Split pause(ItemId job, Duration time, String... signals) {
-    return new Command.Split(
+  private static LeaseCommand.Split pause(ItemId job, Duration time, String... signals) {
+    return new LeaseCommand.Split(
         job,
         new SplitRequest(
             List.of(), "", Micros.of(time), false, "", List.of(signals), signals.length == 0));
@@ -90,7 +93,7 @@ final class StartedDuplicatesTest {
     for (int i = 0; i < MARKERS; i++) {
       ItemFlow flow = new ItemFlow(Subqueue.PRIORITY_NORMAL, "", "other " + i);
       produce(
-          new Command.NewItem(
+          new AddCommand.NewItem(
               LoopHarness.content("", "").with(ItemExtra.NONE.with(flow)), Command.AT_ONCE));
       loop.call(pause(loop.lease(1).getFirst().id(), DAY, "never"));
     }
@@ -101,7 +104,7 @@ final class StartedDuplicatesTest {
     List<String> payloads = new ArrayList<>();
     for (List<LeasedItem> next = loop.lease(1); !next.isEmpty(); next = loop.lease(1)) {
       payloads.add(LoopHarness.payload(next.getFirst()));
-      loop.call(new Command.Complete(List.of(next.getFirst().id())));
+      loop.call(new LeaseCommand.Complete(List.of(next.getFirst().id())));
     }
     return payloads;
   }
@@ -188,10 +191,10 @@ final class StartedDuplicatesTest {
     ItemId job = start();
     if (hasStep) {
       var step = new CheckpointRecord(CheckpointRecord.Kind.STEP, "reserve", "1", 0);
-      loop.call(new Command.Checkpoints<>(new CheckpointRequest.Write(job, step, false)));
+      loop.call(new JobCommand.Checkpoints<>(new CheckpointRequest.Write(job, step, false)));
     }
     long retryAt = loop.clock.micros() + Micros.of(HOUR);
-    loop.call(new Command.Retry(List.of(new Command.RetryItem(job, retryAt, false))));
+    loop.call(new LeaseCommand.Retry(List.of(new LeaseCommand.RetryItem(job, retryAt, false))));
 
     produce("v2", REPLACE.protectingStarted());
 

@@ -2,12 +2,14 @@ package io.querator.queue.flow.dedup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
-import io.querator.queue.Command.ImportItem;
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.ImportItem;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.ItemId;
+import io.querator.queue.JobCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
+import io.querator.queue.TransferCommand;
 import io.querator.queue.transfer.Transfer;
 import io.querator.queue.transfer.TransferItem;
 import io.querator.queue.transfer.TransferTarget;
@@ -94,7 +96,7 @@ class UniqueKeyTest {
     for (String text : List.of("/b:k/1", "/b:k/2")) {
       long absent = ImportItem.NOT_GIVEN;
       ImportItem item = new ImportItem(FlowHarness.content(text), "", absent, absent, 0, 0);
-      queue.ask(new Command.Import(List.of(item), 0));
+      queue.ask(new AddCommand.Import(List.of(item), 0));
     }
 
     assertThat(queue.produce(Unique.WAITING, NOW, "/a:k/3", "/b:k/3").duplicates()).hasSize(2);
@@ -108,7 +110,7 @@ class UniqueKeyTest {
     Transfer transfer = new Transfer(Transfer.Reason.REDRIVE, TransferTarget.of("work"), item);
     TransferSender sender = new TransferSender("dead", LoopHarness.KEY, TransferSource.DEAD);
 
-    queue.ask(new Command.Accept(sender, new BatchId(1, 1), List.of(transfer), null));
+    queue.ask(new TransferCommand.Accept(sender, new BatchId(1, 1), List.of(transfer), null));
 
     assertThat(queue.work(10)).containsExactly("/a:k/new");
     assertThat(isDuplicate(Unique.WAITING, "/a:k/third")).isTrue();
@@ -119,7 +121,7 @@ class UniqueKeyTest {
   void followsADelayedItemThatIsRunEarly() {
     List<ItemId> ids = queue.produce(Unique.WAITING, DELAY, "/a:k/1").ids();
 
-    assertThat(queue.ask(new Command.RunNow(ids)).ids()).isEmpty();
+    assertThat(queue.ask(new JobCommand.RunNow(ids)).ids()).isEmpty();
 
     assertThat(isDuplicate(Unique.WAITING, "/a:k/2")).isTrue();
   }

@@ -2,14 +2,16 @@ package io.querator.queue.flow.dedup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.queue.AddCommand;
+import io.querator.queue.AddCommand.NewItem;
 import io.querator.queue.Command;
-import io.querator.queue.Command.NewItem;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
 import io.querator.queue.Outcome;
 import io.querator.queue.Produced;
+import io.querator.queue.RemovalCommand;
 import io.querator.storage.BatchBuilder;
 import io.querator.storage.Micros;
 import io.querator.storage.TurnToken;
@@ -153,7 +155,7 @@ class UniqueTest {
     queue.produce(Unique.WAITING, DELAY, "/a/1");
     queue.produce(Unique.WAITING, NOW, "/b/1");
 
-    queue.loop.submit(new Command.Clear(true, true, false));
+    queue.loop.submit(new RemovalCommand.Clear(true, true, false));
 
     assertThat(queue.produce(Unique.WAITING, NOW, "/a/2", "/b/2").duplicates()).isEmpty();
   }
@@ -190,7 +192,7 @@ class UniqueTest {
 
     Outcome<Produced> outcome =
         queue.loop.call(
-            new Command.Produce(
+            new AddCommand.Produce(
                 List.of(new NewItem(FlowHarness.content("/a/2"), Command.AT_ONCE, Unique.WAITING)),
                 0,
                 null));
@@ -200,7 +202,7 @@ class UniqueTest {
   }
 
   /// @param groups a letter for each item
-  private static Command.Produce withKey(Unique unique, String groups) {
+  private static AddCommand.Produce withKey(Unique unique, String groups) {
     List<NewItem> items =
         groups
             .chars()
@@ -208,7 +210,7 @@ class UniqueTest {
                 new NewItem(FlowHarness.content("/" + (char) group + "/"), Command.AT_ONCE, unique))
             .toList();
     KeyHash key = KeyHash.of('i', groups);
-    return new Command.Produce(items, 0, new Command.RequestKey(key, key), true);
+    return new AddCommand.Produce(items, 0, new AddCommand.RequestKey(key, key), true);
   }
 
   @ParameterizedTest
@@ -216,7 +218,7 @@ class UniqueTest {
   void answersARepeatAsTheFirstTime(String groups, boolean replace, int keys) {
     queue.produce("/a/1");
     queue.loop.advance(DELAY);
-    Command.Produce produce = withKey(replace ? REPLACE : Unique.WAITING, groups);
+    AddCommand.Produce produce = withKey(replace ? REPLACE : Unique.WAITING, groups);
     Produced first = queue.ask(produce);
     queue.workOff(10);
     queue.loop.restart();
@@ -229,7 +231,7 @@ class UniqueTest {
 
   @Test
   void tellsDuplicatesToARepeatInTheSameTurn() {
-    Command.Produce produce = withKey(Unique.WAITING, "bb");
+    AddCommand.Produce produce = withKey(Unique.WAITING, "bb");
     queue.loop.submit(produce);
 
     assertThat(queue.ask(produce).duplicates()).containsExactly(1);

@@ -2,7 +2,7 @@ package io.querator.queue.flow.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.FlowHarness;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.LoopHarness;
@@ -129,7 +129,7 @@ final class DividedQueue {
 
   /// To the present owner.
   @Nullable PartAnswer send(int partition, PartChange change) {
-    return loop(partition).call(new Command.ChangePart(change))
+    return loop(partition).call(new ControlCommand.ChangePart(change))
             instanceof Outcome.Done<PartAnswer>(var answer)
         ? answer
         : null;

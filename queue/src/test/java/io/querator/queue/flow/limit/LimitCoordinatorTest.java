@@ -2,7 +2,7 @@ package io.querator.queue.flow.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
 import io.querator.storage.catalog.FlowLimit;
@@ -127,7 +127,7 @@ final class LimitCoordinatorTest {
     DividedQueue queue = filled(new FlowLimit(2, 0, 0, false), 10);
     QueueSettings alone = queue.settings;
     queue.define(queue.limit(), 2);
-    queue.loop(0).call(new Command.Configure(queue.settings));
+    queue.loop(0).call(new ControlCommand.Configure(queue.settings));
     queue.keeper(queue.settings, queue::send).round();
 
     queue.loop(0).takeOver(alone);
@@ -153,7 +153,8 @@ final class LimitCoordinatorTest {
     queue.loop(1).loop.close(Outcome.Reason.FAILING);
 
     queue.define(new FlowLimit(newMaxLeased, newRate, 0, false), 3);
-    List.of(0, 2).forEach(one -> queue.loop(one).call(new Command.Configure(queue.settings)));
+    List.of(0, 2)
+        .forEach(one -> queue.loop(one).call(new ControlCommand.Configure(queue.settings)));
     LimitCoordinator keeper =
         queue.keeper(queue.settings, (to, change) -> to == 1 ? null : queue.send(to, change));
 

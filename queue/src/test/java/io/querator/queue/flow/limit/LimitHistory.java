@@ -2,7 +2,7 @@ package io.querator.queue.flow.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.querator.queue.Command;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.Outcome;
 import io.querator.queue.QueueSettings;
 import io.querator.queue.flow.FlowStats;
@@ -69,7 +69,7 @@ public final class LimitHistory {
     }
 
     @Nullable PartAnswer call(PartChange change) {
-      var submission = new Submission<>(new Command.ChangePart(change), Long.MAX_VALUE);
+      var submission = new Submission<>(new ControlCommand.ChangePart(change), Long.MAX_VALUE);
       mailbox.offer(submission);
       loop.step();
       return submission.outcome.join() instanceof Outcome.Done<PartAnswer>(var answer)
@@ -173,7 +173,7 @@ public final class LimitHistory {
   }
 
   private void tell(int partition) {
-    queue.loop(partition).call(new Command.Configure(queue.settings));
+    queue.loop(partition).call(new ControlCommand.Configure(queue.settings));
   }
 
   /// The true owner, or now and then the one before.

@@ -8,7 +8,7 @@ import io.querator.api.outbox.OutboxCalls;
 import io.querator.api.outbox.OutboxTargets;
 import io.querator.api.quota.Quotas;
 import io.querator.client.message.QueueProduceItem;
-import io.querator.queue.Command;
+import io.querator.queue.LeaseCommand;
 import io.querator.queue.LeasedItem;
 import io.querator.queue.Outcome;
 import io.querator.queue.budget.MemoryPool;
@@ -119,7 +119,8 @@ final class OutboxNode implements AutoCloseable {
       List<LeasedItem> items = service.lease(queue, count - payloads.size()).items();
       items.forEach(item -> payloads.add(TestService.payload(item)));
       PartitionSlot slot = requireNonNull(queue.partition(items.getFirst().id().partition()));
-      Command.Complete complete = new Command.Complete(items.stream().map(LeasedItem::id).toList());
+      LeaseCommand.Complete complete =
+          new LeaseCommand.Complete(items.stream().map(LeasedItem::id).toList());
       assertThat(service.node.router().onOwner(slot, complete, service.soon()))
           .isEqualTo(new Outcome.Done<>(List.of()));
     }

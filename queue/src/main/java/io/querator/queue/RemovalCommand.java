@@ -1,0 +1,87 @@
+package io.querator.queue;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.List;
+import java.util.Set;
+
+/// The commands that take items out of the queue without processing them.
+public sealed interface RemovalCommand<R> extends Command<R> {
+  /// Deletes all items in the chosen states.
+  ///
+  /// @param ready whether to delete the waiting items of all priorities
+  /// @param scheduled whether to delete the items that are delayed or wait for a transfer
+  /// @param leased whether to delete the leased items too; applies only together with `ready`
+  record Clear(boolean ready, boolean scheduled, boolean leased)
+      implements RemovalCommand<Boolean> {}
+
+  /// Deletes one page of the items that a clear by tenant or group has found.
+  ///
+  /// @param leased whether to delete leased items too
+  record ClearPage(List<ItemId> ids, boolean leased) implements RemovalCommand<ClearedPage> {
+    public ClearPage {
+      ids = List.copyOf(ids);
+    }
+
+    @Override
+    public int items() {
+      return Math.max(1, ids.size());
+    }
+  }
+
+  /// The result of a [ClearPage].
+  ///
+  /// @param changed whether any of the rows was deleted, or was no longer at its position
+  /// @param placedBy an upper bound for the [ItemHead#placedAt] of all rows so far
+  record ClearedPage(boolean changed, long placedBy) {}
+
+  /// Deletes items, whether or not they are leased. Unknown ids are ignored.
+  record Delete(List<ItemId> ids) implements RemovalCommand<Boolean> {
+    public Delete {
+      ids = List.copyOf(ids);
+    }
+
+    @Override
+    public int items() {
+      return ids.size();
+    }
+  }
+
+  /// Starts the transfer of waiting items to other queues. Items that are not waiting are skipped.
+  record Redrive(List<RedriveItem> redriven) implements RemovalCommand<Redriven> {
+    public Redrive {
+      redriven = List.copyOf(redriven);
+    }
+
+    @Override
+    public Redriven combine(Redriven first, Redriven next) {
+      return new Redriven(
+          first.sent() + next.sent(), next.arrived(), next.settled(), next.unavailable());
+    }
+
+    @Override
+    public int items() {
+      return Math.max(1, redriven.size());
+    }
+  }
+
+  /// An item to send to `to`, which is the text of a [TransferTarget].
+  record RedriveItem(ItemId id, String to) {
+    public RedriveItem {
+      requireNonNull(id, "id");
+      requireNonNull(to, "to");
+    }
+  }
+
+  /// The result of a [Redrive].
+  ///
+  /// @param sent how many transfers the command has started
+  /// @param arrived whether all redriven items have arrived, including those of earlier commands
+  /// @param settled whether every item has either arrived or waits for a later attempt
+  /// @param unavailable the names of the queues that items are waiting for
+  record Redriven(int sent, boolean arrived, boolean settled, Set<String> unavailable) {
+    public Redriven {
+      unavailable = Set.copyOf(unavailable);
+    }
+  }
+}
