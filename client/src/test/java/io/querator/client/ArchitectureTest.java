@@ -15,13 +15,15 @@ class ArchitectureTest {
   static final ArchRule USES_THE_JDK_AND_PROTOBUF_ALONE =
       classes()
           .that()
-          .resideInAnyPackage("io.querator.client", "io.querator.client.http")
+          .resideInAnyPackage(
+              "io.querator.client", "io.querator.client.http", "io.querator.client.release")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
               "io.querator.client",
               "io.querator.client.http",
               "io.querator.client.message",
+              "io.querator.client.release",
               "com.google.protobuf..",
               "org.jspecify.annotations..",
               "java..",
