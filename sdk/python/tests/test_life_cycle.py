@@ -25,9 +25,10 @@ def contains(value: Any, pattern: Any) -> bool:
 class Trial:
     """Takes one job through the history of a row, applies an operation, and describes the outcome."""
 
-    def __init__(self, operation: Json, history: list[str], grouping: str) -> None:
+    def __init__(self, operation: Json, row: str, grouping: str) -> None:
         self.simulation = Simulation(Worker("jobs", self.handle))
-        self.operation, self.history, self.id, self.outcome = operation, list(history), "", ""
+        self.operation, self.history, self.id, self.outcome = operation, list(TABLE["rows"][row]), "", ""
+        self.phase = row.partition(",")[0]
         self.job = operation.get("job", TABLE["job"])[grouping]
         self.call("queues.put", {"queue_name": "parts"})
         self.call("queues.put", operation.get("queue", {}))
@@ -85,10 +86,11 @@ class Trial:
         try:
             return self.call("storage/items.find", {"id": "$id"})
         except QueratorError:
-            return {"state": "gone", "status": "gone", "item": {}}
+            return {"item": {"phase": "gone"}}
 
     def operate(self) -> str:
-        before = self.find()
+        if (before := self.find()["item"])["phase"] != self.phase:
+            return f"starts as {before['phase']}"
         try:
             response = self.respond()
         except QueratorError as error:
@@ -97,11 +99,10 @@ class Trial:
             response = {"code": error.code}
         answers = self.fill(self.operation["answers"])
         answer = next((name for name in answers if contains(response, answers[name])), "something else")
-        after = self.find()
-        if after["status"] != before["status"] and "call" in self.operation:
-            answer += f" → {after['status']}"
-        had_steps, has_steps = (each["item"].get("has_checkpoints") for each in (before, after))
-        lost_steps = had_steps and not has_steps and after["status"] == "waiting"
+        after = self.find()["item"]
+        if after["phase"] != self.phase and "call" in self.operation:
+            answer += f" → {after['phase']}"
+        lost_steps = after["phase"] == "waiting" and before["has_checkpoints"] > after["has_checkpoints"]
         return f"{answer} without its steps" if lost_steps else str(answer)
 
     def respond(self) -> Json:
@@ -115,13 +116,6 @@ class Trial:
         return self.call(self.operation["call"], request)
 
 
-def outcome(operation: Json, history: list[str], grouping: str) -> str:
-    try:
-        return Trial(operation, history, grouping).outcome
-    except QueratorError as error:
-        return f"fails with {error.code}"
-
-
 @pytest.mark.parametrize("grouping", ["alone", "grouped"])
 @pytest.mark.parametrize("name", TABLE["operations"])
 def test_the_fake_follows_the_table(name: str, grouping: str) -> None:
@@ -130,8 +124,7 @@ def test_the_fake_follows_the_table(name: str, grouping: str) -> None:
         row: operation.get("in_fakes", cell) for cell, rows in operation["cells"].items() for row in rows
     }
     expected |= operation.get("grouped", {}) if grouping == "grouped" else {}
-    expected |= TABLE["differences"]["python"].get(f"{name}, {grouping}", {})
 
-    observed = {row: outcome(operation, history, grouping) for row, history in TABLE["rows"].items()}
+    observed = {row: Trial(operation, row, grouping).outcome for row in TABLE["rows"]}
 
     assert observed == expected

@@ -8,6 +8,8 @@ import { FakeQueue } from "querator/testing";
 const TABLE = JSON.parse(readFileSync(new URL("../../../tests/life-cycle.json", import.meta.url), "utf8"));
 const HOUR_MS = 3_600_000;
 
+const phaseOf = (job) => job.item.phase ?? "gone";
+
 function contains(value, pattern) {
   if (typeof pattern !== "object") return value === pattern;
   return Object.entries(pattern).every(([name, each]) => contains(value?.[name], each));
@@ -17,7 +19,7 @@ function contains(value, pattern) {
 async function trial(operation, row, grouping) {
   const fake = new FakeQueue({ strict: true });
   const job = (operation.job ?? TABLE.job)[grouping];
-  const history = [...row];
+  const history = [...TABLE.rows[row]];
   let [id, outcome] = ["", ""];
   const fill = (fields) => JSON.parse(JSON.stringify(fields).replaceAll("$queue", "jobs").replaceAll("$id", id));
   const call = (name, fields) =>
@@ -55,13 +57,14 @@ async function trial(operation, row, grouping) {
 
   async function operate() {
     const before = await find();
+    if (phaseOf(before) !== row.split(",")[0]) return `starts as ${phaseOf(before)}`;
     const response = await respond().catch((error) => (error instanceof QueratorError ? error : Promise.reject(error)));
     if (response.code === 501 && response.message.includes("use localNode")) return "unsupported";
     const answers = fill(operation.answers);
     const answer = Object.keys(answers).find((name) => contains(response, answers[name])) ?? "something else";
     const after = await find();
-    const change = after.status === before.status || !operation.call ? "" : ` → ${after.status}`;
-    const lostSteps = before.item.has_checkpoints && !after.item.has_checkpoints && after.status === "waiting";
+    const change = phaseOf(after) === phaseOf(before) || !operation.call ? "" : ` → ${phaseOf(after)}`;
+    const lostSteps = before.item.has_checkpoints && !after.item.has_checkpoints && phaseOf(after) === "waiting";
     return answer + change + (lostSteps ? " without its steps" : "");
   }
 
@@ -87,10 +90,8 @@ for (const [name, operation] of Object.entries(TABLE.operations)) {
         for (const row of rows) expected[row] = operation.in_fakes ?? cell;
       }
       if (grouping === "grouped") Object.assign(expected, operation.grouped);
-      Object.assign(expected, TABLE.differences.typescript[`${name}, ${grouping}`]);
 
-      for (const [title, row] of Object.entries(TABLE.rows))
-        observed[title] = await trial(operation, row, grouping).catch((error) => `fails with ${error.code}`);
+      for (const row of Object.keys(TABLE.rows)) observed[row] = await trial(operation, row, grouping);
 
       assert.deepEqual(observed, expected);
     });

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from datetime import datetime, timezone
 
 from ._connection import Json
-from ._fake_jobs import READY_OR_DELAYED, WAITS, FakeJob, FakeJobs
+from ._fake_jobs import WAITS, FakeJob, FakeJobs
 from ._node_checks import RefusedError, require
 from ._results import gone
 
@@ -89,7 +89,7 @@ class FakeJobCalls:
         self._jobs.require_keep(queue)
         job = self._existing(queue, fields)
         is_dead, is_stored = job.state == "dead", (fields["name"], True) in job.checkpoints.stored
-        can_resume = is_dead and (job.checkpoints.stored or job.fields.get("step"))
+        can_resume = self._jobs.dead_queue_of(job) and job.checkpoints.stored
         require(not job.ended or can_resume or is_stored, "the item has ended")
         answer = job.checkpoints.write(fields, signal=True)
         self._jobs.wake_if_signalled(job)
@@ -98,7 +98,7 @@ class FakeJobCalls:
     def _run(self, queue: str, fields: Json) -> Json:
         answer: Json = {"skipped": [], "not_found": [], "waiting_for_parts": []}
         has_time = fields.get("delay") or fields.get("enqueue_at")
-        movable = READY_OR_DELAYED if has_time else ("delayed", "retrying", *WAITS)
+        movable = ("waiting", "delayed", "retrying") if has_time else ("delayed", "retrying", *WAITS)
         for item_id in fields["ids"]:
             if not (job := self._jobs.find(queue, {"id": item_id})):
                 answer["not_found"].append(item_id)

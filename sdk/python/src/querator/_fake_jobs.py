@@ -14,7 +14,6 @@ from ._node_checks import RefusedError, require
 from ._verdicts import Verdict, error_text
 
 WAITS = ("waiting_for_parts", "waiting_for_signal", "sleeping")
-READY_OR_DELAYED = ("waiting", "delayed", "retrying")
 _EXPIRE_TIMEOUT_DEFAULT = "720h"
 
 
@@ -47,6 +46,8 @@ class FakeJob:
     parent: "FakeJob | None" = None
     """The job that is waiting for this part."""
     require_success: bool = False
+    last_wait: str = ""
+    """`parts`, or `other` for a signal, a time or a split without parts. Empty if it has never waited."""
 
     @property
     def ended(self) -> bool:
@@ -171,11 +172,9 @@ class FakeJobs:
 
     def _is_waiting_duplicate(self, job: FakeJob, other: FakeJob) -> bool:
         """A job that is in the middle of its workflow counts as running."""
-        phase, protects = self.phase(other), job.fields.get("protect_started")
-        if phase in ("waiting_for_signal", "sleeping"):
-            return not (protects or other.parts)
-        has_begun = other.started and other.checkpoints.stored
-        return phase in READY_OR_DELAYED and not (other.parts or (protects and has_begun))
+        if other.state not in ("waiting", *WAITS) or other.last_wait == "parts":
+            return False
+        return not (job.fields.get("protect_started") and (other.last_wait or other.checkpoints.stored))
 
     def settle(self, job: FakeJob, verdict: Verdict, output: Json) -> None:
         job.state, job.due_at = "waiting", self.now + (verdict.delay or 0)
@@ -191,11 +190,12 @@ class FakeJobs:
             self._end(job, "completed")
         else:
             self._fail(job, verdict)
-        if job.expiry_start + self._expire_timeout(job) <= job.due_at:
+        # In a group, only a delay that outlasts the whole timeout renews it.
+        if (self.now if job.group[1] else job.expiry_start) + self._expire_timeout(job) <= job.due_at:
             job.expiry_start = job.due_at
 
     def suspend(self, job: FakeJob, wait: Wait) -> None:
-        job.attempts = 0
+        job.attempts, job.last_wait = 0, "other"
         job.state = "waiting_for_signal" if wait.signals else "sleeping"
         job.signals, job.due_at, job.expiry_start = wait.signals, wait.deadline, wait.deadline
         self.wake_if_signalled(job)
@@ -232,7 +232,7 @@ class FakeJobs:
         self.move(job, self.now)
         job.attempts, job.reason = 0, ""
         if not (job.checkpoints.stored if resume is None else resume):
-            job.checkpoints, job.parts, job.reports = FakeCheckpoints(), [], {}
+            job.checkpoints, job.parts, job.reports, job.last_wait = FakeCheckpoints(), [], {}, ""
             job.fields |= {"step": 0, "memo": "", "gather": ""}
         if job.parent and job.parent.state == "cancelled":
             self.cancel(job, job.parent.error)
@@ -255,6 +255,7 @@ class FakeJobs:
             earlier.parent = None
         job.parts = [self._add_child(job, each) for each in output.get("parts", ())]
         job.all_parts += job.parts
+        job.last_wait = "parts" if job.parts else "other"
         for number, part in enumerate(job.parts):
             part.parent, part.fields["part"] = job, number
         if job.parts:

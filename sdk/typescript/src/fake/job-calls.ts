@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { demand } from "../checks.js";
 import type * as messages from "../messages.js";
-import { READY_OR_DELAYED, WAITS, type FakeJob, type FakeStore } from "./jobs.js";
+import { WAITS, type FakeJob, type FakeStore } from "./jobs.js";
 
 const STATES: Record<string, string> = { waiting_for_parts: "split", cancelling: "leased", cancelled: "dead" };
 
@@ -76,7 +76,7 @@ export class JobCalls {
   #signal(fields: JobFields): messages.Checkpoint {
     const job = this.#job(fields);
     const isDead = job.phase(this.store.now) === "dead";
-    const canResume = isDead && (job.step > 0 || job.checkpoints.list().length > 0);
+    const canResume = Boolean(job.ending?.deadQueue) && job.checkpoints.list().length > 0;
     demand(
       !job.ending || canResume || job.hasSignal(fields.name ?? ""),
       "the job has ended, so it cannot receive a signal",
@@ -85,7 +85,7 @@ export class JobCalls {
   }
 
   #reschedule({ queue_name, ids = [], delay, enqueue_at, protect_joins }: JobFields): messages.StorageItemsRunResponse {
-    const movable = (delay ?? enqueue_at) ? READY_OR_DELAYED : ["delayed", "retrying", ...WAITS];
+    const movable = (delay ?? enqueue_at) ? ["waiting", "delayed", "retrying"] : ["delayed", "retrying", ...WAITS];
     const [skipped, not_found, waiting_for_parts]: [string[], string[], string[]] = [[], [], []];
     for (const id of ids) {
       const job = this.store.find({ queue_name, id });

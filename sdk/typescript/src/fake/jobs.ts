@@ -7,7 +7,6 @@ import { FakeCheckpoints, type CheckpointWrite } from "./checkpoints.js";
 import type { Recording } from "./recording.js";
 
 export const WAITS = ["waiting_for_parts", "waiting_for_signal", "sleeping"];
-export const READY_OR_DELAYED = ["waiting", "delayed", "retrying"];
 const EXPIRE_TIMEOUT_DEFAULT = "720h";
 
 /** A job of a `FakeQueue`. Its id never changes. */
@@ -26,6 +25,8 @@ export class FakeJob {
   parent?: { job: FakeJob; part?: number; required?: boolean };
   join?: { total: number; reports: messages.QueuePart[]; parts: Set<FakeJob>; memo?: string; gather?: string };
   waitsFor?: "parts" | string[];
+  /** `other` stands for a signal, a time or a split without parts. */
+  lastWait?: "parts" | "other";
   /** Set while a handler runs. It cancels that handler. */
   interrupt?: (message: string) => void;
   cancelled = false;
@@ -59,12 +60,9 @@ export class FakeJob {
   }
 
   /** Whether a new item with `unique: "waiting"` or `replace` applies to it. A job within its workflow counts as running. */
-  countsAsWaiting(now: number, protectStarted = false): boolean {
-    const phase = this.phase(now);
-    if (this.join?.total) return false;
-    if (phase === "waiting_for_signal" || phase === "sleeping") return !protectStarted;
-    const hasBegun = this.started && this.checkpoints.list().length > 0;
-    return READY_OR_DELAYED.includes(phase) && !(protectStarted && hasBegun);
+  countsAsWaiting(protectStarted = false): boolean {
+    if (this.ending || this.interrupt || this.lastWait === "parts") return false;
+    return !protectStarted || (!this.lastWait && this.checkpoints.list().length === 0);
   }
 
   moveTo(dueAt: number): void {
@@ -121,7 +119,7 @@ export class FakeJob {
     Object.assign(this, { ending: undefined, recording: undefined, attempts: 0 });
     this.moveTo(now);
     if (resume) return;
-    Object.assign(this, { step: 0, join: undefined });
+    Object.assign(this, { step: 0, join: undefined, lastWait: undefined });
     this.checkpoints = new FakeCheckpoints();
   }
 }
@@ -169,16 +167,18 @@ export class FakeStore {
   }
 
   /** The default does not apply, because a run skips months while some queues have no worker. */
-  expiresAt({ queue, expiryStart }: FakeJob): number {
+  expireTimeoutMs(queue: string): number {
     const timeoutMs = parseDuration(this.queues.get(queue)?.expire_timeout ?? EXPIRE_TIMEOUT_DEFAULT);
-    return timeoutMs === parseDuration(EXPIRE_TIMEOUT_DEFAULT) ? Infinity : expiryStart + timeoutMs;
+    return timeoutMs === parseDuration(EXPIRE_TIMEOUT_DEFAULT) ? Infinity : timeoutMs;
   }
 
   /** Moves the clock, and returns whether jobs have expired. */
   advance(time: number): boolean {
     if (time <= this.now) return false;
     this.now = time;
-    const expired = this.jobs.filter((job) => job.phase(time) === "waiting" && this.expiresAt(job) <= time);
+    const expired = this.jobs.filter(
+      (job) => job.phase(time) === "waiting" && job.expiryStart + this.expireTimeoutMs(job.queue) <= time,
+    );
     for (const job of expired) {
       const { dead_queue, drop_expired } = this.settings(job.queue);
       job.end({ reason: "expired", deadQueue: drop_expired ? undefined : dead_queue }, time);
@@ -207,7 +207,7 @@ export class FakeStore {
   #isDuplicate(queue: string, item: QueueProduceItem, other: FakeJob): boolean {
     const { unique = "waiting", unique_key, replace, protect_started } = item;
     if (groupOf(queue, item) !== other.group || (unique_key && unique_key !== other.item.unique_key)) return false;
-    if (replace || unique === "waiting") return other.countsAsWaiting(this.now, protect_started);
+    if (replace || unique === "waiting") return other.countsAsWaiting(protect_started);
     return unique === "done" ? !other.ending && !other.cancelled : this.now < other.addedAt + parseDuration(unique);
   }
 }

@@ -108,7 +108,9 @@ export class FakeRunner {
     if (job.cancelled) job.end({ reason: "cancelled" }, this.store.now);
     else if (crashed) job.attempts--;
     else this.#apply(job, verdict, output);
-    if (this.store.expiresAt(job) <= job.dueAt) job.expiryStart = job.dueAt;
+    // In a group, only a delay that outlasts the whole timeout renews it.
+    const start = job.group ? this.store.now : job.expiryStart;
+    if (start + this.store.expireTimeoutMs(job.queue) <= job.dueAt) job.expiryStart = job.dueAt;
     if (job.recording && !job.cancelled && !crashed) await this.#review(job, job.recording, attempt, verdict);
   }
 
@@ -161,6 +163,7 @@ export class FakeRunner {
         }
         job.attempts = 0;
         job.expiryStart = job.dueAt;
+        job.lastWait = job.waitsFor === "parts" && job.join?.total ? "parts" : "other";
         return job.wakeIfReady(this.store.now);
       case "release":
         job.releases++;

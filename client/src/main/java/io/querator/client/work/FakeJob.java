@@ -34,12 +34,20 @@ final class FakeJob implements JobStore {
     GONE
   }
 
+  /// A split without parts counts as [#OTHER].
+  enum Wait {
+    NONE,
+    PARTS,
+    OTHER
+  }
+
   final String queue;
 
   /// The item as it is leased next.
   QueueLeaseItem item;
 
   State state = State.WAITING;
+  Wait lastWait = Wait.NONE;
 
   /// When the job's delay or wait ends. [Instant#MAX] stands for a wait without a timeout.
   Instant dueAt = Instant.MIN;
@@ -108,18 +116,16 @@ final class FakeJob implements JobStore {
   /// Whether a new item that is unique while waiting, or that replaces, applies to this job. A job
   /// in the middle of its workflow counts as running.
   boolean countsAsWaiting(boolean protectStarted) {
-    if (item.getParts().getTotal() > 0) {
-      return false;
-    }
-    return switch (state) {
-      case WAITING -> !(protectStarted && started && hasCheckpoints());
-      case WAITING_FOR_SIGNAL, SLEEPING -> !protectStarted;
-      case LEASED, CANCELLING, WAITING_FOR_PARTS, COMPLETED, DEAD, CANCELLED, GONE -> false;
-    };
+    return (state == State.WAITING || isSuspended())
+        && switch (lastWait) {
+          case NONE -> !(protectStarted && hasCheckpoints());
+          case OTHER -> !protectStarted;
+          case PARTS -> false;
+        };
   }
 
   boolean canResume() {
-    return state == State.DEAD && (hasCheckpoints() || item.getStep() > 0);
+    return hasCheckpoints() && jobs.queue(queue).isInDeadQueue(this);
   }
 
   void moveTo(Instant time) {
@@ -139,6 +145,7 @@ final class FakeJob implements JobStore {
   void restart() {
     checkpoints = new FakeCheckpoints(List.of());
     endedParts.clear();
+    lastWait = Wait.NONE;
     item = item.toBuilder().clearStep().clearMemo().clearParts().clearGather().build();
   }
 

@@ -172,6 +172,7 @@ final class FakeJobs {
                 && GoDuration.parse(request.getTimeout()).equals(Limits.DELAY_MAX));
     job.moveTo(unlimited ? Instant.MAX : after(request.getTimeout()));
     job.until = request.getUntilList();
+    job.lastWait = request.getPartsCount() > 0 ? FakeJob.Wait.PARTS : FakeJob.Wait.OTHER;
     if (request.getSleep()) {
       job.state = State.SLEEPING;
     } else if (!job.until.isEmpty()) {
@@ -217,7 +218,8 @@ final class FakeJobs {
     job.item = item.build();
     job.state = State.WAITING;
     job.dueAt = after(delay);
-    if (queue(job.queue).expiresBy(job, job.dueAt)) {
+    // In a group, only a delay that outlasts the whole timeout renews it.
+    if (queue(job.queue).expiresBetween(job.hasGroup() ? now : job.expiryStart, job.dueAt)) {
       job.expiryStart = job.dueAt;
     }
     queue(job.queue).open.resume(job.item);
@@ -251,7 +253,7 @@ final class FakeJobs {
         queues.values().stream()
             .flatMap(queue -> queue.byId.values().stream())
             .filter(job -> job.state == State.WAITING && !job.dueAt.isAfter(time))
-            .filter(job -> queue(job.queue).expiresBy(job, time))
+            .filter(job -> queue(job.queue).expiresBetween(job.expiryStart, time))
             .toList();
     expired.forEach(job -> end(job, State.DEAD, "expired"));
     return !expired.isEmpty();

@@ -176,15 +176,14 @@ final class FakeQueueState {
     return Optional.empty();
   }
 
-  /// Whether a job that can be leased until `time` has expired by then. The default timeout does
-  /// not apply, because a run skips months while some queues have no worker.
-  boolean expiresBy(FakeJob job, Instant time) {
+  /// Whether the `expire_timeout` passes between two times. The default timeout does not apply,
+  /// because a run skips months while some queues have no worker.
+  boolean expiresBetween(Instant start, Instant end) {
     if (settings == null || settings.getExpireTimeout().isEmpty()) {
       return false;
     }
     Duration timeout = GoDuration.parse(settings.getExpireTimeout());
-    return !timeout.equals(EXPIRE_TIMEOUT_DEFAULT)
-        && !time.minus(timeout).isBefore(job.expiryStart);
+    return !timeout.equals(EXPIRE_TIMEOUT_DEFAULT) && !end.minus(timeout).isBefore(start);
   }
 
   static QueueLeaseItem leased(QueueProduceItem item, int number) {

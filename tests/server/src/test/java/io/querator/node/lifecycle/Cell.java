@@ -47,6 +47,10 @@ record Cell(String operation, String row, boolean grouped) {
         .path(grouped ? "grouped" : "alone");
   }
 
+  String phase() {
+    return row.split(",", 2)[0];
+  }
+
   List<String> history() {
     return TABLE.path("rows").path(row).valueStream().map(JsonNode::asText).toList();
   }

@@ -31,12 +31,7 @@ class LifeCycleTest {
   @MethodSource("io.querator.node.lifecycle.Cell#operations")
   void theFakeFollowsTheTable(String operation) {
     Function<Cell, String> expected =
-        cell ->
-            Cell.TABLE
-                .at("/differences/java")
-                .path(operation + (cell.grouped() ? ", grouped" : ", alone"))
-                .path(cell.row())
-                .asText(cell.definition().path("in_fakes").asText(cell.expected()));
+        cell -> cell.definition().path("in_fakes").asText(cell.expected());
 
     assertThat(differences(operation, FakeTrial::outcome, expected)).isEmpty();
   }

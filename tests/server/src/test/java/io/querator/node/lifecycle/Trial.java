@@ -93,7 +93,7 @@ abstract class Trial {
                 () -> call("queue.parts", open).at("/items/0/origin").asText(),
                 origin -> !origin.isEmpty());
         call("queue.cancel", "{'queue_name':'parts','ids':['" + part + "']}");
-        settled(this::find, job -> !job.path("status").asText().equals("waiting_for_parts"));
+        settled(this::find, job -> !phase(job).equals("waiting_for_parts"));
       }
     }
   }
@@ -104,6 +104,9 @@ abstract class Trial {
       return settled(() -> answer(find()), cell.expected()::equals);
     }
     JsonNode before = find();
+    if (!phase(before).equals(cell.phase())) {
+      return "starts as " + phase(before);
+    }
     String answer = answer(cell.operation().equals("export") ? export() : respond());
     return settled(() -> answer + change(before, find()), cell.expected()::equals);
   }
@@ -132,14 +135,17 @@ abstract class Trial {
     return response;
   }
 
-  private String change(JsonNode before, JsonNode after) {
-    String status = after.path("status").asText();
+  private static String change(JsonNode before, JsonNode after) {
     boolean lostSteps =
         before.at("/item/has_checkpoints").asBoolean()
-            && status.equals("waiting")
+            && phase(after).equals("waiting")
             && !after.at("/item/has_checkpoints").asBoolean();
-    return (status.equals(before.path("status").asText()) ? "" : " → " + status)
+    return (phase(after).equals(phase(before)) ? "" : " → " + phase(after))
         + (lostSteps ? " without its steps" : "");
+  }
+
+  private static String phase(JsonNode job) {
+    return job.at("/item/phase").asText("gone");
   }
 
   private JsonNode find() {
