@@ -6,10 +6,11 @@ import { readFlow, type Flow } from "./flow.js";
 import { ITEMS_MAX } from "./gathering.js";
 import { checkItem, ITEM_OPTIONS, writeItem, writeNewItem, writeTime } from "./items.js";
 import type { ItemOptions, NewItem, Produced } from "./items.js";
-import { awaitedSignals, cancelJobs, listOpenParts, statusOf, writeRef } from "./jobs.js";
+import { awaitedSignals, cancelJobs, listOpenParts, moveJobs, phaseOf, runNow, statusOf, writeRef } from "./jobs.js";
 import type {
   CancelOptions,
   CancelResult,
+  JobPhase,
   JobRef,
   JobStatus,
   OpenParts,
@@ -276,17 +277,30 @@ export class Client {
   ): Promise<RescheduleResult> {
     checkOptions("the options of reschedule", time, { delayMs: true, at: true });
     if (time instanceof Date) throw new TypeError("pass the time as { at: date }");
-    const fields = { queue_name: queue, ids, ...writeTime(time) };
-    const answer = await this.call<messages.StorageItemsRunResponse>("storage/items.run", fields);
-    return { skipped: answer.skipped ?? [], notFound: answer.not_found ?? [] };
+    const when = writeTime(time);
+    if (!when.delay && !when.enqueue_at) return runNow(this.#call, queue, ids);
+    return moveJobs(this.#call, { queue_name: queue, ids, ...when });
   }
 
-  /** Sends a job a value, which its handler receives with `waitFor`. Rejects if the job has ended or is unknown. */
+  /**
+   * Sends a job a value, which its handler receives with `waitFor`. A dead job that can be resumed stores it, and the
+   * result then has `jobDead`. Rejects if the job has ended in another way, or is unknown.
+   */
   async signal(queue: string, job: JobRef, name: string, value: unknown = null): Promise<SignalResult> {
     const fields = { queue_name: queue, ...writeRef(job), name, value: writeValue("signal", value) };
     const answer = await this.call<messages.Checkpoint>("queue.signal", fields);
     const stored = readCheckpoint(answer);
-    return { value: stored.value, created: answer.created ?? false, timedOut: stored.timedOut };
+    return {
+      value: stored.value,
+      created: answer.created ?? false,
+      timedOut: stored.timedOut,
+      ...(answer.job_dead && { jobDead: true }),
+    };
+  }
+
+  /** Where a job is in its life cycle. Unlike the `state` of `status`, it tells a delay from a back-off. */
+  async phase(queue: string, job: JobRef): Promise<JobPhase> {
+    return phaseOf(this.#call, queue, job);
   }
 
   /** The names of the signals for which a job is waiting now. */

@@ -34,7 +34,7 @@ export {
   Waiting,
 } from "./checkpoints.js";
 export { newAlias, type JobRef, type JobStatus, type CancelOptions, type CancelResult } from "./jobs.js";
-export type { SignalResult, RescheduleResult, OpenParts, OpenPart } from "./jobs.js";
+export type { JobPhase, SignalResult, RescheduleResult, OpenParts, OpenPart } from "./jobs.js";
 export { outboxRow, type OutboxRow } from "./outbox.js";
 export { GiveBack, Reject, RetryLater, type Counts, type Verdict } from "./verdicts.js";
 export {

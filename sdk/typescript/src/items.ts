@@ -45,6 +45,11 @@ export interface ItemOptions {
   replace?: boolean;
   /** With `replace`: how long the work may be put off, counted from the first item. */
   maxDelayMs?: number;
+  /**
+   * A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps. It is then not
+   * replaced, and this item runs after it. This needs nodes of version 0.5.0. Default: true for strict tasks.
+   */
+  protectStarted?: boolean;
 }
 
 /** An item to produce. */
@@ -165,6 +170,7 @@ export const ITEM_OPTIONS: OptionNames<ItemOptions> = {
   unique: true,
   replace: true,
   maxDelayMs: true,
+  protectStarted: true,
 };
 export const NEW_ITEM: OptionNames<NewItem> = { payload: true, ...ITEM_OPTIONS };
 
@@ -207,6 +213,8 @@ export function writeItem(payload: unknown, item: ItemOptions): QueueProduceItem
   if (item.unique !== undefined) written.unique = uniqueText(item.unique);
   if (replace !== undefined) written.replace = replace;
   if (item.maxDelayMs !== undefined) written.max_delay = durationText("maxDelayMs", item.maxDelayMs);
+  if (item.protectStarted && (replace || (written.unique ?? (item.uniqueKey && "waiting")) === "waiting"))
+    written.protect_started = true;
   return Object.assign(written, encode(payload));
 }
 

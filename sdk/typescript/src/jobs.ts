@@ -5,6 +5,12 @@ import { keepsNothing, QueratorError } from "./errors.js";
 import type * as messages from "./messages.js";
 import { checkOptions } from "./options.js";
 
+const PHASES_BY_STATUS: Record<string, JobPhase> = {
+  scheduled: "delayed",
+  split: "waiting_for_parts",
+  redriven: "redriving",
+};
+
 /** The id that `produce` returned, or the alias that the producer chose. */
 export type JobRef = string | { readonly alias: string };
 
@@ -30,7 +36,26 @@ export interface SignalResult {
   created: boolean;
   /** The job's wait timed out first, so the job will never see this signal. */
   timedOut: boolean;
+  /** Present if the job is dead. It gets the signal if you resume it, but not if you restart it. */
+  jobDead?: true;
 }
+
+/** Where a job is in its life cycle. It is the same with and without a group. */
+export type JobPhase =
+  | "waiting"
+  | "delayed"
+  | "retrying"
+  | "leased"
+  | "cancelling"
+  | "waiting_for_parts"
+  | "waiting_for_signal"
+  | "sleeping"
+  | "dead_lettering"
+  | "redriving"
+  | "completed"
+  | "dead"
+  | "cancelled"
+  | "gone";
 
 /** The current state of a job. */
 export interface JobStatus {
@@ -57,7 +82,7 @@ export interface JobStatus {
 
 /** The jobs that `reschedule` did not move. */
 export interface RescheduleResult {
-  /** Jobs that are running, wait for parts or signals, have ended or are unknown. */
+  /** Jobs that are running, wait for parts, have ended or are unknown. With a time, also those that wait for a signal or sleep. */
   skipped: string[];
   /** Those of `skipped` that are unknown. */
   notFound: string[];
@@ -112,6 +137,35 @@ export async function statusOf(call: MakeCall, queue: string, job: JobRef): Prom
   // Nodes of version 0.3.0 send no status.
   const current = status ?? (state === "split" ? "waiting_for_parts" : state);
   return { id, state: current as JobStatus["state"], attempts, progress, error };
+}
+
+export async function phaseOf(call: MakeCall, queue: string, job: JobRef): Promise<JobPhase> {
+  const { state, status = state, item } = await find(call, { queue_name: queue, ...writeRef(job) });
+  if (item?.phase) return item.phase as JobPhase;
+  // Nodes before version 0.5.0 send no phase.
+  if (item?.retry_at && (status === "waiting" || status === "scheduled")) return "retrying";
+  return (PHASES_BY_STATUS[status] ?? status) as JobPhase;
+}
+
+/** Without a time, `storage/items.run` would end a wait for parts, and the job's `gather` would fail. */
+export async function runNow(call: MakeCall, queue: string, ids: readonly string[]): Promise<RescheduleResult> {
+  try {
+    return await moveJobs(call, { queue_name: queue, ids, protect_joins: true });
+  } catch (error) {
+    if (!(error instanceof QueratorError && error.message.includes("protect_joins"))) throw error;
+  }
+  // Nodes before version 0.5.0 do not have that field.
+  const joins = new Set<string>();
+  for (const id of ids) if ((await phaseOf(call, queue, id)) === "waiting_for_parts") joins.add(id);
+  const others = ids.filter((id) => !joins.has(id));
+  if (others.length === 0) return { skipped: [...joins], notFound: [] };
+  const { skipped, notFound } = await moveJobs(call, { queue_name: queue, ids: others });
+  return { skipped: [...joins, ...skipped], notFound };
+}
+
+export async function moveJobs(call: MakeCall, fields: Record<string, unknown>): Promise<RescheduleResult> {
+  const answer = await call<messages.StorageItemsRunResponse>("storage/items.run", fields);
+  return { skipped: answer.skipped ?? [], notFound: answer.not_found ?? [] };
 }
 
 export async function awaitedSignals(call: MakeCall, queue: string, job: JobRef): Promise<string[]> {

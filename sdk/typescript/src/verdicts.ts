@@ -24,7 +24,10 @@ export class RetryLater extends Error {
   }
 }
 
-/** Throw it to release the item. The attempt does not count. Without a delay, the item keeps its place in the queue. */
+/**
+ * Throw it to release the item. The attempt does not count. Without a delay, the item keeps its place in the queue, unless it
+ * has checkpoints and no group.
+ */
 export class GiveBack extends Error {
   override name = "GiveBack";
 

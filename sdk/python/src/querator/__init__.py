@@ -8,7 +8,7 @@ from ._flow import Flow, Tenant
 from ._handlers import Handler, Middleware, current_item
 from ._items import Cancelled, CancelReason, Failure, Item, NewItem, Produced
 from ._job import Job
-from ._jobs import CancelState, JobInfo, JobStatus, OpenPart, Signal, new_alias
+from ._jobs import CancelState, JobInfo, JobPhase, JobStatus, OpenPart, Signal, new_alias
 from ._outbox import OutboxRow, outbox_row
 from ._outputs import Again, Done, Split
 from ._parts import Part, Parts
@@ -43,6 +43,7 @@ __all__ = [
     "Job",
     "JobCancelled",
     "JobInfo",
+    "JobPhase",
     "JobStatus",
     "Middleware",
     "NewItem",

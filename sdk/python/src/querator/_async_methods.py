@@ -78,6 +78,7 @@ class AsyncClientMethods:
         unique: Literal["waiting", "done"] | Duration | None = None,
         replace: bool = False,
         max_delay: Duration | None = None,
+        protect_started: bool = False,
         alias: str = "",
         idempotency_key: str | None = None,
     ) -> Produced:
@@ -101,6 +102,7 @@ class AsyncClientMethods:
             unique=unique,
             replace=replace,
             max_delay=max_delay,
+            protect_started=protect_started,
             alias=alias,
         )
         return (await self.produce_all(queue, [item], idempotency_key=idempotency_key))[0]
@@ -427,7 +429,8 @@ class AsyncClientMethods:
     ) -> Signal:
         """Sends up to 64 KiB of JSON to a job's `item.wait_for(name)`, even before the job waits.
 
-        The first value under a name wins. Raises `QueratorError` if the job is unknown or has ended, unless
+        The first value under a name wins. A dead job that can be resumed stores the signal, and the result
+        then has `job_dead`. Raises `QueratorError` if the job is unknown or has ended in another way, unless
         it has stored that name.
         """
         return await self._run_calls(signal_job, job_fields(queue, item_id, alias), name, value)

@@ -79,6 +79,11 @@ class NewItem:
 
     An alias does not deduplicate. If several items have the same alias, it means the newest.
     """
+    protect_started: bool = False
+    """A duplicate that has begun its workflow counts as running, even while it waits for a signal or sleeps.
+
+    It is then not replaced, and this item runs after it. This needs nodes of version 0.5.0.
+    """
 
 
 @dataclass(frozen=True)
@@ -264,6 +269,10 @@ def _write_flow(item: NewItem, fields: dict[str, Any]) -> None:
             _warn_once_of_replace(str(item.kind))
     if item.max_delay is not None:
         fields["max_delay"] = as_text("max_delay", item.max_delay)
+    if item.protect_started and (
+        item.replace or fields.get("unique", item.unique_key and "waiting") == "waiting"
+    ):
+        fields["protect_started"] = True
 
 
 def _write_unique(unique: str | Duration) -> str:

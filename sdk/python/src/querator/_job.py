@@ -10,7 +10,7 @@ from weakref import WeakValueDictionary
 from ._attempt import running_item
 from ._durations import Duration
 from ._handles import HANDLE_KINDS, HandleKind
-from ._jobs import CancelState, JobStatus, Signal, job_fields
+from ._jobs import CancelState, JobPhase, JobStatus, Signal, job_fields
 from ._journal import Json
 from ._results import wait_for_result
 
@@ -72,6 +72,10 @@ class Job(Generic[R_co]):
         """The job's current status. `Client.find` has more details."""
         return self._tasks.client.find(self.queue, self.id, alias=self.alias).status
 
+    def phase(self) -> JobPhase:
+        """Where the job is in its life cycle. Unlike `status`, it tells a delay from a back-off."""
+        return self._tasks.client.find(self.queue, self.id, alias=self.alias).phase
+
     def cancel(self, reason: str = "") -> CancelState:
         """Cancels the job and its parts (Celery: `revoke`)."""
         return self._tasks.client.cancel(self.queue, self.id, alias=self.alias, reason=reason)
@@ -98,6 +102,10 @@ class Job(Generic[R_co]):
     async def status_async(self) -> JobStatus:
         """`status` for asyncio."""
         return (await self._tasks.async_client.find(self.queue, self.id, alias=self.alias)).status
+
+    async def phase_async(self) -> JobPhase:
+        """`phase` for asyncio."""
+        return (await self._tasks.async_client.find(self.queue, self.id, alias=self.alias)).phase
 
     async def cancel_async(self, reason: str = "") -> CancelState:
         """`cancel` for asyncio."""

@@ -2,9 +2,9 @@
 
 import uuid
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, Literal
+from typing import Any, Literal, cast
 
 from ._connection import Json, MakeCall
 from ._durations import Duration
@@ -31,6 +31,22 @@ JobStatus = Literal[
     "redriven",
     "gone",
 ]
+JobPhase = Literal[
+    "waiting",
+    "delayed",
+    "retrying",
+    "leased",
+    "cancelling",
+    "waiting_for_parts",
+    "waiting_for_signal",
+    "sleeping",
+    "dead_lettering",
+    "redriving",
+    "completed",
+    "dead",
+    "cancelled",
+    "gone",
+]
 
 
 @dataclass(frozen=True)
@@ -50,6 +66,9 @@ class JobInfo:
     """For a dead job, the dead-letter queue that has its payload."""
     awaited_signals: tuple[str, ...] = ()
     """The names of the signals that the job is waiting for."""
+    # It is not compared, so that a JobInfo that a program builds without it still equals a found one.
+    phase: JobPhase = field(default="gone", compare=False)
+    """Unlike `status`, it tells a delay from a back-off, and is the same with and without a group."""
 
 
 @dataclass(frozen=True)
@@ -61,6 +80,8 @@ class Signal:
     """This call stored the value. It is also false if the client had to repeat a call that had succeeded."""
     timed_out: bool
     """The signal came too late, because the job had stopped waiting for it."""
+    job_dead: bool = False
+    """The job is dead. It gets the signal if you resume it, but not if you restart it."""
 
 
 @dataclass(frozen=True)
@@ -98,16 +119,25 @@ async def find_job(call: MakeCall, job: Json) -> JobInfo:
             raise
         return JobInfo(job.get("id", ""), "gone")
     item = answer["item"]
+    status = answer.get("status") or answer["state"].replace("split", "waiting_for_parts")
     return JobInfo(
         item.get("origin", item["id"]),
-        answer.get("status") or answer["state"].replace("split", "waiting_for_parts"),
+        status,
         item.get("kind", ""),
         item.get("attempts", 0),
         item.get("progress", ""),
         item.get("error", ""),
         answer.get("dead_queue", ""),
         tuple(item.get("until", ())),
+        item.get("phase") or _phase_on_older_node(status, item),
     )
+
+
+def _phase_on_older_node(status: str, item: Json) -> JobPhase:
+    """Nodes before version 0.5.0 send no phase."""
+    if status in ("waiting", "scheduled") and "retry_at" in item:
+        return "retrying"
+    return cast(JobPhase, {"scheduled": "delayed", "redriven": "redriving"}.get(status, status))
 
 
 async def cancel_job(call: MakeCall, job: Json, reason: str) -> CancelState:
@@ -136,7 +166,10 @@ async def signal_job(call: MakeCall, job: Json, name: str, value: object) -> Sig
         "queue.signal", {**job, "name": name, "value": write_value("signal", value) or "null"}
     )
     return Signal(
-        read_value(answer.get("value", "")), answer.get("created", False), answer.get("timed_out", False)
+        read_value(answer.get("value", "")),
+        answer.get("created", False),
+        answer.get("timed_out", False),
+        answer.get("job_dead", False),
     )
 
 

@@ -48,6 +48,7 @@ def outbox_row(
     unique: Literal["waiting", "done"] | Duration | None = None,
     replace: bool = False,
     max_delay: Duration | None = None,
+    protect_started: bool = False,
     alias: str = "",
     strict: bool = False,
 ) -> OutboxRow:
@@ -75,6 +76,7 @@ def outbox_row(
         unique=unique,
         replace=replace,
         max_delay=max_delay,
+        protect_started=protect_started,
         alias=alias,
     )
     return write_row(queue, item, strict)

@@ -61,7 +61,8 @@ class Tasks:
 
         Use `strict` in new programs. It refuses arguments that would arrive changed, and steps that a replay
         would get wrong. A worker gives back a job with an argument or field that its task does not know.
-        Without `strict`, each of these causes logs one warning.
+        Without `strict`, each of these causes logs one warning. Unique jobs of strict tasks also have
+        `protect_started`, so that a duplicate never displaces a workflow that has begun.
         """
         if not isinstance(queue, str) or not queue.strip():
             raise ValueError(f"queue must be a name, not {queue!r}")

@@ -21,7 +21,10 @@ class RetryLater(Exception):
 
 
 class GiveBack(Exception):
-    """Raise it to release the item. The attempt does not count; without a delay the item keeps its place."""
+    """Raise it to release the item. The attempt does not count.
+
+    Without a delay, the item keeps its place, unless it has checkpoints and no group.
+    """
 
     def __init__(self, delay: Duration = 0) -> None:
         super().__init__(delay)

@@ -219,6 +219,7 @@ function recorded({
   unique,
   unique_key,
   max_delay,
+  protect_started,
   attributes,
   ...labels
 }: QueueProduceItem): NewItem {
@@ -230,6 +231,7 @@ function recorded({
     ...(unique && { unique: unique === "waiting" || unique === "done" ? unique : parseDuration(unique) }),
     ...(unique_key && { uniqueKey: unique_key }),
     ...(max_delay && { maxDelayMs: parseDuration(max_delay) }),
+    ...(protect_started && { protectStarted: true }),
     ...(enqueue_at && { at: new Date(enqueue_at) }),
   };
 }

@@ -1,7 +1,7 @@
 import { Client } from "../client.js";
 import type { MakeCall } from "../declaring.js";
 import { writeRef } from "../jobs.js";
-import type { CancelOptions, CancelResult, JobRef, JobStatus, SignalResult } from "../jobs.js";
+import type { CancelOptions, CancelResult, JobPhase, JobRef, JobStatus, SignalResult } from "../jobs.js";
 import type { ResultOptions } from "../results.js";
 import { validate, type StandardSchema } from "./schemas.js";
 
@@ -77,6 +77,11 @@ export class Job<R = unknown> {
     return this.#client.status(this.queue, this.#ref);
   }
 
+  /** Where the job is in its life cycle. Unlike the `state` of `status`, it tells a delay from a back-off. */
+  phase(): Promise<JobPhase> {
+    return this.#client.phase(this.queue, this.#ref);
+  }
+
   /** Cancels the job and its parts. */
   cancel(options?: CancelOptions): Promise<CancelResult> {
     return this.#client.cancel(this.queue, this.#ref, options);
@@ -92,7 +97,10 @@ export class Job<R = unknown> {
     return this.#client.awaitedSignals(this.queue, this.#ref);
   }
 
-  /** Moves a waiting or delayed job to another time, by default to now. Resolves to false if it moved nothing. */
+  /**
+   * Moves a waiting or delayed job to another time, by default to now. Resolves to false if it moved nothing, as for a job
+   * that waits for its parts.
+   */
   async reschedule(time?: { delayMs?: number; at?: Date }): Promise<boolean> {
     const id = this.id || (await this.status()).id;
     return id !== "" && (await this.#client.reschedule(this.queue, [id], time)).skipped.length === 0;

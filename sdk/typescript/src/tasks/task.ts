@@ -162,8 +162,9 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
       kind,
       payload: readJson(writeJson(payload, "the payload of a task is JSON")),
     });
-    if (options.uniqueKey) return { ...item, uniqueKey: `${kind}:${options.uniqueKey}` };
-    return options.unique !== undefined || options.replace ? { ...item, uniqueKey: kind } : item;
+    if (!options.uniqueKey && options.unique === undefined && !options.replace) return item;
+    const uniqueKey = options.uniqueKey ? `${kind}:${options.uniqueKey}` : kind;
+    return { ...item, uniqueKey, ...(this.#tasks.strict && { protectStarted: options.protectStarted ?? true }) };
   }
 
   /** For a duplicate, a node returns the current id of the existing job, which changes with that job's next retry. */

@@ -27,7 +27,8 @@ export class Tasks {
    * aliases and checkpoints need `keepMs`.
    *
    * With `strict`, a producer refuses a payload that would not arrive as it was passed, and a worker gives back a job with
-   * arguments that the task's schema would drop. Without it, these cause one warning each.
+   * arguments that the task's schema would drop. Without it, these cause one warning each. Unique jobs of strict tasks also
+   * have `protectStarted`, so that a duplicate never displaces a workflow that has begun.
    */
   constructor(queue: string, options: QueueOptions & { client?: Client; strict?: boolean } = {}) {
     checkQueueName(queue);

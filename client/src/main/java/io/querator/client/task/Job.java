@@ -52,7 +52,16 @@ public final class Job<R> implements JobHandle {
   }
 
   /// @param item has the attempts, progress, last error and history of the job
-  public record Status(JobState state, StorageItem item) {}
+  public record Status(JobState state, StorageItem item) {
+    public JobPhase phase() {
+      return JobPhase.of(state, item);
+    }
+  }
+
+  /// @param stored whether the job has this value. False if another value or the wait's timeout
+  ///   came first
+  /// @param jobDead the job is dead. It gets the signal if you resume it, but not if you restart it
+  public record SignalOutcome(boolean stored, boolean jobDead) {}
 
   /// @param state `CANCELLED` or `CANCELLING`; `COMPLETED` or `DEAD` if it was too late; or `GONE`
   /// @param skippedQueues the queues in which parts keep running, because the key may not cancel
@@ -206,11 +215,17 @@ public final class Job<R> implements JobHandle {
         JobState.of(response.getItems(0).getState()), response.getSkippedQueuesList());
   }
 
-  /// Sends a signal as JSON. The job need not be waiting for it yet, but must not have ended.
+  /// Sends a signal as JSON. The job need not be waiting for it yet. It must not have ended, unless
+  /// it is dead and can be resumed, which [#sendSignal] reports.
   ///
   /// @return whether the job gets this value. False if another value or the wait's timeout came
   ///   first
   public boolean signal(String signal, Object value) {
+    return sendSignal(signal, value).stored();
+  }
+
+  /// Like [#signal], and also reports whether the job is dead.
+  public SignalOutcome sendSignal(String signal, Object value) {
     String json = NewItem.json(value).message().getBytes().toStringUtf8();
     Checkpoint stored =
         client.signal(
@@ -222,7 +237,8 @@ public final class Job<R> implements JobHandle {
                 .setValue(json)
                 .build());
     // After a lost response, the client's retry finds the value that its first attempt has stored.
-    return !stored.getTimedOut() && stored.getValue().equals(json);
+    return new SignalOutcome(
+        !stored.getTimedOut() && stored.getValue().equals(json), stored.getJobDead());
   }
 
   /// Moves a waiting or delayed job to this long from now.

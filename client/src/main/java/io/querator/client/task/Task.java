@@ -101,8 +101,24 @@ public final class Task<P extends Record, R> {
   /// Returns a job of this task for use as a part or as a
   /// [follow-up][io.querator.client.work.Item#then].
   public NewItem item(P payload) {
-    NewItem item = options.apply(NewItem.json(payload)).kind(kind()).queue(queue());
-    QueueProduceItem fields = item.message();
+    return item(payload, false);
+  }
+
+  /// @param strict the default of [NewItem#protectStarted]
+  private NewItem item(P payload, boolean strict) {
+    NewItem given = options.apply(NewItem.json(payload).protectStarted(strict));
+    QueueProduceItem fields = given.message();
+    // Older nodes refuse the field, so it is sent only where it has an effect.
+    boolean uniqueWhileWaiting =
+        fields.getUnique().isEmpty()
+            ? !fields.getUniqueKey().isEmpty()
+            : fields.getUnique().equals("waiting");
+    NewItem item =
+        given
+            .kind(kind())
+            .queue(queue())
+            .protectStarted(
+                fields.getProtectStarted() && (fields.getReplace() || uniqueWhileWaiting));
     if (!fields.getUniqueKey().isEmpty()) {
       return item.uniqueKey(kind() + ":" + fields.getUniqueKey());
     }
@@ -132,8 +148,8 @@ public final class Task<P extends Record, R> {
   }
 
   /// A produce or a schedule names the queue in its request, and not in its items.
-  NewItem itemWithoutQueue(P payload) {
-    return item(payload).queue("");
+  NewItem itemWithoutQueue(P payload, boolean strict) {
+    return item(payload, strict).queue("");
   }
 
   boolean pausesSchedule() {
@@ -156,12 +172,13 @@ public final class Task<P extends Record, R> {
 
   /// A schedule has its own times, and skips a run while the previous job is not done.
   private QueueProduceItem.Builder scheduledItem(P payload) {
-    return itemWithoutQueue(payload).message().toBuilder()
+    return itemWithoutQueue(payload, false).message().toBuilder()
         .clearDelay()
         .clearEnqueueAt()
         .clearUnique()
         .clearUniqueKey()
         .clearReplace()
+        .clearProtectStarted()
         .clearMaxDelay();
   }
 

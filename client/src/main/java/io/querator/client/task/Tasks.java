@@ -36,7 +36,8 @@ public final class Tasks implements AutoCloseable {
 
   /// Creates tasks that refuse what could silently change a value. Their workers are
   /// [strict][Worker.Builder#strict], and an argument that is declared as `Object` or with a raw
-  /// type may contain only strings, numbers, booleans, lists, and maps with string keys.
+  /// type may contain only strings, numbers, booleans, lists, and maps with string keys. The unique
+  /// jobs that they enqueue [protect a workflow that has begun][NewItem#protectStarted].
   public static Tasks strict(QueratorClient client) {
     return new Tasks(client, true);
   }
@@ -49,7 +50,8 @@ public final class Tasks implements AutoCloseable {
 
   /// Enqueues up to 1,000 jobs in one request. See [Producer#produceAll].
   public <P extends Record, R> List<Job<R>> enqueueAll(Task<P, R> task, List<P> payloads) {
-    List<NewItem> items = payloads.stream().map(task::itemWithoutQueue).toList();
+    List<NewItem> items =
+        payloads.stream().map(payload -> task.itemWithoutQueue(payload, strict)).toList();
     payloads.forEach(checks::check);
     return producer(task).produceAll(items).stream()
         .map(produced -> job(task, produced.id()))
@@ -58,7 +60,7 @@ public final class Tasks implements AutoCloseable {
 
   /// Like [#enqueue], but does not wait for the response. See [Producer#produceAsync].
   public <P extends Record, R> CompletableFuture<Job<R>> enqueueAsync(Task<P, R> task, P payload) {
-    NewItem item = task.itemWithoutQueue(payload);
+    NewItem item = task.itemWithoutQueue(payload, strict);
     checks.check(payload);
     return producer(task).produceAsync(item).thenApply(produced -> job(task, produced.id()));
   }

@@ -191,6 +191,13 @@ public final class NewItem {
     return new NewItem(message.toBuilder().setMaxDelay(GoDuration.format(value)), key);
   }
 
+  /// Makes a [duplicate][#uniqueKey] that has begun its workflow count as running, even while it
+  /// waits for a signal or sleeps. It is then not replaced, and this item runs after it. This needs
+  /// nodes of version 0.5.0. Strict tasks enqueue their unique jobs with true by default.
+  public NewItem protectStarted(boolean value) {
+    return new NewItem(message.toBuilder().setProtectStarted(value), key);
+  }
+
   /// Delays delivery by up to 365 days.
   public NewItem delay(Duration value) {
     Ranges.check("delay", value, Duration.ZERO, Limits.DELAY_MAX);

@@ -1,0 +1,52 @@
+package io.querator.client.task;
+
+import io.querator.client.message.StorageItem;
+import java.util.Arrays;
+
+/// Where a job is in its life cycle. Unlike a [JobState], it tells a delay from a back-off, and is
+/// the same with and without a group.
+public enum JobPhase {
+  /// The job can be leased as soon as it is next in its queue or group.
+  WAITING,
+  /// The job waits for a time that its producer or a reschedule has set.
+  DELAYED,
+  /// An attempt has failed, and the job waits for its back-off to end.
+  RETRYING,
+  LEASED,
+  /// The job was cancelled, and its handler has not ended yet.
+  CANCELLING,
+  WAITING_FOR_PARTS,
+  WAITING_FOR_SIGNAL,
+  SLEEPING,
+  /// The job is on its way to the dead-letter queue.
+  DEAD_LETTERING,
+  /// The job is on its way back from the dead-letter queue.
+  REDRIVING,
+  COMPLETED,
+  DEAD,
+  CANCELLED,
+  /// No such job is known. In a queue without `keep`, that includes a job that has ended.
+  GONE,
+  /// A phase that is newer than this client.
+  UNRECOGNIZED;
+
+  static JobPhase of(JobState state, StorageItem item) {
+    if (!item.getPhase().isEmpty()) {
+      return named(item.getPhase());
+    }
+    // Nodes before version 0.5.0 send no phase.
+    return switch (state) {
+      case WAITING -> item.hasRetryAt() ? RETRYING : WAITING;
+      case SCHEDULED -> item.hasRetryAt() ? RETRYING : DELAYED;
+      case REDRIVEN -> REDRIVING;
+      default -> named(state.name());
+    };
+  }
+
+  private static JobPhase named(String name) {
+    return Arrays.stream(values())
+        .filter(phase -> phase.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElse(UNRECOGNIZED);
+  }
+}

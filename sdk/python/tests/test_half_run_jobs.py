@@ -1,0 +1,128 @@
+"""What producers and operators can do to a workflow that has begun."""
+
+from collections.abc import Callable
+from typing import Any
+
+import httpx
+import pytest
+from worlds import World
+
+from querator import Client, Done, Item, NewItem, Reject, Tasks, current_item
+from querator.testing import FakeQueue, Simulation
+
+
+def test_a_job_that_waits_in_gather_is_neither_rescheduled_nor_replaced() -> None:
+    tasks = Tasks("shop", keep=600)
+
+    @tasks.task
+    def part() -> None:
+        current_item().pause("work", 60)
+
+    @tasks.task
+    def order(version: int) -> int:
+        current_item().gather("parts", [part.item()])
+        return version
+
+    with Simulation(tasks) as simulation:
+        first = order.using(unique_key="k").enqueue(1)
+        simulation.run(0)
+
+        assert not first.reschedule(0)
+        second = order.using(unique_key="k").enqueue(2)
+        third = order.using(unique_key="k", replace=True).enqueue(3)
+
+        assert (first.phase(), second.duplicate, second.phase()) == ("waiting_for_parts", False, "gone")
+        simulation.run()
+        assert (first.result(), third.result()) == (1, 3)
+
+
+@pytest.mark.parametrize(
+    ("strict", "protect_started", "phase"),
+    [(False, None, "gone"), (False, True, "sleeping"), (True, None, "sleeping"), (True, False, "gone")],
+)
+def test_strict_tasks_protect_a_sleeping_job_unless_they_opt_out(
+    strict: bool, protect_started: bool | None, phase: str
+) -> None:
+    tasks = Tasks("shop", keep=600, strict=strict)
+
+    @tasks.task
+    def remind() -> None:
+        current_item().pause("later", 60)
+
+    with Simulation(tasks) as simulation:
+        first = remind.using(unique_key="k").enqueue()
+        simulation.run(0)
+
+        remind.using(unique_key="k", replace=True, protect_started=protect_started).enqueue()
+
+        assert first.phase() == phase
+
+
+def test_only_jobs_on_which_protect_started_has_an_effect_send_it() -> None:
+    fake = FakeQueue()
+    task = Tasks("q", client=Client(transport=fake), strict=True).task(name="t")(lambda: None)
+
+    task.enqueue()
+    task.using(group="g").enqueue()
+    task.using(unique="done").enqueue()
+    task.using(unique_key="a", unique=1).enqueue()
+    task.using(unique_key="b").enqueue()
+    task.using(unique_key="c", replace=True).enqueue()
+
+    assert [each.protect_started for each in fake.items("q")] == [False] * 4 + [True] * 2
+
+
+def test_a_dead_job_stores_a_signal_for_its_resume(world: Callable[..., World]) -> None:
+    bugs = ["a bug"]
+
+    def handle(item: Item[Any]) -> Done:
+        item.once("reserve", lambda: 1)
+        if bugs:
+            raise Reject(bugs[0])
+        return Done(item.wait_for("approval"))
+
+    job = world(handle)
+    job.reaches("dead")
+
+    stored = job.signal("approval", 7)
+
+    assert (stored.created, stored.job_dead) == (True, True)
+    assert job.client.find(job.queue, job.id).phase == "dead"
+    bugs.clear()
+    job.redrive(ids=[job.id])
+    job.reaches("completed")
+    assert job.result() == 7
+
+
+@pytest.mark.parametrize(
+    ("state", "item", "phase"),
+    [
+        ("scheduled", {}, "delayed"),
+        ("waiting", {"retry_at": "2030-01-01T00:00:00Z"}, "retrying"),
+        ("split", {}, "waiting_for_parts"),
+    ],
+)
+def test_the_phase_is_derived_on_an_older_node(state: str, item: dict[str, str], phase: str) -> None:
+    node = httpx.MockTransport(
+        lambda _: httpx.Response(200, json={"state": state, "item": {"id": "1", **item}})
+    )
+
+    with Client("http://localhost", transport=node) as client:
+        assert client.find("q", "1").phase == phase
+
+
+@pytest.mark.parametrize(("expire_timeout", "phase"), [(3600, "dead"), (None, "waiting_for_parts")])
+def test_a_part_that_expires_in_a_simulation_ends_its_join(expire_timeout: int | None, phase: str) -> None:
+    tasks = Tasks("shop", keep=600)
+
+    @tasks.task
+    def order() -> None:
+        current_item().gather("parts", [NewItem(1, queue="parts")])
+
+    with Simulation(tasks) as simulation:
+        simulation.client.put_queue("parts", expire_timeout=expire_timeout)
+        job = order.enqueue()
+
+        simulation.run(1000 * 3600)
+
+        assert job.phase() == phase
