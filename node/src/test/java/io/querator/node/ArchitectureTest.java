@@ -155,11 +155,14 @@ final class ArchitectureTest {
           .accessTargetWhere(member(ItemHead.class, "dueAt"));
 
   /// Views get a `JobPhase`, and must not derive a state of their own from what it is made of.
+  /// `JobSearch` looks at damaged rows, which have no phase.
   @ArchTest
   static final ArchRule ONLY_JOB_PHASE_DERIVES_THE_STATE_THAT_CLIENTS_SEE =
       noClasses()
           .that()
           .resideInAnyPackage(API, CONNECTORS, NODE, "io.querator.service.job")
+          .and()
+          .doNotHaveSimpleName("JobSearch")
           .should()
           .accessTargetWhere(
               member(ItemHead.class, "state|isRetrying")
