@@ -39,6 +39,9 @@ final class Evidence {
   /// Lease calls of which nobody knows what they have leased, by queue.
   private final Map<String, List<Entry.Lease>> unknownLeases = new HashMap<>();
 
+  /// When the lease calls ended that got no items, by queue.
+  private final Map<String, List<Long>> emptyLeaseEnds = new HashMap<>();
+
   /// The lease parts of the calls for which [Entry.Next#mayHaveLeased] is true.
   private final List<Entry.Lease> lateNexts = new ArrayList<>();
 
@@ -137,6 +140,8 @@ final class Evidence {
     lease.items().forEach(leased -> item(leased.payload()).add(new Item.Delivery(lease, leased)));
     if (lease.result() == Result.UNKNOWN) {
       unknownLeases.computeIfAbsent(lease.queue(), _ -> new ArrayList<>()).add(lease);
+    } else if (lease.items().isEmpty()) {
+      emptyLeaseEnds.computeIfAbsent(lease.queue(), _ -> new ArrayList<>()).add(lease.span().end());
     }
   }
 
@@ -249,9 +254,20 @@ final class Evidence {
     long to = lease.span().end();
     return unknownLeases(lease.queue(), from, to) > 0
         || disturbed(from, to)
+        || mayHaveMissedItems(lease.queue(), from, to)
         || lateNexts.stream()
             .anyMatch(
                 next -> next.queue().equals(lease.queue()) && next.span().overlaps(lease.span()));
+  }
+
+  /// Whether a call ended without items while `drain-node` delayed the links between the nodes.
+  /// Another node may have leased items for that call, and gets them back only a moment later.
+  private boolean mayHaveMissedItems(String queue, long from, long to) {
+    return faults.stream()
+        .filter(fault -> fault.kind().equals("drain-node") && overlaps(fault.span(), from, to))
+        .anyMatch(fault ->
+            emptyLeaseEnds.getOrDefault(queue, List.of()).stream()
+                .anyMatch(end -> end >= from && end <= to && overlaps(fault.span(), end, end)));
   }
 
   /// Whether something was broken between two moments, or had been shortly before.

@@ -141,6 +141,17 @@ class PlaceRuleTest extends WrittenHistory {
     assertThat(broken()).isEmpty();
   }
 
+  @Test
+  void passesALeaseOutOfOrderOnlyAfterAnEmptyCallOverDelayedLinks() {
+    two().lease(2_100, 2_101, item("b", 2, 1)).lease(2_600, 2_601, item("a", 1, 1));
+    history.add(new Entry.Fault(span(1_000, 5_000), "drain-node", "n1", true));
+    assertThat(broken()).containsExactly(Rule.ORDER_IS_KEPT);
+
+    emptyNext(10, 2_020);
+
+    assertThat(broken()).isEmpty();
+  }
+
   private void emptyNext(long start, long end) {
     Entry.Lease lease =
         new Entry.Lease(span(start, end), 3, "one", 1, 0, List.of(), Result.OK, null);
