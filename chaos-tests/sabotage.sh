@@ -15,14 +15,14 @@ trap 'exit 143' TERM
 finder() {
   case $1 in
     no-fence) echo pause-node,pause-leader,isolate-node ;;
-    early-answer) echo kill-node,kill-database,lose-commits ;;
+    early-answer) echo cut-database,kill-node ;;
     no-lease-log) echo kill-node,stop-node ;;
     grant-before-release) echo drain-node ;;
     back-to-tail) echo cut-clients ;;
     group-unlocked) echo drain-node ;;
     place-forgotten) echo drain-node,kill-database,refuse-database ;;
     limit-undivided) echo drain-node ;;
-    time-repeated) echo refuse-database,lose-commits ;;
+    time-repeated) echo rolling-restart ;;
     outbox-resent) echo lose-commits,kill-database --orders 50000 --load 5 ;;
     outbox-unnumbered) echo lose-commits,kill-database --orders 50000 --load 5 ;;
     declined-dropped) echo kill-database,lose-commits --workflows 180 --load 0 ;;
@@ -82,16 +82,22 @@ by_test() {
 }
 
 by_simulation() {
+  # Several short seeds find a defect sooner than one long run.
+  chaos="--seconds 20 --faults ${1%% *}"
   case $1 in
     --scenario*) options=$1 ;;
-    *--load*) options="--faults $1" ;;
-    *) options="--faults $1 --load 20" ;;
+    *--workflows*) options="$chaos --workflows 30" ;;
+    *--jobs*) options="$chaos --jobs 200" ;;
+    *--sagas*) options="$chaos --sagas 50" ;;
+    *) options="$chaos --load 10" ;;
   esac
   ended=0
   # shellcheck disable=SC2086 # the options are meant to be split
   "$root/querator" simulate --seed "${SEED:-1}" --seeds "${SEEDS:-6}" --patch "$2" $options >"$3" 2>&1 || ended=$?
   # A build that fails also ends with 1.
   grep 'processor minutes' "$3" >/dev/null || return 3
+  # A simulation that crashes has not shown that a rule finds the defect.
+  ! grep 'the JVM has ended' "$3" || return 3
   grep -E 'processor minutes|^[A-Z_]+: ' "$3" | cut -c 1-160 | tail -n 6
   return "$ended"
 }
@@ -121,12 +127,12 @@ for name in "$@"; do
   copy=$work/$name
   status=0
   case $simulates$chosen in
-    yes*Test* | yes*--orders* | yes*--replicated*)
-      echo "== $name: skipped, because it needs a model test, an outbox or replicas"
+    yes*Test*)
+      echo "== $name: skipped, because only a unit test finds it; see docs/internals/simulation.md"
       continue
       ;;
     yes* | --scenario*)
-      if grep '^+++ b/storage/' "$patch_file" >/dev/null; then
+      if grep '^+++ b/storage/.*/postgres/' "$patch_file" >/dev/null || [ "${chosen#*--orders}" != "$chosen" ]; then
         echo "== $name: skipped, because the simulation has no real database"
         continue
       fi
