@@ -319,7 +319,7 @@ public final class TestQueue {
   /// Without the fields that only some encodings have, so that items can be compared.
   private static List<StorageItem> published(List<StorageItem> items) {
     return items.stream()
-        .map(item -> item.toBuilder().clearOrigin().clearMessageId().build())
+        .map(item -> item.toBuilder().clearOrigin().clearMessageId().clearPhase().build())
         .toList();
   }
 
