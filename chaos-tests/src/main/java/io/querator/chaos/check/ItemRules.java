@@ -3,6 +3,7 @@ package io.querator.chaos.check;
 import io.querator.chaos.check.Item.Delivery;
 import io.querator.chaos.history.Entry;
 import io.querator.chaos.history.Result;
+import io.querator.chaos.history.Span;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -15,6 +16,9 @@ final class ItemRules {
 
   /// The database's clock and the wall clock are read at different moments, and in milliseconds.
   private static final long DUE_SLACK_NANOS = 50 * NANOS_PER_MILLI;
+
+  /// A time that is less than this far away when its call arrives means "now".
+  private static final long IMMEDIATE_NANOS = 100 * NANOS_PER_MILLI;
 
   private final Evidence evidence;
   private final Holdings holdings;
@@ -105,7 +109,7 @@ final class ItemRules {
       return;
     }
     for (Entry.Produce produce : item.produces()) {
-      if (any(item.deliveries(), early -> isBefore(early, produce.dueAt()))) {
+      if (any(item.deliveries(), early -> isBefore(early, produce.dueAt(), produce.span()))) {
         broken(Rule.NOTHING_IS_EARLY, item, "it is leased before it is due");
       }
     }
@@ -114,7 +118,8 @@ final class ItemRules {
           && any(
               item.deliveries(),
               early ->
-                  retry.span().before(early.call().span()) && isBefore(early, retry.dueAt()))) {
+                  retry.span().before(early.call().span())
+                      && isBefore(early, retry.dueAt(), retry.span()))) {
         broken(Rule.NOTHING_IS_EARLY, item, "it is leased before its retry is due");
       }
     }
@@ -123,14 +128,17 @@ final class ItemRules {
           && any(
               item.deliveries(),
               early ->
-                  release.span().before(early.call().span()) && isBefore(early, release.dueAt()))) {
+                  release.span().before(early.call().span())
+                      && isBefore(early, release.dueAt(), release.span()))) {
         broken(Rule.NOTHING_IS_EARLY, item, "it was released, and is leased before it is due");
       }
     }
   }
 
-  private static boolean isBefore(Delivery delivery, long dueAt) {
-    return dueAt != 0 && delivery.call().span().end() < dueAt - DUE_SLACK_NANOS;
+  /// @param call the call that has set `dueAt`
+  private static boolean isBefore(Delivery delivery, long dueAt, Span call) {
+    long earliest = call.end() >= dueAt - IMMEDIATE_NANOS ? dueAt - IMMEDIATE_NANOS : dueAt;
+    return dueAt != 0 && delivery.call().span().end() < earliest - DUE_SLACK_NANOS;
   }
 
   /// @param next which can only come when the lease of the other is over

@@ -166,6 +166,20 @@ class CheckerTest extends WrittenHistory {
   }
 
   @Test
+  void findsWhatIsSlightlyEarly() {
+    produce(0, 1, Result.OK, 500, "a").lease(2, 440, item("a", 1, 1)).rest("one", List.of("a"));
+
+    assertThat(broken()).containsExactly(Rule.NOTHING_IS_EARLY);
+  }
+
+  @Test
+  void passesWhatWasAlmostDueWhenItArrived() {
+    produce(0, 430, Result.OK, 500, "a").lease(2, 440, item("a", 1, 1)).rest("one", List.of("a"));
+
+    assertThat(broken()).isEmpty();
+  }
+
+  @Test
   void findsARetryThatIsEarly() {
     produce(0, 1, Result.OK, "a").lease(2, 3, item("a", 1, 1)).retry(4, 5, "a", 1, 800, false);
     lease(10, 20, item("a", 2, 2)).rest("one", List.of("a"));
