@@ -384,7 +384,10 @@ public final class MongoPartitionStore implements PartitionStore {
   public List<CommitResult> commit(List<Batch> batches) {
     List<CommitResult> results = new ArrayList<>(batches.size());
     for (Batch batch : batches) {
-
+      if (!mayCommit(batch.partition().key())) {
+        results.add(new CommitResult.Unavailable(false));
+        continue;
+      }
       Surroundings.Patience patience = surroundings.patience(settings.commitTimeout());
       results.add(
           new Commit(
@@ -396,6 +399,16 @@ public final class MongoPartitionStore implements PartitionStore {
               .write());
     }
     return results;
+  }
+
+  private boolean mayCommit(PartitionKey key) {
+    try {
+      run("check the collection of partition " + key, () -> restores.beforeCommit(key));
+      return true;
+    } catch (StorageException e) {
+      commitErrors.put(key, String.valueOf(e.getMessage()));
+      return false;
+    }
   }
 
   @Override

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,10 @@ import org.slf4j.LoggerFactory;
 /// index on a new collection shows that the data is complete.
 ///
 /// If only a partition's collection is gone, and nothing is loading it, only that partition stops.
+///
+/// A store that is in use lists all collections with every poll. An idle store checks only the
+/// shared ones, and lists all of them less often the more there are, so that its reads do not grow
+/// with its queues. It makes up for that before it opens a partition or commits.
 final class RestoreWatch {
   private static final Logger log = LoggerFactory.getLogger(RestoreWatch.class);
 
@@ -37,6 +43,9 @@ final class RestoreWatch {
 
   /// A listing of many collections is slow, so the pause after it is this many times as long.
   private static final int PAUSE_FACTOR = 20;
+
+  /// What each collection adds to the time between two listings of all collections.
+  private static final Duration INTERVAL_EACH = Duration.ofMillis(50);
 
   private final String storage;
   private final Connections connections;
@@ -47,10 +56,20 @@ final class RestoreWatch {
   /// The partitions whose collections were found missing, until they are opened again.
   private final Set<PartitionKey> missing = ConcurrentHashMap.newKeySet();
 
+  /// Whether a partition was opened or written to since the last poll.
+  private final AtomicBoolean used = new AtomicBoolean();
+
+  /// Whether a poll has left out the partitions' collections since they were last listed.
+  private volatile boolean isBehind;
+
   // Guarded by this
   private final Map<String, BsonValue> uuids = new HashMap<>();
   private long elections;
   private long nextPollNanos = System.nanoTime();
+  private long listedAllNanos = System.nanoTime();
+
+  /// How many collections the last listing of all has found, or 0 if the next poll must list all.
+  private int listedAll;
 
   /// @param unguarded collections that can be read while the store is suspended
   RestoreWatch(
@@ -66,25 +85,50 @@ final class RestoreWatch {
     this.holdings = holdings;
   }
 
-  /// Checks all collections, unless that was done a moment ago.
+  /// Checks the collections that are due, unless that was done a moment ago.
   ///
   /// @throws History.ChangedException while the database is missing or incomplete
   void poll() {
     long began = System.nanoTime();
     if (isPollDue(began)) {
-      check(null);
+      boolean listsAll = used.getAndSet(false) || isListingOfAllDue(began);
+      if (!listsAll) {
+        isBehind = true;
+      }
+      check(listsAll ? null : Collections.SHARED);
       polled(began);
     }
     history.requireComplete();
+  }
+
+  /// Must be called before a commit. After an idle period, it checks the partition's collection.
+  ///
+  /// @throws History.ChangedException if that finds the database missing or incomplete
+  void beforeCommit(PartitionKey key) {
+    used.set(true);
+    if (isBehind) {
+      check(withShared(List.of(key)));
+      history.requireComplete();
+    }
   }
 
   private synchronized boolean isPollDue(long now) {
     return now - nextPollNanos >= 0;
   }
 
+  private synchronized boolean isListingOfAllDue(long now) {
+    return history.isSuspended() || now - listedAllNanos >= listedAll * INTERVAL_EACH.toNanos();
+  }
+
   private synchronized void polled(long began) {
     long pause = PAUSE_FACTOR * (System.nanoTime() - began);
     nextPollNanos = began + Math.clamp(pause, INTERVAL.toNanos(), INTERVAL_MAX.toNanos());
+  }
+
+  private static Set<String> withShared(Collection<PartitionKey> keys) {
+    Set<String> names = new HashSet<>(Collections.SHARED);
+    keys.forEach(key -> names.add(Ids.collection(key)));
+    return names;
   }
 
   /// Checks the shared collections and those of `keys` now, before something is decided by their
@@ -94,10 +138,13 @@ final class RestoreWatch {
   void require(Collection<PartitionKey> keys) {
     if (history.isSuspended()) {
       poll();
+    } else if (!keys.isEmpty()) {
+      used.set(true);
+      if (isBehind) {
+        check(null); // A restore that has begun may show only in other partitions so far.
+      }
     }
-    Set<String> names = new HashSet<>(Collections.SHARED);
-    keys.forEach(key -> names.add(Ids.collection(key)));
-    check(names);
+    check(withShared(keys));
     history.requireComplete();
   }
 
@@ -137,11 +184,21 @@ final class RestoreWatch {
     // Copied before the listing, so that a collection that is created meanwhile is not missed.
     Map<String, BsonValue> before = known(names);
     Map<String, BsonValue> now = connections.uuids(names);
+    if (names == null && isBehind) {
+      adoptUnlisted(before, now);
+    }
     boolean restored = suspended && names == null && hasNewIndex(before, now);
     Set<String> dropped = suspended ? Set.of() : dropped(before, now);
     synchronized (this) {
       if (history.version() != version || history.elections() != election) {
         return;
+      }
+      if (names == null) {
+        listedAllNanos = System.nanoTime();
+        listedAll = now.size();
+        isBehind = false;
+      } else if (election != elections) {
+        listedAll = 0;
       }
       if (restored || election != elections) {
         // An election may undo the creation of a collection that no majority had confirmed.
@@ -161,6 +218,14 @@ final class RestoreWatch {
       }
     }
     return known;
+  }
+
+  /// Other nodes may have created collections while this store was idle. Their indexes must not be
+  /// taken for the end of a restore.
+  private synchronized void adoptUnlisted(
+      Map<String, BsonValue> before, Map<String, BsonValue> now) {
+    now.forEach(before::putIfAbsent);
+    now.forEach(uuids::putIfAbsent);
   }
 
   private boolean hasNewIndex(Map<String, BsonValue> before, Map<String, BsonValue> now) {

@@ -2,18 +2,24 @@ package io.querator.node.contract;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.node.contract.CountedDatabase.Kind;
 import io.querator.storage.CountingProxy;
+import io.querator.storage.PartitionKey;
 import io.querator.storage.PartitionStore;
+import io.querator.storage.StorageException;
 import io.querator.storage.catalog.Catalogue;
 import io.querator.storage.database.Database;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,12 +50,9 @@ final class IdleReadsIT {
         for (int i = 1; i < QUEUES; i++) {
           node.queue(info -> info, "q" + i);
         }
-        // On MongoDB, a node also lists all collections, to notice a restore.
-        if (kind != Kind.MONGODB) {
-          await()
-              .atMost(CheckpointCalls.PATIENCE)
-              .until(() -> idleBytes(counted.proxy()), bytes -> bytes <= withOne + 25);
-        }
+        await()
+            .atMost(CheckpointCalls.PATIENCE)
+            .until(() -> idleBytes(counted.proxy()), bytes -> bytes <= withOne + 25);
       }
       Database database = counted.open();
       try (PartitionStore store = database.store()) {
@@ -57,6 +60,47 @@ final class IdleReadsIT {
         checkEdits(kind, database.catalogue(), counted.edit());
       }
     }
+  }
+
+  /// To notice a restore, a store on MongoDB lists collections with its heartbeats.
+  @Tag("long")
+  @Test
+  void listsAllCollectionsOfMongoLessOftenWhenThereAreMore() throws IOException, SQLException {
+    int partitions = 200;
+    try (CountedDatabase counted = CountedDatabase.of(Kind.MONGODB);
+        PartitionStore store = counted.open().store()) {
+      Random random = new Random(1);
+      IntStream.range(0, partitions).forEach(_ -> store.create(PartitionKey.random(random)));
+      long listing =
+          await()
+              .atMost(CheckpointCalls.PATIENCE)
+              .until(
+                  () -> bytesOfHeartbeat(store, counted.proxy()),
+                  bytes -> bytes > partitions * 100);
+
+      // The next listing of all is due after ten seconds.
+      await()
+          .during(Duration.ofSeconds(5))
+          .atMost(Duration.ofSeconds(9))
+          .until(() -> bytesOfHeartbeat(store, counted.proxy()), bytes -> bytes < listing / 10);
+
+      // The indexes of a collection that the store has not listed yet do not end a restore.
+      try (PartitionStore other = counted.open().store()) {
+        other.create(PartitionKey.random(random));
+      }
+      counted.edit().run("{aggregate: 'partition', pipeline: [{$out: 'partition'}], cursor: {}}");
+      await()
+          .during(Duration.ofSeconds(3))
+          .atMost(CheckpointCalls.PATIENCE)
+          .untilAsserted(
+              () -> assertThatThrownBy(store::databaseTime).isInstanceOf(StorageException.class));
+    }
+  }
+
+  private static long bytesOfHeartbeat(PartitionStore store, CountingProxy proxy) {
+    CountingProxy.Counts before = proxy.counts();
+    var _ = store.databaseTime();
+    return proxy.counts().since(before).responseBytes();
   }
 
   /// Returns the average size of the next responses, once the node has stopped using partitions.
