@@ -7,6 +7,8 @@ import io.querator.storage.item.Subqueue;
 import io.querator.storage.sql.CountQuery;
 import io.querator.storage.sql.Query;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -15,24 +17,26 @@ import java.util.List;
 /// Counts in a read-only transaction with a snapshot.
 final class PostgresCountQuery implements CountQuery {
   /// The first query takes the snapshot, and the second checks that the table exists. The settings
-  /// allow a long scan, and a sequential one, which may be the best plan here.
+  /// allow a long scan, and a sequential one, which may be the best plan here. The partition loop
+  /// waits for these statements, so they share one round trip.
   @Override
   public void takeSnapshot(Connection connection, String table) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
       statement.execute(
           """
+          SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY;
           SELECT set_config('statement_timeout', '10min', true), set_config('lock_timeout', '2s', true),
             set_config('idle_in_transaction_session_timeout', '60s', true),
             set_config('plan_cache_mode', 'force_custom_plan', true),
-            set_config('enable_seqscan', 'on', true)
-          """);
-      statement.execute("SELECT 1 FROM " + table + " LIMIT 0");
+            set_config('enable_seqscan', 'on', true);
+          SELECT 1 FROM %s LIMIT 0
+          """
+              .formatted(table));
     }
   }
 
   /// Rounds ages to whole microseconds first. A double holds those exactly, so `floor` is exact
-  /// too.
+  /// too. The transaction ends in the same round trip.
   @Override
   public Counts count(
       Connection connection, String table, PositionRange range, CountedRows kind, long baseMicros)
@@ -42,7 +46,8 @@ final class PostgresCountQuery implements CountQuery {
         SELECT count(*), coalesce(sum(
           floor(round(date_part('epoch', created_at - ?::timestamptz) * 1e6) / 1000)::bigint), 0)::bigint,
           count(*) FILTER (WHERE attempts > 0 AND due_at < ?)
-        FROM %s WHERE position BETWEEN ? AND ?%s
+        FROM %s WHERE position BETWEEN ? AND ?%s;
+        ROLLBACK
         """
             .formatted(table, CountQuery.only(kind, "? AND ?"));
     List<Object> parameters =
@@ -56,7 +61,11 @@ final class PostgresCountQuery implements CountQuery {
       parameters.addAll(
           List.of(Times.parameter(Subqueue.MIN), Times.parameter(CountQuery.lastSubqueue(kind))));
     }
-    return Query.of(sql, parameters.toArray())
-        .single(connection, row -> new Counts(row.getLong(1), row.getLong(2), row.getLong(3)));
+    try (PreparedStatement statement = Query.of(sql, parameters.toArray()).prepare(connection)) {
+      statement.execute();
+      ResultSet row = statement.getResultSet();
+      row.next();
+      return new Counts(row.getLong(1), row.getLong(2), row.getLong(3));
+    }
   }
 }
