@@ -59,11 +59,14 @@ final class BackgroundTasks {
 
   /// Forgets the tasks of the previous memory after a reload.
   ///
-  /// @param garbageAt when to start deleting the rows below the low-water marks
+  /// @param garbageAt when to start deleting the rows below the low-water marks, and the expired
+  ///   rows beyond the windows
   void restart(PartitionMemory memory, long garbageAt) {
     underWay.clear();
+    // Only the first load delays the scan, so that frequent reloads cannot prevent it.
+    long scanAt = notBefore.getOrDefault(Work.SCAN_EXPIRED, garbageAt);
     notBefore.clear();
-
+    notBefore.put(Work.SCAN_EXPIRED, scanAt);
     garbage.clear();
     expiry.clear();
     collectGarbage(memory, garbageAt);

@@ -27,9 +27,17 @@ public sealed interface LoopMessage {
   /// Expired rows that were found beyond the window of a priority backlog. The stored value `dueAt`
   /// encodes which priority that is.
   ///
+  /// @param range the range of which the scan has read the first rows
+  /// @param firstExpiry the earliest stored expiry time of the rows that were read
   /// @param next the position at which the next scan starts
   /// @param more whether the next scan should start at once
-  record ExpiredFound(long dueAt, List<ItemHead> rows, long next, boolean more)
+  record ExpiredFound(
+      long dueAt,
+      PositionRange range,
+      List<ItemHead> rows,
+      long firstExpiry,
+      long next,
+      boolean more)
       implements LoopMessage {}
 
   /// Rows below a low-water mark, which can be deleted.

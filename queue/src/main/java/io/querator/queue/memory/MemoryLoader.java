@@ -232,7 +232,7 @@ public final class MemoryLoader {
   private void window(PriorityBacklog backlog) {
     BacklogRows stored = new BacklogRows(store, opened, backlog.dueAt);
     boolean more = true;
-    while (more && backlog.wantsRefill()) {
+    while (more && backlog.wantsReadAhead()) {
       PositionRange range = backlog.beyond();
       PageLimit limit = backlog.beginRefill();
       List<StoredItem> rows = rows(() -> stored.items(range, limit));

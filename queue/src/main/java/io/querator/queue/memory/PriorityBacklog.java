@@ -29,6 +29,12 @@ public final class PriorityBacklog {
   /// A window may hold this many heads even if the node's memory budget is used up.
   private static final int HEADS_MIN = 16;
 
+  /// Until an item is taken, a window is filled ahead only this far. A failover would otherwise
+  /// read every backlog ahead, although most of them may have no consumer.
+  private static final int UNUSED_WINDOW_ITEMS = 1_000;
+
+  private static final long UNUSED_WINDOW_BYTES = 1 << 20;
+
   /// A refill expects its rows to have at least this size, and reads at least the second amount.
   private static final long EXPECTED_ITEM_BYTES = 2 << 10;
 
@@ -65,6 +71,9 @@ public final class PriorityBacklog {
   private long storedTail;
 
   private long refills;
+
+  /// Whether an item has been taken from the window since it was loaded.
+  private boolean isUsed;
 
   /// The window's size when a row last did not fit. No refill starts until the window has shrunk,
   /// because the row would be rejected again.
@@ -216,6 +225,7 @@ public final class PriorityBacklog {
 
   /// Removes `first`, which must be the window's first item.
   public void take(StoredItem first) {
+    isUsed = true;
     window.poll();
     released(first);
   }
@@ -232,6 +242,13 @@ public final class PriorityBacklog {
         && window.bytes() <= room / 2
         && window.bytes() < refusedAtBytes
         && (window.size() <= HEADS_MIN / 2 || cached.bytes() <= cached.room());
+  }
+
+  /// Whether to refill the window although no request is waiting for the rows.
+  boolean wantsReadAhead() {
+    return wantsRefill()
+        && (isUsed
+            || (window.size() < UNUSED_WINDOW_ITEMS && window.bytes() < UNUSED_WINDOW_BYTES));
   }
 
   /// Whether this backlog should be refilled before `other`. Backlogs with equally full windows

@@ -83,7 +83,7 @@ public final class PriorityBacklogs {
   public @Nullable PriorityBacklog toRefill() {
     PriorityBacklog emptiest = null;
     for (PriorityBacklog backlog : all) {
-      if (backlog.wantsRefill() && (emptiest == null || backlog.isNeedierThan(emptiest))) {
+      if (backlog.wantsReadAhead() && (emptiest == null || backlog.isNeedierThan(emptiest))) {
         emptiest = backlog;
       }
     }

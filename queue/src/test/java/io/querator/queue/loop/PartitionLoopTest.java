@@ -7,6 +7,7 @@ import io.querator.queue.AddCommand.Produce;
 import io.querator.queue.AddCommand.RequestKey;
 import io.querator.queue.Command;
 import io.querator.queue.CommitListener;
+import io.querator.queue.ControlCommand;
 import io.querator.queue.DropReason;
 import io.querator.queue.ItemId;
 import io.querator.queue.LeaseCommand;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -393,6 +395,39 @@ final class PartitionLoopTest {
     partition.advance(Duration.ofSeconds(11));
 
     assertThat(partition.loop.stats().total()).isZero();
+  }
+
+  @Test
+  void readsAnIdleBacklogAgainOnlyWhenAnItemCanHaveExpired() {
+    QueueSettings settings = new QueueSettings(LoopHarness.LEASE, Duration.ofHours(1), 0, "");
+    LoopHarness partition = new LoopHarness(settings, LoopHarness.small(2, 2), 100);
+    String large = "x".repeat(12_000); // Smaller items would all fit into the window.
+    partition.produce(large, large, large, large);
+    partition.call(
+        new ControlCommand.Configure(
+            new QueueSettings(LoopHarness.LEASE, Duration.ofMinutes(20), 0, "")));
+    partition.produce(large);
+    advanceByMinutes(partition, 10);
+    AtomicInteger reads = new AtomicInteger();
+    partition.duringRead = reads::incrementAndGet;
+
+    advanceByMinutes(partition, 9);
+    assertThat(reads).hasValue(0);
+
+    advanceByMinutes(partition, 10);
+    assertThat(partition.loop.stats().expired()).isEqualTo(1);
+
+    partition.call(
+        new ControlCommand.Configure(
+            new QueueSettings(LoopHarness.LEASE, Duration.ofMinutes(1), 0, "")));
+    partition.produce(large);
+    advanceByMinutes(partition, 10);
+    assertThat(partition.loop.stats().expired()).isEqualTo(2);
+    assertThat(partition.loop.stats().total()).isEqualTo(4);
+  }
+
+  private static void advanceByMinutes(LoopHarness partition, int minutes) {
+    IntStream.range(0, minutes).forEach(_ -> partition.advance(Duration.ofMinutes(1)));
   }
 
   @Test

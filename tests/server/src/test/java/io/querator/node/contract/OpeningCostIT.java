@@ -76,12 +76,16 @@ final class OpeningCostIT {
         .isLessThanOrEqualTo(all);
   }
 
+  /// These include the background counts, of which a partition with subqueues needs two.
   @Tag("long")
-  @Test
-  void readsOnlyTheStartOfABacklogOnPostgres() throws IOException {
-    assertThat(roundTripsEach(Kind.POSTGRES, 2, OpeningCostIT::withBacklog))
-        .isPositive()
-        .isLessThanOrEqualTo(10);
+  @ParameterizedTest
+  @CsvSource({"false, 100, 12, 5", "false, 10000, 1, 5", "true, 100, 12, 8"})
+  void readsOnlyTheStartOfABacklogOnPostgres(
+      boolean hasFeatures, int bytes, int thousands, double most) throws IOException {
+    Use start = hasFeatures ? OpeningCostIT::withAllFeatures : OpeningCostIT::plain;
+    Use use = calls -> withBacklog(calls, start.of(calls), bytes, thousands);
+
+    assertThat(roundTripsEach(Kind.POSTGRES, use)).isPositive().isLessThanOrEqualTo(most);
   }
 
   /// Creates and uses a queue.
@@ -91,19 +95,15 @@ final class OpeningCostIT {
   }
 
   private static double roundTripsEach(Kind kind, Use use) throws IOException {
-    return roundTripsEach(kind, QUEUES, use);
-  }
-
-  private static double roundTripsEach(Kind kind, int queues, Use use) throws IOException {
     try (CountedDatabase database = CountedDatabase.of(kind);
         TestServer node = database.startNode()) {
       long withoutQueues = roundTripsOfRestart(node, database.proxy());
       List<Leased> jobs;
       try (QueratorClient client = node.client()) {
-        jobs = Parallel.map(Collections.nCopies(queues, new ChainCalls(client)), use::of);
+        jobs = Parallel.map(Collections.nCopies(QUEUES, new ChainCalls(client)), use::of);
       }
 
-      double each = (roundTripsOfRestart(node, database.proxy()) - withoutQueues) / (double) queues;
+      double each = (roundTripsOfRestart(node, database.proxy()) - withoutQueues) / (double) QUEUES;
 
       try (QueratorClient client = node.client()) {
         ChainCalls calls = new ChainCalls(client);
@@ -154,16 +154,15 @@ final class OpeningCostIT {
     return job;
   }
 
-  /// Also an item of 200 KiB, and 5,000 small items behind it.
-  private static Leased withBacklog(ChainCalls calls) {
-    Leased job = plain(calls);
+  /// Adds an item of 200 KiB, and thousands of items behind it.
+  private static Leased withBacklog(ChainCalls calls, Leased job, int bytes, int thousands) {
     calls.produce(job.queue(), "x".repeat(200 << 10));
     QueueProduceRequest batch =
         QueueProduceRequest.newBuilder()
             .setQueueName(job.queue())
-            .addAllItems(Collections.nCopies(1_000, item("x".repeat(100)).build()))
+            .addAllItems(Collections.nCopies(250, item("x".repeat(bytes)).build()))
             .build();
-    IntStream.range(0, 5).forEach(_ -> calls.client().produceWithIds(batch));
+    IntStream.range(0, 4 * thousands).forEach(_ -> calls.client().produceWithIds(batch));
     return job;
   }
 
