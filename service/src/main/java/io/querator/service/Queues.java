@@ -1,6 +1,10 @@
 package io.querator.service;
 
+import static java.util.Objects.requireNonNull;
+
 import io.querator.service.catalog.DamagedDefinitions;
+import io.querator.storage.catalog.PartitionRecord;
+import io.querator.storage.catalog.QueueRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -30,6 +34,15 @@ public final class Queues {
   private final ConcurrentMap<String, ServedQueue> byName = new ConcurrentHashMap<>();
   private final ConcurrentSkipListMap<String, ServedQueue> inOrder =
       new ConcurrentSkipListMap<>(BY_NAME);
+
+  /// The queues by the name of their dead-letter queue, each sorted by name.
+  private final Map<String, Map<String, ServedQueue>> byDeadQueue = new ConcurrentHashMap<>();
+
+  private final Map<String, Integer> partitionsByStorage = new ConcurrentHashMap<>();
+
+  /// The records that those two maps reflect, by name. Owned by the service thread.
+  private final Map<String, QueueRecord> indexed = new HashMap<>();
+
   private final AtomicLong removals = new AtomicLong();
   private final DamagedDefinitions damaged = new DamagedDefinitions();
   private volatile boolean loaded;
@@ -77,9 +90,7 @@ public final class Queues {
 
   /// Returns the queues that use `name` as their dead-letter queue.
   public List<ServedQueue> withDeadQueue(String name) {
-    return inOrder.values().stream()
-        .filter(queue -> queue.record().definition().deadQueue().equals(name))
-        .toList();
+    return List.copyOf(byDeadQueue.getOrDefault(name, Map.of()).values());
   }
 
   /// Returns the name of the first queue that uses `name` as its dead-letter queue, or an empty
@@ -110,17 +121,13 @@ public final class Queues {
   }
 
   public int partitions() {
-    return byName.values().stream().mapToInt(queue -> queue.partitions().size()).sum();
+    return partitionsByStorage.values().stream().mapToInt(Integer::intValue).sum();
   }
 
   /// Counts the partitions by storage name. A partition that is being moved counts for its target
   /// storage.
   public Map<String, Integer> partitionsByStorage() {
-    Map<String, Integer> counts = new HashMap<>();
-    for (ServedQueue queue : byName.values()) {
-      queue.record().partitions().forEach(p -> counts.merge(p.goal(), 1, Integer::sum));
-    }
-    return counts;
+    return new HashMap<>(partitionsByStorage);
   }
 
   // Changes, which only the service thread makes
@@ -129,16 +136,49 @@ public final class Queues {
     loaded = true;
   }
 
+  /// Adds a queue. It must be called again when the queue has followed a new record.
   public void put(ServedQueue queue) {
     byName.put(queue.name(), queue);
     inOrder.put(queue.name(), queue);
+    QueueRecord record = queue.record();
+    String deadQueue = record.definition().deadQueue();
+    byDeadQueue
+        .computeIfAbsent(deadQueue, _ -> new ConcurrentSkipListMap<>(BY_NAME))
+        .put(queue.name(), queue);
+    QueueRecord before = indexed.put(queue.name(), record);
+    if (before != null && !before.definition().deadQueue().equals(deadQueue)) {
+      removeFromDeadQueue(before);
+    }
+    count(before == null ? List.of() : before.partitions(), record.partitions());
   }
 
   public void remove(ServedQueue queue) {
     removalListener.accept(queue);
-    byName.remove(queue.name(), queue);
+    if (byName.remove(queue.name(), queue)) {
+      QueueRecord before = requireNonNull(indexed.remove(queue.name()));
+      removeFromDeadQueue(before);
+      count(before.partitions(), List.of());
+    }
     inOrder.computeIfPresent(
         queue.name(), (_, there) -> Objects.equals(there, queue) ? null : there);
     removals.incrementAndGet();
+  }
+
+  private void removeFromDeadQueue(QueueRecord record) {
+    byDeadQueue.computeIfPresent(
+        record.definition().deadQueue(),
+        (_, users) -> {
+          users.remove(record.name());
+          return users.isEmpty() ? null : users;
+        });
+  }
+
+  /// Applies only the difference, so that no reader sees a partition twice or not at all.
+  private void count(List<PartitionRecord> before, List<PartitionRecord> after) {
+    Map<String, Integer> changes = new HashMap<>();
+    before.forEach(partition -> changes.merge(partition.goal(), -1, Integer::sum));
+    after.forEach(partition -> changes.merge(partition.goal(), 1, Integer::sum));
+    changes.forEach((storage, change) ->
+        partitionsByStorage.merge(storage, change, (a, b) -> a + b == 0 ? null : a + b));
   }
 }

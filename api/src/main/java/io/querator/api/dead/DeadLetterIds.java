@@ -63,8 +63,7 @@ record DeadLetterIds(NodeService service, ServedQueue deadQueue, RequestContext 
   /// A job is reported as dead a moment before it reaches the dead-letter queue.
   private void awaitArrivals(List<ItemId> ids, Map<ItemId, ItemId> current) {
     List<ItemId> expected =
-        service.queues().all().stream()
-            .filter(queue -> queue.settings().deadQueue().equals(deadQueue.name()))
+        service.queues().withDeadQueue(deadQueue.name()).stream()
             .flatMap(queue -> dead(queue, issuedBy(queue, ids)))
             .toList();
     // Without keep, a job that has arrived since the first lookup has left no trace in its queue.

@@ -138,9 +138,7 @@ final class RedriveHandler implements CallHandler<QueueRedriveRequest, QueueRedr
   /// that use this dead-letter queue.
   private List<ServedQueue> targets(String deadQueue, String to, CallAccess access) {
     if (to.isEmpty()) {
-      return queues.queues().all().stream()
-          .filter(queue -> queue.record().definition().deadQueue().equals(deadQueue))
-          .toList();
+      return queues.queues().withDeadQueue(deadQueue);
     }
     Texts.checkNoNul("to", to);
     if (to.equals(deadQueue)) {

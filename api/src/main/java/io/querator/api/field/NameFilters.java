@@ -21,9 +21,7 @@ public record NameFilters(Queues queues) {
     if (tenant.isEmpty() && group.isEmpty()) {
       return null;
     }
-    boolean dead =
-        queues.all().stream()
-            .anyMatch(other -> other.record().definition().deadQueue().equals(queue.name()));
+    boolean dead = !queues.withDeadQueue(queue.name()).isEmpty();
     return new ItemFilter(tenant, group, dead);
   }
 }

@@ -83,8 +83,9 @@ public record CreateQueueHandler(
   /// name would receive their dead items, so the caller must also have the permission to create
   /// those queues.
   private void checkInherits(String name, CallAccess access) {
-    service.queues().all().stream()
-        .filter(queue -> queue.record().definition().deadQueue().equals(name))
+    service
+        .queues()
+        .withDeadQueue(name)
         .forEach(queue ->
             access.check(Permission.QUEUE_CREATE, queue.record().namespace(), queue.name()));
   }

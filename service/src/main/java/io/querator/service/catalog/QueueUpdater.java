@@ -132,6 +132,7 @@ public record QueueUpdater(
   private CompletableFuture<?> change(ServedQueue queue, QueueRecord record) {
     boolean byClient = !record.updatedAt().equals(queue.record().updatedAt());
     ServedQueue.Change change = queue.follow(record);
+    queues.put(queue);
     List<QueuePartition> partitions =
         change.added().stream().map(slot -> new QueuePartition(queue, slot)).toList();
     List<CompletableFuture<?>> work = new ArrayList<>();
