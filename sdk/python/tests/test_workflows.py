@@ -36,6 +36,19 @@ def test_an_async_handler_reads_its_parts(client, keeping):
     assert result == [{"n": 3}, False, ["a", "odd", "c"]]
 
 
+def test_the_parts_of_a_kept_job_can_still_be_read_after_it_has_ended(client, keeping):
+    joined = []
+
+    def handle(item):
+        if item.part is not None:
+            return Done(item.payload)
+        return joined.append(item) if item.step else Split(map(NewItem, "ab"))
+
+    with Worker(keeping, handle, client=client):
+        client.result(keeping, client.produce(keeping, 0).id, timeout=30)
+        assert [each.result for each in joined[0].parts] == ["a", "b"]
+
+
 def test_an_item_without_a_result_raises(client, keeping):
     def reject(item):
         raise Reject("never")

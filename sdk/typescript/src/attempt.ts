@@ -1,5 +1,5 @@
 import { noteUseOfResults, runAsCurrent, type CurrentJob } from "./current-job.js";
-import { keepsNothing } from "./errors.js";
+import { keepsNothing, QueratorError } from "./errors.js";
 import type { Router } from "./handlers.js";
 import { readItem, type JobItem } from "./items.js";
 import { limited } from "./limits.js";
@@ -39,10 +39,14 @@ export class Attempt implements CurrentJob {
     { queue, partition, item: leased }: Delivered,
     private readonly links: Links,
   ) {
-    const parts = async (pivot: number) => {
-      const fields = { queue_name: queue, id: this.item.origin, pivot };
-      return (await links.call<QueuePartsResponse>("queue.parts", fields)).items ?? [];
-    };
+    const partsOf = async (id: string, pivot: number) =>
+      (await links.call<QueuePartsResponse>("queue.parts", { queue_name: queue, id, pivot })).items ?? [];
+    // The current id spares the node a search. Only the origin finds an item that has ended or moved since.
+    const parts = (pivot: number) =>
+      partsOf(this.item.id, pivot).catch((error: unknown) => {
+        if (error instanceof QueratorError && error.code === 400) return partsOf(this.item.origin, pivot);
+        throw error;
+      });
     const item = readItem(queue, partition, leased, links.cancel, { parts, progress: links.progress });
     this.#warn = links.warn ?? warnOnce;
     this.#keeps = leased.has_checkpoints !== undefined;

@@ -46,6 +46,18 @@ nodeTest("a topic is copied to its subscriptions", async ({ client, queue, newQu
   assert.deepEqual(await client.listSubscriptions(topic), []);
 });
 
+nodeTest("the parts of a kept job can still be read after it has ended", async ({ client, newQueue }) => {
+  let parts;
+  await resultOf(client, await newQueue({ keepMs: 60_000 }), (item) => {
+    if (item.payload !== 0) return new Done(item.payload);
+    if (item.step === 0) return new Split([{ payload: 1 }, { payload: 2 }]);
+    parts = item.parts;
+  });
+  const results = [];
+  for await (const part of parts) results.push(part.result);
+  assert.deepEqual(results, [1, 2]);
+});
+
 test("runItem continues a split", async () => {
   const handler = async (item) => {
     if (item.step === 0) return new Split([]);

@@ -116,18 +116,27 @@ class Poller:
             fields.pop("bytes", None)
             lease.fields = fields
             if lease.item.step:
-                lease.item.parts._fetch = self._parts_of(lease.item.origin)
+                lease.item.parts._fetch = self._parts_of(lease.item.id, lease.item.origin)
         if leases:
             self._telemetry.received([lease.item for lease in leases], time.monotonic() - began)
         return leases
 
-    def _parts_of(self, origin: str) -> FetchPage:
+    def _parts_of(self, current: str, origin: str) -> FetchPage:
         """Lets a handler read pages of parts, from any thread, through the worker's connection."""
         loop = asyncio.get_running_loop()
 
-        async def fetch(pivot: int) -> Page:
-            call = Call("queue.parts", {"queue_name": self._queue, "id": origin, "pivot": pivot})
+        async def fetch_by(item_id: str, pivot: int) -> Page:
+            call = Call("queue.parts", {"queue_name": self._queue, "id": item_id, "pivot": pivot})
             return await self._connection.repeat(call, time.monotonic() + _PARTS_SECONDS)
+
+        async def fetch(pivot: int) -> Page:
+            # The current id spares the node a search. Only the origin finds an item that has ended or moved since.
+            try:
+                return await fetch_by(current, pivot)
+            except QueratorError as error:
+                if error.code != 400:
+                    raise
+                return await fetch_by(origin, pivot)
 
         return lambda pivot: asyncio.run_coroutine_threadsafe(fetch(pivot), loop)
 

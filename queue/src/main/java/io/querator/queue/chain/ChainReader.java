@@ -108,7 +108,9 @@ public record ChainReader(PartitionStore store, Opened opened) {
         Heads.first(store.due(opened, range.after(), range.until(), limit), RESULTS_BYTES_MAX);
     reserve.accept(MemoryPool.costOf(heads));
     List<EndedPart> page = heads.isEmpty() ? List.of() : results(heads);
-    return joins(Set.of(hash)).isEmpty() ? Optional.empty() : Optional.of(page);
+    // A full page cannot have lost a result to the sweep of a finished join.
+    boolean isFull = page.size() == split.total() - from;
+    return !isFull && joins(Set.of(hash)).isEmpty() ? Optional.empty() : Optional.of(page);
   }
 
   /// The counts of a join, and the rows with the results of its ended parts, in their order.
