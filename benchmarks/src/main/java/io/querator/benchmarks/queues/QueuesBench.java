@@ -38,7 +38,8 @@ public final class QueuesBench {
   /// A lease whose response is lost with a killed node must expire before its job counts as failed.
   private static final String BUSY_LEASE = "30s";
 
-  private static final int CREATORS = 8;
+  /// Concurrent creations share their checks of the catalogue, and their writes to the Raft log.
+  private static final int CREATORS = 100;
 
   /// One queue in this many keeps its items, and has tenants and groups.
   private static final int WITH_FEATURES = 10;
@@ -141,6 +142,7 @@ public final class QueuesBench {
         "cold start",
         () -> {
           nodes.start(ThreeNodes.ALL);
+          report("served when the nodes were ready", format("%,d partitions", nodes.served()));
           nodes.awaitServed();
         });
     measure("rebalancing after the cold start", nodes::awaitBalanced);

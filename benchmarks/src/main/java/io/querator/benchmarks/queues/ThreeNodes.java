@@ -28,7 +28,11 @@ final class ThreeNodes implements AutoCloseable {
   static final List<Integer> ALL = List.of(0, 1, 2);
 
   private static final Duration PATIENCE = Duration.ofMinutes(10);
-  private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /// The page that is polled lists every partition, so frequent polls would slow its node down.
+  private static final Duration POLL_EACH = Duration.ofNanos(200_000);
+
   private static final String HEAP = "jvm_memory_used_bytes{area=\"heap\"";
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -135,8 +139,16 @@ final class ThreeNodes implements AutoCloseable {
             "expected %d served partitions, but the nodes serve %s"
                 .formatted(setup.partitions(), shares));
       }
-      Thread.sleep(POLL); // The nodes offer no notification for this.
+      Thread.sleep(
+          POLL.plus(
+              POLL_EACH.multipliedBy(
+                  setup.partitions()))); // The nodes offer no notification for this.
     }
+  }
+
+  /// Returns how many partitions the running nodes serve together.
+  long served() throws IOException {
+    return shares().stream().mapToLong(Long::longValue).sum();
   }
 
   /// Returns how many partitions each running node serves.
