@@ -130,7 +130,7 @@ class Poller:
             return await self._connection.repeat(call, time.monotonic() + _PARTS_SECONDS)
 
         async def fetch(pivot: int) -> Page:
-            # The current id spares the node a search. Only the origin finds an item that has ended or moved since.
+            # The current id spares the node a search. Only the origin finds an item that has moved or ended.
             try:
                 return await fetch_by(current, pivot)
             except QueratorError as error:
