@@ -47,14 +47,23 @@ nodeTest("a topic is copied to its subscriptions", async ({ client, queue, newQu
 });
 
 nodeTest("the parts of a kept job can still be read after it has ended", async ({ client, newQueue }) => {
+  const queue = await newQueue({ keepMs: 60_000 });
   let parts;
-  await resultOf(client, await newQueue({ keepMs: 60_000 }), (item) => {
+  const handler = (item) => {
     if (item.payload !== 0) return new Done(item.payload);
     if (item.step === 0) return new Split([{ payload: 1 }, { payload: 2 }]);
     parts = item.parts;
-  });
+  };
+  const worker = new Worker(queue, handler, { client, signals: false });
+  const running = worker.run();
   const results = [];
-  for await (const part of parts) results.push(part.result);
+  try {
+    await client.result(queue, (await client.produce(queue, 0)).id, { timeoutMs: 30_000 });
+    for await (const part of parts) results.push(part.result);
+  } finally {
+    await worker.stop();
+    await running;
+  }
   assert.deepEqual(results, [1, 2]);
 });
 
