@@ -111,7 +111,8 @@ class StorageOutageIT {
       whileAway.run();
       assertWarned(server, storage);
       database.start();
-      awaitMore(traffic, away, 1);
+      // Each partition reopens after its own backoff, and all of them are listed below.
+      away.forEach(partition -> awaitMore(traffic, List.of(partition), 1));
 
       System.out.printf(
           "%s away: the others at %.2f of their rate while it hangs, %.2f while it is down; "
