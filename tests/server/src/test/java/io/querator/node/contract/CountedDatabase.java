@@ -27,7 +27,9 @@ import org.bson.Document;
 /// @param edit runs an SQL statement, or a MongoDB command, past the proxy
 record CountedDatabase(CountingProxy proxy, String user, String password, Edit edit)
     implements AutoCloseable {
-  private static final Pattern ABOUT_PARTITIONS = Pattern.compile("q_\\w|partition");
+  /// A heartbeat on MongoDB names the shared collection `partition`, and must not count.
+  private static final Pattern ABOUT_PARTITIONS =
+      Pattern.compile("(?s)q_\\w|\\A(?!.*listCollections).*partition");
 
   enum Kind {
     POSTGRES,
