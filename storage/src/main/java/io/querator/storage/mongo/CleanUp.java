@@ -193,6 +193,12 @@ final class CleanUp {
     }
   }
 
+  boolean isRunning() {
+    synchronized (this) {
+      return running;
+    }
+  }
+
   private boolean isTrimDue() {
     return Math.min(cleaned(), last - 1) - trimmed >= surroundings.trimEvery();
   }

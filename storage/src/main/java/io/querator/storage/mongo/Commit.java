@@ -38,6 +38,7 @@ final class Commit {
 
   private final TakeOver takeOver;
   private final OpenEpochs holdings;
+  private final RestoreWatch restores;
   private final Patience patience;
   private final Batch batch;
   private final Consumer<String> errors;
@@ -46,12 +47,14 @@ final class Commit {
   Commit(
       TakeOver takeOver,
       OpenEpochs holdings,
+      RestoreWatch restores,
       Patience patience,
       Batch batch,
       Consumer<String> errors) {
     this.errors = errors;
     this.takeOver = takeOver;
     this.holdings = holdings;
+    this.restores = restores;
     this.patience = patience;
     this.batch = batch;
   }
@@ -75,7 +78,8 @@ final class Commit {
   private @Nullable TurnDocuments prepare(OpenEpoch holding) {
     while (patience.lasts() && !holding.isBroken()) {
       try {
-        if (holding.cleanUp().hasRoom()) {
+        restores.beforeCommit(holding.key());
+        if (!holding.isBroken() && holding.cleanUp().hasRoom()) {
           if (!batch.state().isEmpty()) {
             holding.allowState(batch.state());
           }

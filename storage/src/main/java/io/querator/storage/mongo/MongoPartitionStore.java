@@ -200,7 +200,7 @@ public final class MongoPartitionStore implements PartitionStore {
     run(
         "create partition " + key,
         () -> {
-          restores.require(List.of());
+          restores.requireAfterIdle();
           patiently(() -> partitions.create(key, connections.timeMicros()));
         });
   }
@@ -231,7 +231,7 @@ public final class MongoPartitionStore implements PartitionStore {
             run(
                 "drop partition " + key,
                 () -> {
-                  restores.require(List.of());
+                  restores.requireAfterIdle();
                   partitions.drop(key, connections.timeMicros());
                 }));
     holdings.forget(key);
@@ -384,31 +384,18 @@ public final class MongoPartitionStore implements PartitionStore {
   public List<CommitResult> commit(List<Batch> batches) {
     List<CommitResult> results = new ArrayList<>(batches.size());
     for (Batch batch : batches) {
-      if (!mayCommit(batch.partition().key())) {
-        results.add(new CommitResult.Unavailable(false));
-        continue;
-      }
       Surroundings.Patience patience = surroundings.patience(settings.commitTimeout());
       results.add(
           new Commit(
                   takeOver,
                   holdings,
+                  restores,
                   patience,
                   batch,
                   error -> commitErrors.put(batch.partition().key(), error))
               .write());
     }
     return results;
-  }
-
-  private boolean mayCommit(PartitionKey key) {
-    try {
-      run("check the collection of partition " + key, () -> restores.beforeCommit(key));
-      return true;
-    } catch (StorageException e) {
-      commitErrors.put(key, String.valueOf(e.getMessage()));
-      return false;
-    }
   }
 
   @Override

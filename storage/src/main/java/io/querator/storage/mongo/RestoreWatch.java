@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A store that is in use lists all collections with every poll. An idle store checks only the
 /// shared ones, and lists all of them less often the more there are, so that its reads do not grow
-/// with its queues. It makes up for that before it opens a partition or commits.
+/// with its queues. It makes up for that before it changes anything.
 final class RestoreWatch {
   private static final Logger log = LoggerFactory.getLogger(RestoreWatch.class);
 
@@ -91,7 +91,7 @@ final class RestoreWatch {
   void poll() {
     long began = System.nanoTime();
     if (isPollDue(began)) {
-      boolean listsAll = used.getAndSet(false) || isListingOfAllDue(began);
+      boolean listsAll = used.getAndSet(false) || isDeleting() || isListingOfAllDue(began);
       if (!listsAll) {
         isBehind = true;
       }
@@ -110,6 +110,11 @@ final class RestoreWatch {
       check(withShared(List.of(key)));
       history.requireComplete();
     }
+  }
+
+  /// Deletions would also reach a restored collection, and can continue long after their commit.
+  private boolean isDeleting() {
+    return holdings.all().stream().anyMatch(holding -> holding.cleanUp().isRunning());
   }
 
   private synchronized boolean isPollDue(long now) {
@@ -139,13 +144,25 @@ final class RestoreWatch {
     if (history.isSuspended()) {
       poll();
     } else if (!keys.isEmpty()) {
-      used.set(true);
-      if (isBehind) {
-        check(null); // A restore that has begun may show only in other partitions so far.
-      }
+      catchUp();
     }
     check(withShared(keys));
     history.requireComplete();
+  }
+
+  /// Like [#require], before a partition is created or dropped. Other nodes would take the indexes
+  /// of a new collection for the end of a restore.
+  void requireAfterIdle() {
+    catchUp();
+    require(List.of());
+  }
+
+  /// A restore that has begun may so far show only in collections that an idle store leaves out.
+  private void catchUp() {
+    used.set(true);
+    if (isBehind) {
+      check(null);
+    }
   }
 
   /// Returns the UUID that [#require] has found for a partition's collection, or null if it has
@@ -184,7 +201,7 @@ final class RestoreWatch {
     // Copied before the listing, so that a collection that is created meanwhile is not missed.
     Map<String, BsonValue> before = known(names);
     Map<String, BsonValue> now = connections.uuids(names);
-    if (names == null && isBehind) {
+    if (suspended && names == null && isBehind) {
       adoptUnlisted(before, now);
     }
     boolean restored = suspended && names == null && hasNewIndex(before, now);
@@ -196,7 +213,6 @@ final class RestoreWatch {
       if (names == null) {
         listedAllNanos = System.nanoTime();
         listedAll = now.size();
-        isBehind = false;
       } else if (election != elections) {
         listedAll = 0;
       }
@@ -205,6 +221,10 @@ final class RestoreWatch {
         startOver(election, now);
       } else if (!suspended) {
         compare(before, now, dropped);
+      }
+      // A comparison that suspends the store stops before it has recorded the new collections.
+      if (names == null && (suspended || !history.isSuspended())) {
+        isBehind = false;
       }
     }
   }
@@ -222,10 +242,19 @@ final class RestoreWatch {
 
   /// Other nodes may have created collections while this store was idle. Their indexes must not be
   /// taken for the end of a restore.
-  private synchronized void adoptUnlisted(
-      Map<String, BsonValue> before, Map<String, BsonValue> now) {
-    now.forEach(before::putIfAbsent);
-    now.forEach(uuids::putIfAbsent);
+  private void adoptUnlisted(Map<String, BsonValue> before, Map<String, BsonValue> now) {
+    now.forEach((name, uuid) -> {
+      PartitionKey key = Ids.partition(name);
+      // A collection without indexes may be one that the restore is loading.
+      if (key != null && !before.containsKey(name) && unguarded.hasIndexes(key)) {
+        before.put(name, uuid);
+        remember(name, uuid);
+      }
+    });
+  }
+
+  private synchronized void remember(String name, BsonValue uuid) {
+    uuids.putIfAbsent(name, uuid);
   }
 
   private boolean hasNewIndex(Map<String, BsonValue> before, Map<String, BsonValue> now) {
