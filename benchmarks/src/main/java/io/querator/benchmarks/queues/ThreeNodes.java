@@ -139,10 +139,8 @@ final class ThreeNodes implements AutoCloseable {
             "expected %d served partitions, but the nodes serve %s"
                 .formatted(setup.partitions(), shares));
       }
-      Thread.sleep(
-          POLL.plus(
-              POLL_EACH.multipliedBy(
-                  setup.partitions()))); // The nodes offer no notification for this.
+      // This polls, because the nodes offer no notification for the partitions that they serve.
+      Thread.sleep(POLL.plus(POLL_EACH.multipliedBy(setup.partitions())));
     }
   }
 
