@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /// Deletes in the background, in commit order, the documents that a partition's turns removed and
 /// its obsolete log records. Counts join the same queue, so nothing is deleted during a count.
+/// Other reads delay only the deletions of the turns that were committed after they began.
 ///
 /// This needs no fencing. It deletes only what a committed turn removed, so any node can safely
 /// repeat it at any time. Thread-safe. At most one background thread runs, and none while there is
@@ -57,6 +59,10 @@ final class CleanUp {
 
   // Guarded by this
   private final Deque<Job> jobs = new ArrayDeque<>();
+
+  /// For each read in progress, the last turn before it began.
+  private final PriorityQueue<Long> reads = new PriorityQueue<>();
+
   private long waiting;
   private long last;
   private long trimmed = -1;
@@ -123,6 +129,33 @@ final class CleanUp {
       }
     }
     task.cancel(false);
+  }
+
+  /// Runs `read`, which must obtain its [View] itself, and keeps the documents of that view until
+  /// it returns. Otherwise a record that a turn replaces meanwhile would seem to be missing,
+  /// because the old version is deleted and the new one is beyond the view.
+  <T> T whileReading(Supplier<T> read) {
+    Long turn;
+    synchronized (this) {
+      turn = last;
+      reads.add(turn);
+    }
+    try {
+      return read.get();
+    } finally {
+      synchronized (this) {
+        boolean hasWaited = mustWait(jobs.peek());
+        reads.remove(turn);
+        if (hasWaited && !mustWait(jobs.peek())) {
+          startIfIdle();
+        }
+      }
+    }
+  }
+
+  private boolean mustWait(@Nullable Job job) {
+    Long oldest = reads.peek();
+    return oldest != null && job instanceof Job.Delete(var removal) && removal.turn() > oldest;
   }
 
   /// Schedules a sweep for documents left by failed turns.
@@ -193,9 +226,9 @@ final class CleanUp {
     }
   }
 
-  boolean isRunning() {
+  boolean hasWork() {
     synchronized (this) {
-      return running;
+      return running || (!closed && !jobs.isEmpty());
     }
   }
 
@@ -216,7 +249,7 @@ final class CleanUp {
       RuntimeException failure = null;
       synchronized (this) {
         job = jobs.peek();
-        if (closed || (job == null && !isTrimDue() && !sweepWanted)) {
+        if (closed || mustWait(job) || (job == null && !isTrimDue() && !sweepWanted)) {
           running = false;
           return;
         }
@@ -339,6 +372,7 @@ final class CleanUp {
       int positions = 0;
       for (Job job : jobs) {
         if (!(job instanceof Job.Delete(var removal))
+            || mustWait(job)
             || (!next.isEmpty() && positions + removal.positions().length > DELETED_AT_ONCE)) {
           break;
         }

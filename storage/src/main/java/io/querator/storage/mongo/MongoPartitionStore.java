@@ -473,15 +473,17 @@ public final class MongoPartitionStore implements PartitionStore {
 
   private <T> T read(Opened opened, String what, Function<View, T> reader) {
     return MongoErrors.translated(
-        what + " of partition " + opened.key(), () -> reader.apply(view(opened)));
+        what + " of partition " + opened.key(), () -> withView(opened, reader));
   }
 
-  private View view(Opened opened) {
+  private <T> T withView(Opened opened, Function<View, T> reader) {
     if (restores.isStillMissing(opened.key())) {
       throw missing(opened.key());
     }
     OpenEpoch holding = holdings.current(opened);
-    return holding == null ? stored(opened.key()) : holding.view();
+    return holding == null
+        ? reader.apply(stored(opened.key()))
+        : holding.cleanUp().whileReading(() -> reader.apply(holding.view()));
   }
 
   /// Builds a view from the stored log, for a partition that this store has not opened.

@@ -114,7 +114,7 @@ final class RestoreWatch {
 
   /// Deletions would also reach a restored collection, and can continue long after their commit.
   private boolean isDeleting() {
-    return holdings.all().stream().anyMatch(holding -> holding.cleanUp().isRunning());
+    return holdings.all().stream().anyMatch(holding -> holding.cleanUp().hasWork());
   }
 
   private synchronized boolean isPollDue(long now) {

@@ -28,8 +28,8 @@ final class StateDocuments {
   /// How often a key is read while it is [Lookup#unsure].
   static final int READS_MAX = 4;
 
-  /// @param unsure the keys that have only a version which is newer than the view. A turn may have
-  ///   replaced the record during the read, which a read with a new view would show
+  /// @param unsure the keys that have only a version which is newer than the view. Another store,
+  ///   whose [CleanUp] does not know of this read, may have replaced the record in the meantime
   record Lookup(List<StateEntry> found, Set<StateKey> unsure) {}
 
   private StateDocuments() {}
