@@ -99,6 +99,9 @@ record PartLists(QueueLookup queues, Deadlines deadlines)
                   bytes -> CallMemory.reserve(memory, bytes))
               .map(page -> page.stream().map(part -> PartMessages.of(part).build()).toList());
     }
+    if (parts.isEmpty() && !slot.isOpen(open)) {
+      throw new MovedException(slot.index()); // The next owner may have replaced the join's record.
+    }
     return QueuePartsResponse.newBuilder()
         .addAllItems(parts.orElseThrow(() -> PartsHandler.missing(id)))
         .build();

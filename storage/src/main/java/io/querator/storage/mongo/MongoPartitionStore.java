@@ -252,7 +252,7 @@ public final class MongoPartitionStore implements PartitionStore {
         "list partitions",
         () -> {
           restores.require(List.of());
-          partitions.forget(connections.timeMicros());
+          partitions.forget(connections.timeMicros(), restores::requireAfterIdle);
           return partitions.created(Micros.of(before));
         });
   }
@@ -481,9 +481,13 @@ public final class MongoPartitionStore implements PartitionStore {
       throw missing(opened.key());
     }
     OpenEpoch holding = holdings.current(opened);
-    return holding == null
-        ? reader.apply(stored(opened.key()))
-        : holding.cleanUp().whileReading(() -> reader.apply(holding.view()));
+    if (holding == null) {
+      return reader.apply(stored(opened.key()));
+    }
+    T result = holding.cleanUp().whileReading(() -> reader.apply(holding.view()));
+    // The deletions of a newer epoch may not have waited for this read.
+    OpenEpoch now = holdings.current(opened);
+    return now == null || now.epoch() == holding.epoch() ? result : withView(opened, reader);
   }
 
   /// Builds a view from the stored log, for a partition that this store has not opened.
@@ -567,7 +571,10 @@ public final class MongoPartitionStore implements PartitionStore {
           () ->
               run(
                   "prune keys of partition " + opened.key(),
-                  () -> collections.items(opened.key()).delete(Ids.keysBefore(beforeMinute))));
+                  () -> {
+                    restores.beforeCommit(opened.key());
+                    collections.items(opened.key()).delete(Ids.keysBefore(beforeMinute));
+                  }));
     } catch (StorageException e) {
       log.atWarn().addKeyValue("partition", opened.key()).setCause(e).log("key cleanup failed");
     }

@@ -107,9 +107,12 @@ final class Partitions {
 
   /// Removes the remains of partitions that were dropped long ago. Also drops collections that a
   /// late insert recreated, which are unregistered and lack log record 0.
-  void forget(long now) {
+  ///
+  /// @param beforeDrop runs before each collection is dropped, and may throw to prevent that
+  void forget(long now, Runnable beforeDrop) {
     List<String> collectionNames = collections.names().get();
     for (PartitionKey key : keys(Filters.lt("dropped_at", now - REMEMBERED_MICROS))) {
+      beforeDrop.run();
       collections.drop(Ids.collection(key));
       collections.partition().delete(Filters.eq("_id", key.toString()));
     }
@@ -117,6 +120,7 @@ final class Partitions {
     for (String name : collectionNames) {
       PartitionKey key = Ids.partition(name);
       if (key != null && !known.contains(key) && !collections.hasFirstRecord(key)) {
+        beforeDrop.run();
         collections.drop(name);
         log.atInfo().addKeyValue("collection", name).log("dropped an orphaned collection");
       }

@@ -101,7 +101,8 @@ final class RestoreWatch {
     history.requireComplete();
   }
 
-  /// Must be called before a commit. After an idle period, it checks the partition's collection.
+  /// Must be called before a commit or a sweep. After an idle period, it checks the partition's
+  /// collection.
   ///
   /// @throws History.ChangedException if that finds the database missing or incomplete
   void beforeCommit(PartitionKey key) {
