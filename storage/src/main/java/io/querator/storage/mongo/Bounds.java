@@ -39,6 +39,11 @@ final class Bounds {
     return epoch;
   }
 
+  /// No committed position has a higher [Position#number].
+  long lastNumber() {
+    return Position.ready(new Epoch(epoch), 0) + ends.lastEntry().getValue().count();
+  }
+
   /// Whether a committed turn wrote an item to `position`, or a lease under that id.
   boolean isReal(long position) {
     if (base.contains(position)) {

@@ -12,6 +12,7 @@ import io.querator.storage.item.ItemExtra;
 import io.querator.storage.item.ItemHead;
 import io.querator.storage.item.OriginPage;
 import io.querator.storage.item.PageLimit;
+import io.querator.storage.item.Position;
 import io.querator.storage.item.PositionRange;
 import io.querator.storage.item.StoredItem;
 import io.querator.storage.item.Subqueue;
@@ -253,9 +254,10 @@ final class ItemReads {
     @Nullable BsonDocument[] last = {null};
     while (more[0]) {
       int[] read = {0};
+      Query query = next.apply(last[0]).first(max);
       near.documents()
           .read(
-              next.apply(last[0]).first(max),
+              last[0] == null ? query : query.and(notNewerThan(near.bounds())),
               document -> {
                 read[0]++;
                 last[0] = document;
@@ -264,6 +266,15 @@ final class ItemReads {
               });
       more[0] &= read[0] == max;
     }
+  }
+
+  /// Without this filter, a read with small pages could follow a busy producer forever. It uses
+  /// `$nor`, which has no effect on the server's choice of an index.
+  private static Bson notNewerThan(Bounds bounds) {
+    long last = bounds.lastNumber();
+    return Filters.nor(
+        Filters.gt("_id", last),
+        Filters.and(Filters.gt("_id", Position.notReady(last)), Filters.lt("_id", 0L)));
   }
 
   List<StoredItem> items(long[] positions) {

@@ -1,5 +1,6 @@
 package io.querator.storage.mongo;
 
+import com.mongodb.client.model.Filters;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 record Query(Bson filter, @Nullable Bson sort, @Nullable Bson projection, int limit) {
   static Query of(Bson filter) {
     return new Query(filter, null, null, 0);
+  }
+
+  Query and(Bson condition) {
+    return new Query(Filters.and(filter, condition), sort, projection, limit);
   }
 
   Query sorted(Bson by) {

@@ -1,8 +1,11 @@
 package io.querator.storage.mongo;
 
+import static io.querator.storage.Samples.NOW;
 import static io.querator.storage.Samples.batch;
 import static io.querator.storage.Samples.claim;
+import static io.querator.storage.Samples.item;
 import static io.querator.storage.Samples.puts;
+import static io.querator.storage.Samples.scheduled;
 import static io.querator.storage.Samples.state;
 import static io.querator.storage.Samples.states;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +16,7 @@ import io.querator.storage.CommitResult.Committed;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
+import io.querator.storage.item.PositionRange;
 import io.querator.storage.mongo.connection.Connections;
 import io.querator.storage.state.KeyEntry;
 import io.querator.storage.state.KeyHash;
@@ -26,7 +30,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A turn replaces a record after a read has begun, but before its query reaches the server.
+/// A turn commits after a read has begun, but before its query reaches the server.
 @OnServer
 final class MongoOvertakenReadIT {
   private final Queue<Runnable> background = new ConcurrentLinkedQueue<>();
@@ -92,6 +96,35 @@ final class MongoOvertakenReadIT {
     assertThat(store.keys(opened, both, KeyEntry.KEPT)).containsOnlyKeys(hash.twin());
     runBackground();
     assertThat(raw.list(Query.of(Filters.exists("hash")))).hasSize(1);
+  }
+
+  @Test
+  void findsAKeyThatIsReplacedAfterThePartitionWasOpenedAgain() {
+    KeyHash hash = KeyHash.of('k', "join");
+    commitAndCleanUp(batch(opened).keys(kept(hash)).build());
+    beforeNextRequest.set(() -> {
+      Opened next = (Opened) store.open(Map.of(opened.key(), Epoch.NONE), claim(2)).getFirst();
+      commitAndCleanUp(batch(next).removedKeys(hash).keys(kept(hash.twin())).build());
+    });
+
+    assertThat(store.keys(opened, Set.of(hash, hash.twin()), KeyEntry.KEPT))
+        .containsOnlyKeys(hash.twin());
+  }
+
+  @Test
+  void doesNotFollowItemsThatAreProducedDuringARead() {
+    beforeNextRequest.set(() -> produceBeforeEachRequest(1));
+
+    assertThat(store.heads(opened, new PositionRange(Long.MIN_VALUE, Long.MAX_VALUE), 1)).isEmpty();
+  }
+
+  private void produceBeforeEachRequest(int request) {
+    assertThat(request).as("requests of one read").isLessThanOrEqualTo(2);
+    commitAndCleanUp(
+        batch(opened)
+            .items(item(opened, 2L * request), scheduled(opened, 2L * request + 1, NOW))
+            .build());
+    beforeNextRequest.set(() -> produceBeforeEachRequest(request + 1));
   }
 
   @Test
