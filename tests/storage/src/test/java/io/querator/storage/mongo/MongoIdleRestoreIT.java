@@ -1,0 +1,93 @@
+package io.querator.storage.mongo;
+
+import static io.querator.storage.Samples.batch;
+import static io.querator.storage.Samples.claim;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.mongodb.client.model.Filters;
+import io.querator.storage.CommitResult.Committed;
+import io.querator.storage.Epoch;
+import io.querator.storage.OpenResult.Opened;
+import io.querator.storage.PartitionKey;
+import io.querator.storage.mongo.connection.Connections;
+import io.querator.storage.state.KeyEntry;
+import io.querator.storage.state.KeyHash;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A restore has replaced the collection of one partition, which an idle store does not poll. The
+/// store must notice that before it changes anything.
+@Tag("long")
+@OnServer
+final class MongoIdleRestoreIT {
+  private static final PartitionKey RESTORED = new PartitionKey(1);
+  private static final PartitionKey OTHER = new PartitionKey(2);
+  private static final PartitionKey UNREGISTERED = new PartitionKey(3);
+
+  /// With this many collections, an idle store lists all of them only every five seconds.
+  private static final int COLLECTIONS = 100;
+
+  @AutoClose private MongoPartitionStore store;
+  @AutoClose private Connections connections;
+  private Collections raw;
+  private Opened opened;
+
+  @BeforeEach
+  void beginRestore() {
+    MongoSettings settings = TestMongo.settings();
+    store = MongoPartitionStore.open(settings, null);
+    connections = new Connections(settings, null);
+    raw = connections.collections(connections.server(), collection -> collection);
+    for (int i = 0; i < COLLECTIONS; i++) {
+      raw.items(new PartitionKey(100 + i)).insert(List.of(new BsonDocument()));
+    }
+    store.create(RESTORED);
+    store.create(OTHER);
+    opened = (Opened) store.open(Map.of(RESTORED, Epoch.NONE), claim(1)).getFirst();
+    KeyEntry key = new KeyEntry(KeyHash.of('k', "a"), 1, KeyHash.of('r', ""), 1, 1);
+    assertThat(store.commit(List.of(batch(opened).keys(key).build())).getFirst())
+        .isInstanceOf(Committed.class);
+    List<BsonDocument> backup = raw.items(RESTORED).list(Query.of(Filters.empty()));
+
+    // A store gives no sign of being idle. It is after two polls, which are at least 400 ms apart.
+    await().during(Duration.ofSeconds(2)).until(() -> store.databaseTime() != null);
+    raw.drop(Ids.collection(RESTORED));
+    raw.items(RESTORED).insert(backup);
+  }
+
+  @Test
+  void createsNoPartition() {
+    assertThatThrownBy(() -> store.create(UNREGISTERED)).hasMessageContaining("is being restored");
+    assertThat(connections.uuids(null)).doesNotContainKey(Ids.collection(UNREGISTERED));
+  }
+
+  @Test
+  void dropsNoPartition() {
+    assertThatThrownBy(() -> store.drop(OTHER)).hasMessageContaining("is being restored");
+  }
+
+  @Test
+  void dropsNoCollectionThatIsBeingLoaded() {
+    raw.items(UNREGISTERED).insert(List.of(new BsonDocument()));
+
+    assertThatThrownBy(() -> store.created(Instant.now()))
+        .hasMessageContaining("is being restored");
+    assertThat(connections.uuids(null)).containsKey(Ids.collection(UNREGISTERED));
+  }
+
+  @Test
+  void prunesNoKeys() {
+    store.pruneKeys(opened, 2);
+
+    assertThat(raw.items(RESTORED).list(Query.of(Filters.exists("hash")))).hasSize(1);
+  }
+}
