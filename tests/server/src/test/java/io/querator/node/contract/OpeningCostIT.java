@@ -42,6 +42,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -55,6 +56,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// end of their first turns. A restart opens them in the same way as a failover.
 final class OpeningCostIT {
   private static final int QUEUES = 16;
+
+  /// MongoDB creates collections slowly, so with more at once the calls can reach their timeout.
+  private static final int PREPARED_AT_ONCE = 4;
 
   @Test
   void takesAtMostFiveRoundTripsForEachPartitionOnPostgres() throws IOException {
@@ -100,7 +104,11 @@ final class OpeningCostIT {
       long withoutQueues = roundTripsOfRestart(node, database.proxy());
       List<Leased> jobs;
       try (QueratorClient client = node.client()) {
-        jobs = Parallel.map(Collections.nCopies(QUEUES, new ChainCalls(client)), use::of);
+        jobs =
+            Parallel.map(
+                Collections.nCopies(QUEUES, new ChainCalls(client)),
+                new Semaphore(PREPARED_AT_ONCE),
+                use::of);
       }
 
       double each = (roundTripsOfRestart(node, database.proxy()) - withoutQueues) / (double) QUEUES;
