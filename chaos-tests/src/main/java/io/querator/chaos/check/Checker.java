@@ -33,7 +33,7 @@ public final class Checker {
     violations.addAll(PlaceRule.check(evidence));
     violations.addAll(OrderRule.check(evidence));
     violations.addAll(FlowRules.check(history));
-    violations.addAll(ScheduleRule.check(evidence));
+    violations.addAll(ScheduleRule.check(history, evidence));
     violations.addAll(OutboxRule.check(history));
     violations.addAll(SubscriberRule.check(history, evidence));
     violations.addAll(BacklogRule.check(history));
