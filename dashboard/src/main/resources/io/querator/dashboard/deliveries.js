@@ -27,12 +27,15 @@ async function sendDead(dead, { origin = '' }) {
   return below.tell(`The item is no longer waiting in ${dead}`);
 }
 
+/** @param {StorageItem} item */
+const nameOf = item => `${item.kind ?? ''} ${item.reference ?? ''}`.trim() || item.origin;
+
 /** @param {string} queue @param {StorageItem} kept */
-async function sendCopy(queue, { id }) {
-  const { payload, kind, reference, encoding, headers, tenant, group, priority } = (await call('storage/items.find', { queue_name: queue, id })).item;
+async function sendCopy(queue, kept) {
+  const { payload, kind, reference, encoding, headers, tenant, group, priority } = (await call('storage/items.find', { queue_name: queue, id: kept.id })).item;
   ask({
     title: 'Send this item again?',
-    body: () => html`<p class="all">A copy with a new webhook-id is added to the queue.</p>`,
+    body: () => html`<p class="all">A copy of <b><bdi>${nameOf(kept)}</bdi></b> with a new webhook-id is added to the queue.</p>`,
     button: () => 'Send again',
     run: async () => {
       await call('queue.produce', { queue_name: queue, request_timeout: '1m', items: [{ bytes: payload, kind, reference, encoding, headers, tenant, group, priority }] });
@@ -51,7 +54,7 @@ function row(info, { item, push_url: url = info.push?.url ?? '', push_status: st
   // Both the query and the path may hold a secret.
   const shown = url.replace(document.documentElement.dataset.payloads === 'hidden' ? /\b[/?].*/ : /\?.*/, '');
   return html`<tr>
-    <td class="row"><a class="cut" href=${link(['item', queue, item.id])}><bdi>${`${item.kind ?? ''} ${item.reference ?? ''}`.trim() || item.origin}</bdi></a></td>
+    <td class="row"><a class="cut" href=${link(['item', queue, item.id])}><bdi>${nameOf(item)}</bdi></a></td>
     <td class="row"><span class="cut" title=${shown}><b><bdi>${item.tenant}</bdi></b> ${shown}</span></td>
     <td class="row"><span class="cut">${item.dead_reason
       ? html`${isCancelled ? html`<b>Cancelled</b>` : html`<b class="dead">Failed</b>`} ${firstLine(item.error) || item.dead_reason}`

@@ -78,8 +78,11 @@ class DashboardPushIT {
           .doesNotContain("oops", "key=1");
       assertThat(tab.barriers()).isEmpty();
       tab.press("order.paid", "Send again");
+      tab.awaitText("A copy of order.paid with a new webhook-id");
       tab.confirm();
       assertThat(receiver.awaitRequests(4).getLast().body()).isEqualTo("a");
+      // The list is read once more after the dialog, and its rows must not move during the click.
+      tab.page().reload();
       tab.press("order.shipped", "Send again");
       tab.confirm();
       assertThat(receiver.awaitRequests(5).getLast().body()).isEqualTo("b");
