@@ -573,7 +573,9 @@ public final class MongoPartitionStore implements PartitionStore {
                   "prune keys of partition " + opened.key(),
                   () -> {
                     restores.beforeCommit(opened.key());
-                    collections.items(opened.key()).delete(Ids.keysBefore(beforeMinute));
+                    if (!restores.isMissing(opened.key())) {
+                      collections.items(opened.key()).delete(Ids.keysBefore(beforeMinute));
+                    }
                   }));
     } catch (StorageException e) {
       log.atWarn().addKeyValue("partition", opened.key()).setCause(e).log("key cleanup failed");
@@ -582,6 +584,11 @@ public final class MongoPartitionStore implements PartitionStore {
     if (holding != null) {
       holding.cleanUp().wantSweep();
     }
+  }
+
+  /// Whether the store has stopped polling the partitions' collections, see [RestoreWatch].
+  boolean isIdle() {
+    return restores.isBehind();
   }
 
   @Override

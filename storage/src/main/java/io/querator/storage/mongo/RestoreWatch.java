@@ -101,8 +101,8 @@ final class RestoreWatch {
     history.requireComplete();
   }
 
-  /// Must be called before a commit or a sweep. After an idle period, it checks the partition's
-  /// collection.
+  /// Must be called before a commit, and before keys are pruned. After an idle period, it checks
+  /// the partition's collection.
   ///
   /// @throws History.ChangedException if that finds the database missing or incomplete
   void beforeCommit(PartitionKey key) {
@@ -172,6 +172,10 @@ final class RestoreWatch {
     String name = Ids.collection(key);
     BsonValue known = known(Set.of(name)).get(name);
     return known != null ? known : connections.uuids(Set.of(name)).get(name);
+  }
+
+  boolean isBehind() {
+    return isBehind;
   }
 
   boolean isMissing(PartitionKey key) {

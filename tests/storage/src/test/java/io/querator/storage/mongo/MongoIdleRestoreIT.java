@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A restore has replaced the collection of one partition, which an idle store does not poll. The
 /// store must notice that before it changes anything.
@@ -58,8 +60,12 @@ final class MongoIdleRestoreIT {
         .isInstanceOf(Committed.class);
     List<BsonDocument> backup = raw.items(RESTORED).list(Query.of(Filters.empty()));
 
-    // A store gives no sign of being idle. It is after two polls, which are at least 400 ms apart.
-    await().during(Duration.ofSeconds(2)).until(() -> store.databaseTime() != null);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> {
+          var _ = store.databaseTime(); // This polls the collections.
+          return store.isIdle();
+        });
     raw.drop(Ids.collection(RESTORED));
     raw.items(RESTORED).insert(backup);
   }
@@ -73,6 +79,7 @@ final class MongoIdleRestoreIT {
   @Test
   void dropsNoPartition() {
     assertThatThrownBy(() -> store.drop(OTHER)).hasMessageContaining("is being restored");
+    assertThat(raw.partition().list(Query.of(Filters.exists("dropped_at")))).isEmpty();
   }
 
   @Test
@@ -84,8 +91,13 @@ final class MongoIdleRestoreIT {
     assertThat(connections.uuids(null)).containsKey(Ids.collection(UNREGISTERED));
   }
 
-  @Test
-  void prunesNoKeys() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void prunesNoKeys(boolean isLogLoaded) {
+    if (!isLogLoaded) {
+      raw.items(RESTORED).delete(Ids.allLog());
+    }
+
     store.pruneKeys(opened, 2);
 
     assertThat(raw.items(RESTORED).list(Query.of(Filters.exists("hash")))).hasSize(1);
