@@ -36,7 +36,7 @@ public enum Rule {
   A_GROUP_KEEPS_ITS_ORDER,
   /// No more is leased than `max_leased` allows, and no more delivered than `rate` and `burst` do.
   LIMITS_HOLD,
-  /// A schedule adds at most one item for each of its due times.
+  /// A schedule adds at most one item for each of its due times, unless commits were lost.
   A_DUE_TIME_RUNS_AT_MOST_ONCE,
   /// An order whose transaction committed has exactly one job, any other order has none, and the
   /// outbox is empty in the end.

@@ -28,10 +28,12 @@ class ScheduleRuleTest {
         .isEmpty();
   }
 
-  /// Checks items for noon in these partitions, with a promotion `seconds` after noon.
+  /// Checks items for noon in these partitions, with a lag of ten seconds that ends `seconds` after
+  /// noon.
   private static List<Rule> brokenWithPromotion(int seconds, int... partitions) {
     long startedAt = Instant.parse(NOON).minusSeconds(60).toEpochMilli();
-    Span lag = new Span(0, TimeUnit.SECONDS.toNanos(60L + seconds));
+    Span lag =
+        new Span(TimeUnit.SECONDS.toNanos(50L + seconds), TimeUnit.SECONDS.toNanos(60L + seconds));
     List<Entry> history = new ArrayList<>();
     history.add(new Entry.Setup(1, 3, null, startedAt, "promote-lagging"));
     history.add(new Entry.Lag(lag, lag));
@@ -47,6 +49,7 @@ class ScheduleRuleTest {
 
     assertThat(brokenWithPromotion(5, 1, 1, 1)).containsExactly(Rule.A_DUE_TIME_RUNS_AT_MOST_ONCE);
     assertThat(brokenWithPromotion(-5, 1, 1)).containsExactly(Rule.A_DUE_TIME_RUNS_AT_MOST_ONCE);
+    assertThat(brokenWithPromotion(45, 1, 1)).containsExactly(Rule.A_DUE_TIME_RUNS_AT_MOST_ONCE);
     assertThat(brokenWithPromotion(5, 0, 0)).containsExactly(Rule.A_DUE_TIME_RUNS_AT_MOST_ONCE);
   }
 
