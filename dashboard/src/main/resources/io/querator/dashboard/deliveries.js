@@ -35,7 +35,7 @@ async function sendCopy(queue, kept) {
   const { payload, kind, reference, encoding, headers, tenant, group, priority } = (await call('storage/items.find', { queue_name: queue, id: kept.id })).item;
   ask({
     title: 'Send this item again?',
-    body: () => html`<p class="all">A copy of <b><bdi>${nameOf(kept)}</bdi></b> with a new webhook-id is added to the queue.</p>`,
+    body: () => html`<p class="all">A copy of <b><bdi>${nameOf(kept)}</bdi></b>${tenant ? html` for <b><bdi>${tenant}</bdi></b>` : nothing} with a new webhook-id is added to the queue.</p>`,
     button: () => 'Send again',
     run: async () => {
       await call('queue.produce', { queue_name: queue, request_timeout: '1m', items: [{ bytes: payload, kind, reference, encoding, headers, tenant, group, priority }] });

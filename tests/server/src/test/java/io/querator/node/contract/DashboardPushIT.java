@@ -78,7 +78,7 @@ class DashboardPushIT {
           .doesNotContain("oops", "key=1");
       assertThat(tab.barriers()).isEmpty();
       tab.press("order.paid", "Send again");
-      tab.awaitText("A copy of order.paid with a new webhook-id");
+      tab.awaitText("A copy of order.paid for acme with a new webhook-id");
       tab.confirm();
       assertThat(receiver.awaitRequests(4).getLast().body()).isEqualTo("a");
       // The list is read once more after the dialog, and its rows must not move during the click.
