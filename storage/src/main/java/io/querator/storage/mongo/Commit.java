@@ -97,6 +97,9 @@ final class Commit {
     return null;
   }
 
+  /// Retries the insert while there is no connection. A large insert is split into several
+  /// commands, and the log record is in the last one, so the record has not been sent. If earlier
+  /// commands have arrived, the retry fails on a duplicate `_id`.
   private CommitResult send(OpenEpoch holding, TurnDocuments turn) {
     while (patience.lasts()) {
       try {
@@ -106,7 +109,7 @@ final class Commit {
       } catch (History.ChangedException e) {
         throw e;
       } catch (MongoException e) {
-        if (!MongoErrors.isNeverSent(e) || !turn.isOneMessage()) {
+        if (!MongoErrors.isNeverSent(e)) {
           return failed(holding, turn, e);
         }
         rethrowIfForAPerson(e);
@@ -117,6 +120,9 @@ final class Commit {
         return refused(holding, turn, Reason.TOO_LARGE, e);
       }
     }
+    // The first commands of a large turn may have arrived. A later turn in this epoch would commit
+    // their documents.
+    holding.breakOff();
     return new Unavailable(false);
   }
 

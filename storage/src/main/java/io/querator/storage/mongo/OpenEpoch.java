@@ -124,7 +124,7 @@ final class OpenEpoch {
     return broken;
   }
 
-  /// Forbids further writes in this epoch, because the outcome of a turn could not be determined.
+  /// Forbids further writes in this epoch, because it may contain a part of a failed turn.
   synchronized void breakOff() {
     broken = true;
   }

@@ -1,7 +1,6 @@
 package io.querator.storage.mongo;
 
 import io.querator.storage.Batch;
-import io.querator.storage.item.ItemContent;
 import io.querator.storage.item.Move;
 import io.querator.storage.item.Position;
 import io.querator.storage.item.StoredItem;
@@ -18,26 +17,12 @@ import java.util.stream.LongStream;
 import org.bson.BsonDocument;
 
 /// The documents of one turn, in the order in which they are inserted: its log record is the last.
-///
-/// @param bytes an upper bound of their size
-record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long bytes) {
-  private static final long DOCUMENT_BYTES = 400;
-
-  /// Every server accepts this many documents in one message, regardless of its settings.
-  private static final long MESSAGE_DOCUMENTS = 1_000;
-
-  private static final long MESSAGE_BYTES = 16L << 20;
-
+record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents) {
   /// Reads the items that the batch moves, and builds all documents.
   ///
   /// @throws IllegalArgumentException if a new position is not above all earlier ones
   static TurnDocuments of(Batch batch, OpenEpoch holding) {
     return new Maker(batch, holding).make();
-  }
-
-  /// Whether the driver sends all documents in one message.
-  boolean isOneMessage() {
-    return documents.size() <= MESSAGE_DOCUMENTS && bytes <= MESSAGE_BYTES;
   }
 
   /// Builds the documents of one batch. Not thread-safe.
@@ -52,8 +37,6 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
     /// restore is about to bring it back.
     private final LongStream.Builder moved = LongStream.builder();
 
-    private long bytes;
-
     Maker(Batch batch, OpenEpoch holding) {
       this.batch = batch;
       this.holding = holding;
@@ -67,7 +50,6 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
       addMoved();
       for (StoredLease lease : batch.leases()) {
         documents.add(LeaseDocuments.encode(lease));
-        bytes += 20L * lease.positions().length;
       }
       int keys = 0;
       for (KeyEntry key : batch.keys()) {
@@ -75,7 +57,6 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
       }
       for (StateEntry entry : batch.state().puts()) {
         documents.add(StateDocuments.encode(entry, holding.epoch(), number));
-        bytes += entry.value().length;
       }
       Removal removal =
           new Removal(
@@ -96,10 +77,7 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
               holding.cleanUp().cleaned(),
               removal);
       documents.add(LogDocuments.encode(turn));
-      bytes += 12L * (removal.positions().length + removal.leases().length);
-      // A state key is in the log record, and twice in the document of a put.
-      bytes += 3 * DOCUMENT_BYTES * removal.state().size();
-      return new TurnDocuments(turn, documents, bytes + DOCUMENT_BYTES * documents.size());
+      return new TurnDocuments(turn, documents);
     }
 
     private LowWater rise(LowWater mark) {
@@ -137,12 +115,10 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
     }
 
     private void add(StoredItem item) {
-      ItemContent content = item.content();
-      if (content.payload().length > partBytes) {
+      if (item.content().payload().length > partBytes) {
         holding.cleanUp().expectParts();
       }
       ItemDocuments.encode(item, partBytes, documents);
-      bytes += content.sizeBytes();
     }
 
     private void addMoved() {
@@ -168,9 +144,6 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
         addParts(move.to(), parts);
         ItemDocuments.move(document, move);
         documents.add(document);
-        byte[] extra = ItemDocuments.extra(document);
-        bytes +=
-            document.getBinary("payload").getData().length + (extra == null ? 0L : extra.length);
       }
     }
 
@@ -179,7 +152,6 @@ record TurnDocuments(LogRecord.Turn turn, List<BsonDocument> documents, long byt
       for (byte[] part : parts) {
         holding.cleanUp().expectParts();
         documents.add(ItemDocuments.partDocument(position, number++, part));
-        bytes += part.length;
       }
     }
 

@@ -140,7 +140,7 @@ public final class MongoErrors {
         : Optional.empty();
   }
 
-  /// Whether a request that goes out in one message was certainly not sent.
+  /// Whether a request, or the last command of a large insert, was certainly not sent.
   public static boolean isNeverSent(MongoException error) {
     return error instanceof MongoTimeoutException
         || error instanceof MongoSocketOpenException

@@ -1,7 +1,6 @@
 package io.querator.storage.mongo.connection;
 
 import com.mongodb.MongoBulkWriteException;
-import com.mongodb.MongoException;
 import com.mongodb.ServerAddress;
 import com.mongodb.bulk.BulkWriteError;
 import com.mongodb.bulk.BulkWriteResult;
@@ -73,13 +72,7 @@ record PinnedCollection(
     int from = 0;
     while (from < documents.size()) {
       int to = endOfCommand(documents, from);
-      try {
-        requireSuccess(send(session, documents.subList(from, to)), from);
-      } catch (MongoException e) {
-        throw from > 0 && MongoErrors.isNeverSent(e)
-            ? new MongoException("only a part of an insert was sent: " + e.getMessage(), e)
-            : e;
-      }
+      requireSuccess(send(session, documents.subList(from, to)), from);
       from = to;
     }
   }
