@@ -24,10 +24,19 @@ final class TestMysqlIT {
                 one,
                 "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE()"))
         .isEqualTo("0");
-    assertThat(query(one, "SELECT @@version")).contains(kind == Kind.MYSQL ? "8.0." : "MariaDB");
+    assertThat(query(one, "SELECT @@version")).matches(versionPattern(kind));
     assertThat(query(one, "SELECT @@innodb_flush_log_at_trx_commit + @@sync_binlog"))
         .isEqualTo("2");
     assertThat(query(one, "SELECT @@log_bin")).isEqualTo("1");
+  }
+
+  /// The bundled MySQL is the oldest supported version. An installed one can have any version.
+  private static String versionPattern(Kind kind) {
+    if (kind != Kind.MYSQL) {
+      return ".*MariaDB.*";
+    }
+    String installed = System.getenv(TestMysql.PROGRAM_VARIABLE);
+    return installed == null || installed.isBlank() ? "8\\.0\\..*" : "\\d+\\.(?!.*MariaDB).*";
   }
 
   @ParameterizedTest
