@@ -8,12 +8,14 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the examples of each page against a new node, and checks the output that the page shows.
+@Order(1) // It takes as long as all other classes together.
 final class ManualIT {
   static final String LAUNCHER =
       """
