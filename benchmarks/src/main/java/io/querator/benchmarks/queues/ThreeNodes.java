@@ -76,7 +76,8 @@ final class ThreeNodes implements AutoCloseable {
               Files.createDirectories(site.directory().resolve("n" + node)),
               List.of(),
               List.of("-jar", setup.jar().toString()),
-              List.of("-Xmx" + setup.heapMebibytes() + "m", "-XX:+UseG1GC"),
+              // JAVA_TOOL_OPTIONS may choose the serial collector, and a JVM cannot have two.
+              List.of("-Xmx" + setup.heapMebibytes() + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC"),
               variables(node),
               _ -> {});
       running.put(node, child);

@@ -103,7 +103,8 @@ record Cluster(List<ChildNode> nodes, Haproxy balancer, CleanUp cleanUp) impleme
     variables.put(ChildNode.variable("name"), directory.getFileName().toString());
     variables.put(ChildNode.variable("listen"), "127.0.0.1:0");
     variables.put(ChildNode.variable("start-timeout"), "5m");
-    List<String> jvm = new ArrayList<>(List.of("-Xmx768m", "-XX:+UseG1GC"));
+    // JAVA_TOOL_OPTIONS may choose the serial collector, and a JVM cannot have two.
+    List<String> jvm = new ArrayList<>(List.of("-Xmx768m", "-XX:-UseSerialGC", "-XX:+UseG1GC"));
     jvm.addAll(host.setup().nodeJvm());
     ChildNode node =
         ChildNode.start(
