@@ -76,7 +76,7 @@ final class ThreeNodes implements AutoCloseable {
               Files.createDirectories(site.directory().resolve("n" + node)),
               List.of(),
               List.of("-jar", setup.jar().toString()),
-              // JAVA_TOOL_OPTIONS may choose the serial collector, and a JVM cannot have two.
+              // A JVM does not start with two collectors, and JAVA_TOOL_OPTIONS may select one.
               List.of("-Xmx" + setup.heapMebibytes() + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC"),
               variables(node),
               _ -> {});

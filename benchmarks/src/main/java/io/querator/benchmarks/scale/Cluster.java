@@ -103,7 +103,7 @@ record Cluster(List<ChildNode> nodes, Haproxy balancer, CleanUp cleanUp) impleme
     variables.put(ChildNode.variable("name"), directory.getFileName().toString());
     variables.put(ChildNode.variable("listen"), "127.0.0.1:0");
     variables.put(ChildNode.variable("start-timeout"), "5m");
-    // JAVA_TOOL_OPTIONS may choose the serial collector, and a JVM cannot have two.
+    // A JVM does not start with two collectors, and JAVA_TOOL_OPTIONS may select one.
     List<String> jvm = new ArrayList<>(List.of("-Xmx768m", "-XX:-UseSerialGC", "-XX:+UseG1GC"));
     jvm.addAll(host.setup().nodeJvm());
     ChildNode node =

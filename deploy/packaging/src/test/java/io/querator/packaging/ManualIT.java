@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the examples of each page against a new node, and checks the output that the page shows.
-@Order(1) // It takes as long as all other classes together.
+@Order(1) // This class starts first, because it takes as long as all other classes together.
 final class ManualIT {
   static final String LAUNCHER =
       """
