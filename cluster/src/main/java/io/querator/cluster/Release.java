@@ -7,10 +7,11 @@ public enum Release {
   V0_2(5),
   V0_3(6),
   V0_4(7),
-  V0_5(8);
+  V0_5(8),
+  V0_6(9);
 
   /// The version of this build.
-  public static final Release CURRENT = V0_5;
+  public static final Release CURRENT = V0_6;
 
   private final int featureLevel;
 

@@ -97,7 +97,7 @@ final class InstalledIT {
         cd "$COPY"
         version=0.0.0-test-$$
         trap 'rm -rf "$HOME"/.m2/repository/io/querator/*/"$version"' EXIT
-        find checkout signup -name pom.xml -exec sed -i.old "s/0.5.0-SNAPSHOT/$version/" {} +
+        find checkout signup -name pom.xml -exec sed -i.old "s/0.6.0-SNAPSHOT/$version/" {} +
         (cd checkout && mvn --batch-mode -P '!format' -pl client -am -DskipTests install)
         rm -rf checkout
         JAVA_HOME=$JAVA_17 mvn --batch-mode -f signup package
