@@ -87,8 +87,7 @@ def finish(jobs: dict[str, Job[list[str]]]) -> None:
         part.job(alias=name).signal("part")
         assert job.result(WAIT_SECONDS) == ["reserve", "bank", "late", "approval", "part", "ship"]
         steps = [step for owner, step, _ in effects() if owner == name]
-        # Version 0.4.0 runs a step again whose error was caught.
-        assert all(steps.count(each) == 1 for each in STEPS if each != "card"), f"{name} ran {steps}"
+        assert all(steps.count(each) == 1 for each in STEPS), f"{name} ran {steps}"
 
 
 def effects() -> list[list[str]]:

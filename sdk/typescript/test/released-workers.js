@@ -1,15 +1,13 @@
-// Tests with the SDK of version 0.4.0. bin/check-compatibility builds it, and sets QUERATOR_RELEASED_SDK to its folder.
+// Tests with the SDK of the last release. bin/check-compatibility builds it, and sets QUERATOR_RELEASED_SDK to its folder.
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import * as current from "querator";
-import { BASIC, generate, violation } from "./programs.js";
 import { nodeTest, until } from "./support.js";
 
 const folder = process.env.QUERATOR_RELEASED_SDK;
-const released = { ...(await import(`${folder}/index.js`)), ...(await import(`${folder}/testing.js`)) };
-const SETTINGS = { keepMs: 600_000, retryDelayMs: 1 };
+export const released = { ...(await import(`${folder}/index.js`)), ...(await import(`${folder}/testing.js`)) };
+export const SETTINGS = { keepMs: 600_000, retryDelayMs: 1 };
 
-function serve(t, sdk, queue, handlers) {
+export function serve(t, sdk, queue, handlers) {
   const client = new sdk.Client(process.env.QUERATOR_TEST_URL);
   const worker = new sdk.Worker(queue, handlers, { client, concurrency: 2, signals: false, logger: { warn() {} } });
   worker.run();
@@ -62,34 +60,4 @@ nodeTest("both kinds of worker share a queue", async ({ client, newQueue, t }) =
   for (const sdk of [released, current]) serve(t, sdk, queue, saga(sdk, effects, versions));
   await until(async () => jobs.push(await client.produce(queue, jobs.length)) >= 10 && versions.size === 2);
   await finish(client, queue, jobs, effects);
-});
-
-nodeTest("a released worker takes no new record for a step", async ({ client, newQueue, t }) => {
-  const queue = await newQueue(SETTINGS);
-  const { id } = await client.produce(queue, 0);
-  const child = new current.Tasks(queue, { client }).task("child").job("its-id");
-  const worker = serve(t, current, queue, async (item) => {
-    await item.once("child", () => child);
-    await item.once("card", assert.fail).catch(String);
-    await item.loop("poll", () => item.once("ask", () => "new").then(() => item.waitFor("go")), 0);
-  });
-  await until(async () => (await client.awaitedSignals(queue, id)).includes("go"));
-  await worker.stop();
-  serve(t, released, queue, async ({ once }) => {
-    const [handle, ...values] = await Promise.all(
-      ["child", "card", "poll", "ask"].map((name) => once(name, () => "old")),
-    );
-    return new released.Done([handle.id, ...values]);
-  });
-  await client.signal(queue, id, "go");
-  assert.deepEqual(await client.result(queue, id), ["its-id", "old", "old", "old"]);
-});
-
-test("the property test finds the repeated payment and the skipped charges of version 0.4.0", async () => {
-  const found = [];
-  for (let seed = 1; seed <= 30; seed++)
-    found.push(await violation(generate(seed, [...BASIC, "cursor"]), released, {}));
-  const silent = found.filter((each) => each?.state === "completed");
-  assert.ok(silent.some(({ extra }) => extra.some((effect) => effect.startsWith("/fallback"))));
-  assert.ok(silent.some(({ missing }) => missing.some((effect) => effect.startsWith("/cursor"))));
 });
