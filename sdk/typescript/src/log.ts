@@ -1,5 +1,7 @@
 import type { QueueLeaseItem } from "./messages.js";
-import { describe } from "./verdicts.js";
+import { attempt, describe, isError, nestedIn } from "./verdicts.js";
+
+const NESTED_MAX = 10;
 
 export type Level = "warn" | "error";
 export type Log = (level: Level, message: string, values: Record<string, unknown>) => void;
@@ -23,6 +25,7 @@ export function logTo(logger: Logger, queues: readonly string[]): Log {
   return (level, text, more) => {
     const message = `querator: ${text}`;
     const values: Record<string, unknown> = { queue: queues.join(", "), ...more };
+    if (logger === console && "error" in values) values.error = printable(values.error);
     const { error, ...others } = values;
     try {
       if (level === "warn" || !logger.error) logger.warn(message, values);
@@ -34,4 +37,26 @@ export function logTo(logger: Logger, queues: readonly string[]): Log {
       console[level](message, { ...others, error: describe(error), loggerFailure: describe(failure) });
     }
   };
+}
+
+/**
+ * Copies only the name, message, stack and causes of an error. The console prints all other properties too, and those of
+ * HTTP and database clients hold credentials and the parameters of queries.
+ */
+function printable(thrown: unknown, seen = new Set<unknown>()): unknown {
+  if (Object(thrown) !== thrown) return thrown;
+  seen.add(thrown);
+  const copy = attempt(() => {
+    if (!isError(thrown)) return undefined;
+    const isNew = (each: unknown) => each !== undefined && !seen.has(each) && seen.size < NESTED_MAX;
+    const causes = nestedIn(thrown).flatMap((each) => (isNew(each) ? [printable(each, seen)] : []));
+    const { name, message, stack } = thrown;
+    const error =
+      causes.length > 1
+        ? new AggregateError(causes, message)
+        : new Error(message, causes.length === 1 ? { cause: causes[0] } : {});
+    error.stack = stack;
+    return Object.defineProperty(error, "name", { value: name, writable: true, configurable: true });
+  });
+  return copy ?? describe(thrown);
 }

@@ -8,6 +8,8 @@ const NESTED_MAX = 10;
 const OUTER_CHARACTERS_MAX = 500;
 const TRACES_MAX = 3;
 const MORE_FRAMES = "\n    ...";
+/** How many levels of an object `inspect` prints. */
+const PRINTED_LEVELS = 3;
 /** What a node keeps of an error. */
 export const ERROR_BYTES_MAX = 2000;
 
@@ -140,7 +142,7 @@ function withNested(text: string, outermost: unknown): string {
 }
 
 /** `error` and `suppressed` are those of a `SuppressedError`, which `using` throws. */
-function nestedIn(error: unknown): unknown[] {
+export function nestedIn(error: unknown): unknown[] {
   if (!isError(error)) return [];
   const { name, cause, error: latest, suppressed } = error as Error & Record<string, unknown>;
   return [...membersOf(error), ...(name === "SuppressedError" ? [latest, suppressed] : []), cause];
@@ -153,10 +155,25 @@ function membersOf(error: unknown): unknown[] {
 
 function ownText(thrown: unknown): string {
   return (
-    attempt(() => (isError(thrown) || typeof thrown === "string" ? String(thrown) : inspect(thrown))) ??
+    attempt(() =>
+      isError(thrown) || typeof thrown === "string" ? String(thrown) : inspect(withoutRequests(thrown)),
+    ) ??
     attempt(() => Error.prototype.toString.call(thrown)) ??
     "an error that cannot be printed"
   );
+}
+
+/** A handler can throw an HTTP response, or an object that contains an error. Both can lead to the request's credentials. */
+function withoutRequests(value: unknown, levels = PRINTED_LEVELS): unknown {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return value;
+  if (isError(value)) return String(value);
+  if ("headers" in value) {
+    const { status, statusCode, code, message } = value as Record<string, unknown>;
+    return Object.fromEntries(Object.entries({ status, statusCode, code, message }).filter(([, each]) => each));
+  }
+  if (levels === 0) return value;
+  const entries = Object.entries(value).map(([key, each]) => [key, withoutRequests(each, levels - 1)] as const);
+  return entries.every(([key, each]) => Object.is(each, Reflect.get(value, key))) ? value : Object.fromEntries(entries);
 }
 
 /** Also true of the errors of another realm, such as those that Node throws inside Jest's sandbox. */

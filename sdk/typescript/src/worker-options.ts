@@ -58,7 +58,7 @@ export interface WorkerOptions {
   signals?: boolean;
   /** False leaves the stack trace out of the `error` of a failed item. */
   stackTraces?: boolean;
-  /** Default: `console`. */
+  /** Default: `console`, which gets only the name, message, stack and causes of an error. Other loggers get the original. */
   logger?: Logger;
 }
 
