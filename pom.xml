@@ -35,17 +35,19 @@
     <module>deploy/packaging</module>
     <module>tests/sdk</module>
     <module>benchmarks</module>
+    <module>tests/runner</module>
   </modules>
 
   <properties>
     <!-- Most of them wait for processes, elections and leases most of the time. -->
     <integration-test.processes>3</integration-test.processes>
-    <!-- Which tests run, by their JUnit tags. CONTRIBUTING.md describes the tags, and the profiles that change these two. -->
+    <!-- Which tests run, by their JUnit tags. CONTRIBUTING.md describes the tags. The profiles below change these two. -->
     <integration-test.tags>basic</integration-test.tags>
     <excludedGroups>long,measurement,packages</excludedGroups>
     <!-- Which random histories the model tests run; see Seeds.histories. -->
     <querator.seeds>first</querator.seeds>
-    <!-- Tests cause faults on purpose, so what they log goes to target/*-reports. -->
+    <!-- Tests cause faults on purpose, so what they log goes to the reports. bin/test collects those in target/tests. -->
+    <test.reports>${project.build.directory}</test.reports>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -576,6 +578,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <reportsDirectory>${test.reports}/surefire-reports</reportsDirectory>
             <argLine>-Xmx2g ${test.jvm.arguments} ${test.jvm.compiler} -Dquerator.seeds=${querator.seeds}</argLine>
             <!-- Prints only each module's failures and totals, instead of two lines for each class. -->
             <statelessTestsetInfoReporter>
@@ -590,6 +593,7 @@
           <configuration>
             <forkCount>${integration-test.processes}</forkCount>
             <groups>${integration-test.tags}</groups>
+            <reportsDirectory>${test.reports}/failsafe-reports</reportsDirectory>
             <!-- The heaps grow sparingly, because several such JVMs run at once. -->
             <argLine>-Xmx6g -XX:MaxNewSize=512m -XX:MinHeapFreeRatio=25 ${test.jvm.arguments} ${test.jvm.compiler}</argLine>
           </configuration>
@@ -750,29 +754,24 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The integration tests and random histories that mvn verify leaves out, except for the long tests. -->
+    <!-- The tests of bin/test. They are compiled without checks, and therefore share target/quick with ./querator. -->
+    <profile>
+      <id>core</id>
+      <properties>
+        <excludedGroups>slow,long,measurement,packages</excludedGroups>
+        <integration-test.processes>1</integration-test.processes>
+        <maven.antrun.skip>true</maven.antrun.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
+      </build>
+    </profile>
+    <!-- The tests of CI: all except those in excludedGroups. -->
     <profile>
       <id>extended</id>
       <properties>
-        <integration-test.tags>!basic</integration-test.tags>
-        <querator.seeds>rest</querator.seeds>
+        <integration-test.tags>any() | none()</integration-test.tags>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>**/*ModelTest.java</include>
-                <include>**/*SimulationTest.java</include>
-              </includes>
-              <groups>histories</groups>
-              <reportNameSuffix>extended</reportNameSuffix>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- A class that is named with -Dit.test runs whether it is basic or extended, and prints its output. -->
     <profile>

@@ -33,6 +33,7 @@ import java.util.Collections;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// What the calls about access are refused with, in the order of their checks, and what they do.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class AccessCallsTest {
   private static final String TAG_CHARACTERS = "must be lowercase alphanumeric only";
   private static final Who NOBODY = new Who(Rights.anonymous(new AccessBook()), "anonymous", true);

@@ -27,12 +27,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Which calls are sent again, after what, and for how long.
+@Tag("slow")
 class RepetitionTest {
   private static final QueueProduceRequest PRODUCE =
       QueueProduceRequest.newBuilder().setQueueName("q").build();

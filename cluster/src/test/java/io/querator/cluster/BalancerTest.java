@@ -18,9 +18,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The rules of the balancer over random nodes, partitions and histories. `-Dseed=N` repeats one.
+@Tag("slow")
 class BalancerTest {
   private record Placed(PartitionKey key, long queue, @Nullable NodeId home)
       implements Balancer.Placed {}

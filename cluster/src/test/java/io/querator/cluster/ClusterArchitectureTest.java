@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.concurrent.Executors;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executors;
 @AnalyzeClasses(
     packages = "io.querator.cluster",
     importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
 final class ClusterArchitectureTest {
   @ArchTest
   static final ArchRule ONE_PACKAGE_SEES_ATOMIX =

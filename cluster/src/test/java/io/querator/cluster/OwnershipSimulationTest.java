@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 
 /// Random histories of a whole cluster. `-Dseed=N` repeats one, and `-Dquerator.histories=100000`
 /// runs more of them.
+@Tag("slow")
 class OwnershipSimulationTest {
   private static final int HISTORIES = 10_000;
   private static final int STEPS_MIN = 50;
   private static final int STEPS_MAX = 150;
 
   @Test
-  @Tag("histories")
   void keepsItsPromisesWhateverHappens() {
     Seeds.histories(HISTORIES, OwnershipSimulationTest::run);
   }

@@ -22,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class OwnershipTableTest {
   private static final long LEASE = 1_500;
   private static final UUID CONTROLLER = new UUID(9, 9);

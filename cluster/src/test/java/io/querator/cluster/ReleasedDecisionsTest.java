@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Seeds of different versions apply the same Raft log, so they must compute the same table.
+@Tag("slow")
 class ReleasedDecisionsTest {
   /// What [#replay] returns with the classes of each of the versions 0.1.0 to 0.4.0.
   private static final long RELEASED = -5_398_128_369_274_669_674L;

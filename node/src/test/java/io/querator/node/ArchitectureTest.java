@@ -21,6 +21,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.querator.access.AccessRefusal;
@@ -46,6 +47,7 @@ import java.util.stream.Collectors;
       ImportOption.DoNotIncludeTests.class,
       ArchitectureTest.DoNotIncludeTestJars.class
     })
+@ArchTag("slow")
 final class ArchitectureTest {
   /// Leaves out `tests/fixtures`, and the tests of other modules, which may come as jars.
   static final class DoNotIncludeTestJars implements ImportOption {

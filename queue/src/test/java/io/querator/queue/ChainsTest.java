@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kept items and outgoing rows in one partition, and how many rows the partition reads for them.
+@Tag("slow")
 final class ChainsTest {
   private static final int BACKLOG = 3_000;
   private static final Duration SECOND = Duration.ofSeconds(1);

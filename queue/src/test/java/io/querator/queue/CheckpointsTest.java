@@ -21,11 +21,13 @@ import java.util.OptionalInt;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The costs and the limits of checkpoints in one partition.
+@Tag("slow")
 final class CheckpointsTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final QueueSettings PLAIN = new QueueSettings(LoopHarness.LEASE, HOUR, 0, "");

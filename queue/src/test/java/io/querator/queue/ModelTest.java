@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /// Random histories of commands, faults, restarts and time against the plain model.
 ///
 /// `-Dseed=N` runs one of them again.
+@Tag("slow")
 final class ModelTest {
   private static final int HISTORIES = 1_000;
   private static final int STEPS = 250;
@@ -36,7 +37,6 @@ final class ModelTest {
   }
 
   @Test
-  @Tag("histories")
   void holdsTheInvariantsInRandomHistories() {
     Seeds.histories(
         HISTORIES,
@@ -44,19 +44,16 @@ final class ModelTest {
   }
 
   @Test
-  @Tag("histories")
   void holdsTheRulesOfFlowControlInRandomHistories() {
     Seeds.histories(100, seed -> new FlowHistory(seed).run(STEPS));
   }
 
   @Test
-  @Tag("histories")
   void deduplicatesByUniqueKeysInRandomHistories() {
     Seeds.histories(50, seed -> new FlowHistory(seed, true).run(STEPS));
   }
 
   @Test
-  @Tag("histories")
   void holdsTheRulesOfExactLeasesInRandomHistories() {
     Seeds.histories(100, seed -> new ExactLeaseHistory(seed).run(STEPS));
   }
@@ -77,13 +74,13 @@ final class ModelTest {
   }
 
   @Test
-  @Tag("histories")
   void exceedsNoLimitOverSeveralPartitions() {
     Seeds.histories(200, seed -> new LimitHistory(seed, LimitHistory.Defect.NONE).run(STEPS));
   }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("long")
   void findsADefectInTheDivisionOfLimits(LimitHistory.Defect defect) {
     assertThatThrownBy(() ->
             LongStream.range(0, HISTORIES)

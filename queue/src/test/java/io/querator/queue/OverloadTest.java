@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Workers take an item each tick, while 1.15 arrive, 4 % of them urgent.
+@Tag("slow")
 final class OverloadTest {
   private static final Duration TICK = Duration.ofMillis(10);
   private static final int TICKS = 5_000;

@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A storage that answers nothing, neither good nor bad, holds up nothing of another one's.
+@Tag("slow")
 class StorageHangsTest {
   private final Hang first = new Hang();
   private final Hang second = new Hang();

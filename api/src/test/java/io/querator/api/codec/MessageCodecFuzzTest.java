@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.fail;
 import com.google.protobuf.Message;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Bodies that were damaged at random are read or refused, never anything else. Repeat a failure
 /// with `-Dseed=`.
+@Tag("slow")
 class MessageCodecFuzzTest {
   private static final int BODIES = 5_000;
   private static final ListGate ALL = ListGate.upTo(Integer.MAX_VALUE);

@@ -10,10 +10,12 @@ import io.querator.client.message.QueueOverview;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the codec with protobuf's own JSON, message by message. Repeat a failure with
 /// `-Dseed=`.
+@Tag("slow")
 class MessageCodecOracleTest {
   private static final int MESSAGES = 1000;
   private static final ListGate ALL = ListGate.upTo(Integer.MAX_VALUE);

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Waits for shell scripts that stand in for a slow node and for a hanging node.
+@Tag("slow")
 final class ChildNodeTest {
   @Test
   void waitsLongerThanItsPatienceWhileTheNodePrints(@TempDir Path directory)

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// With any crashes, retries and waits, a workflow has the effects of a run straight through, or it
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dseed=42` repeats one program, `-Dquerator.histories=5000` runs more of them, and
 /// `-Dquerator.kinds=FALLBACK,PAUSE` limits what they consist of.
+@Tag("slow")
 final class ReplayPropertyTest {
   record Input(String text) {}
 

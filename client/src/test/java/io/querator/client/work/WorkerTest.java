@@ -30,6 +30,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import sun.misc.SignalHandler;
 /// What a real node cannot be made to do at a chosen moment. The scenarios of `tests/sdk` have the
 /// rest.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class WorkerTest {
   private final SteppedNode node = new SteppedNode();
   private final List<Worker> workers = new CopyOnWriteArrayList<>();

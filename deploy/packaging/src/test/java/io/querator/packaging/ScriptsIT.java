@@ -13,7 +13,8 @@ final class ScriptsIT {
 
       shell.run(
           "cd \"$ROOT\"",
-          "shellcheck $(grep -rlx --exclude-dir=target '#!/bin/sh' querator bin deploy)");
+          "shellcheck $(grep -rlxE --exclude-dir=target '#!/(bin/|usr/bin/env ba)sh'"
+              + " querator bin deploy .ci)");
     }
   }
 }

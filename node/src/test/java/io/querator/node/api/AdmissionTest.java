@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Offers an item from every source to a queue in every state that an admission rule looks at.
+@Tag("slow")
 class AdmissionTest {
   @AutoClose private static final TestNode NODE = new TestNode(new AdminKey());
 

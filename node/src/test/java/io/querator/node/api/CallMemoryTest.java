@@ -15,11 +15,13 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What calls reserve, and what happens while a pool is full.
 @Timeout(120)
+@Tag("slow")
 final class CallMemoryTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

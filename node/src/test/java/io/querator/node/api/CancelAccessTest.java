@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who may cancel which items, and which requests are refused.
+@Tag("slow")
 class CancelAccessTest {
   @AutoClose private final TestNode node = new TestNode(new AdminKey());
   private String order = "";

@@ -8,9 +8,11 @@ import io.querator.node.api.TestNode.Answer;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Follow-ups, parts and subscriptions respect permissions and quotas across namespaces.
+@Tag("slow")
 class ChainAccessTest {
   @AutoClose private final TestNode node = new TestNode(new AdminKey());
 

@@ -16,9 +16,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The metrics of kept, outgoing, copied and missed items show what a partition has done.
+@Tag("slow")
 class ChainMetricsTest {
   @AutoClose private final TestNode node = new TestNode();
   @AutoClose private final NodeMetrics metrics = new NodeMetrics("1.2.3");

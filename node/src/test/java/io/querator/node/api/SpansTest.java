@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The spans of one node. Those of several are tested in the module tests/sdk.
+@Tag("slow")
 final class SpansTest {
   private static final String FIRST = "a".repeat(32);
   private static final String SECOND = "b".repeat(32);

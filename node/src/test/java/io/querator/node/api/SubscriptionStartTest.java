@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A subscription is in force when `subscriptions.put` returns, even if another node has stored it
 /// and the owner of the partition has missed the announcement.
+@Tag("slow")
 class SubscriptionStartTest {
   private static final String TO_MAIL = "{'queue_name':'events','to':'mail','kinds':[%s]}";
   private static final String WITH_END =

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How many rows and keys a node reads to list the kept jobs of one tenant.
+@Tag("slow")
 final class TenantSearchTest {
   private static final int OTHERS = 2_000;
 

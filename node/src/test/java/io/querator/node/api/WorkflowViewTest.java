@@ -26,11 +26,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `queue.explain`, `queue.parts`, searches and overviews say about workflows.
+@Tag("slow")
 class WorkflowViewTest {
   @AutoClose private final TestNode node = new TestNode(new AdminKey());
 

@@ -7,9 +7,11 @@ import io.querator.cluster.NodeId;
 import io.querator.node.peer.message.Wire;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Node c wants to join. The seed node a can call it, and the seed node b cannot.
+@Tag("slow")
 final class AddressCheckTest {
   private volatile Set<String> unreachableForB = Set.of("c");
   private final AddressCheck check =

@@ -25,11 +25,13 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The metrics of a node that has more queues than labels.
+@Tag("slow")
 class QueueLabelsTest {
   private static final String WAITING = "queue_waiting_items";
   private static final String COMPLETED = "queue_items_completed_total";

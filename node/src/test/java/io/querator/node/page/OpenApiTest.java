@@ -35,12 +35,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The description of the API says what the table of calls and the messages say, no more and no
 /// less.
+@Tag("slow")
 class OpenApiTest {
   private static final String JSON = "application/json";
   private static final String PROTOBUF = "application/protobuf";

@@ -24,11 +24,13 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// When schedules run, and that their rows are no items.
+@Tag("slow")
 final class CronSchedulesTest {
   private final CronHarness queue = new CronHarness(false);
 

@@ -47,12 +47,14 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With these limits, a partition parks jobs from 16 markers on, and allows 160 markers.
+@Tag("slow")
 final class ParkedJobsTest {
   private static final Duration DAY = Duration.ofDays(1);
   private static final int MANY = 16;

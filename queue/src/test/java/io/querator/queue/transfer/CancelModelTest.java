@@ -15,11 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs random [CancelHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N` repeats
 /// one.
 @ExtendWith(SilentLog.class)
+@Tag("slow")
 final class CancelModelTest {
   private static final int STEPS = 400;
 
   @Test
-  @Tag("histories")
   void keepsThePromise() {
     Seeds.histories(30, seed -> assertThat(run(seed, CancelDefect.NONE, "")).isEmpty());
   }
@@ -42,6 +42,7 @@ final class CancelModelTest {
     "KEYS_LOST,a cancelled part was delivered",
     "REPORTS_LOST,waits for ever"
   })
+  @Tag("long")
   void findsAPlantedDefect(CancelDefect defect, String problem) {
     assertThat(LongStream.range(0, 200).anyMatch(seed -> !run(seed, defect, problem).isEmpty()))
         .isTrue();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.querator.storage.Seeds;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs random [ChainHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N` repeats
 /// one.
 @ExtendWith(SilentLog.class)
+@Tag("slow")
 final class ChainModelTest {
   private static final int STEPS = 300;
 
@@ -56,6 +58,7 @@ final class ChainModelTest {
     "CURSORS_LOST,(has arrived twice in copies|the count of copies)",
     "SUMMARY_LOST,the count of (kept|outgoing) rows"
   })
+  @Tag("long")
   void findsAPlantedDefect(ChainHistory.Defect defect, String message) {
     assertThatThrownBy(() -> LongStream.range(0, 2_000).forEach(seed -> run(seed, defect)))
         .hasMessageFindingMatch(message);

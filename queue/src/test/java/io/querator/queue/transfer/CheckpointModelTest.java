@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs random [CheckpointHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N`
 /// repeats one.
 @ExtendWith(SilentLog.class)
+@Tag("slow")
 final class CheckpointModelTest {
   private static final int STEPS = 300;
 
   @Test
-  @Tag("histories")
   void keepsAllPromises() {
     Seeds.histories(50, seed -> run(seed, CheckpointDefect.NONE));
   }
@@ -43,6 +43,7 @@ final class CheckpointModelTest {
     "ROUND_LOST,a loop enters each round once",
     "LARGE_VALUE_LOST,every listed checkpoint exists"
   })
+  @Tag("long")
   void findsAPlantedDefect(CheckpointDefect defect, String promise) {
     assertThat(LongStream.range(0, 500).anyMatch(seed -> violation(seed, defect).contains(promise)))
         .isTrue();

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs random [HandlerHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N`
 /// repeats one.
 @ExtendWith(SilentLog.class)
+@Tag("slow")
 final class HandlerModelTest {
   private static final int STEPS = 300;
 
   @Test
-  @Tag("histories")
   void keepsAllInvariants() {
     Seeds.histories(30, seed -> run(seed, HandlerDefect.NONE));
   }
@@ -55,6 +55,7 @@ final class HandlerModelTest {
     "NOT_RETAINED,that handlers need",
     "NEVER_RELEASED,at rest"
   })
+  @Tag("long")
   void findsAPlantedDefect(HandlerDefect defect, String message) {
     boolean found =
         LongStream.range(0, 50)

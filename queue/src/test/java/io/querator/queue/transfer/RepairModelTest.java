@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Runs random [RepairHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N` repeats
 /// one.
 @ExtendWith(SilentLog.class)
+@Tag("slow")
 final class RepairModelTest {
   private static final int STEPS = 300;
 
   @Test
-  @Tag("histories")
   void keepsAllInvariants() {
     Seeds.histories(50, seed -> run(seed, RepairDefect.NONE));
   }
@@ -47,6 +47,7 @@ final class RepairModelTest {
     "RESULTS_LOST,the results of the last split",
     "RESULTS_STAY,rows at rest"
   })
+  @Tag("long")
   void findsAPlantedDefect(RepairDefect defect, String message) {
     // In some histories, another check notices the defect first.
     boolean found =

@@ -26,11 +26,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks how the subscriptions of one topic share their reads, and keep their places.
+@Tag("slow")
 final class SharedCopiesTest {
   private static final List<String> SUBSCRIBERS = List.of("a", "b", "c");
 

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Runs random [TransferHistory]s. `-Dquerator.histories=N` runs more of them, and `-Dseed=N`
 /// repeats one.
 @ExtendWith(SilentLog.class)
+@Tag("slow")
 final class TransferModelTest {
   private static final int STEPS = 300;
 
   @Test
-  @Tag("histories")
   void deliversEveryItemOnceAndInOrder() {
     Seeds.histories(50, seed -> new TransferHistory(seed, TransferHistory.Defect.NONE).run(STEPS));
   }
@@ -37,6 +37,7 @@ final class TransferModelTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("long")
   void findsAPlantedDefect(TransferHistory.Defect defect) {
     assertThatThrownBy(() ->
             LongStream.range(0, 5_000)

@@ -33,8 +33,10 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ItemReaderTest {
   private static final long SEED = Seeds.one();
   private final Random random = new Random(SEED);

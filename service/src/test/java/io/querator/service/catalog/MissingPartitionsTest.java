@@ -22,8 +22,10 @@ import io.querator.storage.memory.MemoryPartitionStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MissingPartitionsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -14,8 +14,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class OrphanCleanerTest {
   private static final PartitionKey ORPHAN = new PartitionKey(42);
   private static final PartitionKey YOUNG = new PartitionKey(43);

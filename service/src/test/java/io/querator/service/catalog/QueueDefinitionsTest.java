@@ -28,8 +28,10 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class QueueDefinitionsTest {
   private static final long SEED = Seeds.one();
   private final MemoryPartitionStore store = new MemoryPartitionStore(InstantSource.system());

@@ -24,9 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Dropping partitions of a second database while the catalogue's database fails over.
+@Tag("slow")
 class StoredPartitionsTest {
   private static final Location COPY = new Location("second", new PartitionKey(7));
 

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts the reads of lookups, and checks those that need a scan.
 @Timeout(120)
+@Tag("slow")
 class JobLocatorTest {
   private static final QueueDefinition PLAIN = TestService.DEFINITION;
   private static final QueueDefinition KEEPING =

@@ -41,13 +41,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node that is told by another one which partitions are its own.
+@Tag("slow")
 class ClusterAssignmentTest {
-  /// `bin/check` lowers the usual number with `querator.assignments`.
-  private static final int HISTORIES = Seeds.count(Integer.getInteger("querator.assignments", 30));
-
+  private static final int HISTORIES = Seeds.count(30);
   private static final long SEED = Seeds.one();
   private static final int PARTITIONS = 4;
 

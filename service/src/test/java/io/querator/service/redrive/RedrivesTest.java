@@ -52,9 +52,11 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What redrives do with queues of one node.
+@Tag("slow")
 class RedrivesTest {
   private volatile @Nullable PartitionKey down;
   private volatile @Nullable PartitionKey unreadable;

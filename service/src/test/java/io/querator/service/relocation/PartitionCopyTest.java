@@ -39,10 +39,12 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class PartitionCopyTest {
   private static final PartitionKey SOURCE = new PartitionKey(1);
   private static final PartitionKey TARGET = new PartitionKey(2);

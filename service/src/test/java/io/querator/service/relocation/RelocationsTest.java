@@ -42,12 +42,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Moving partitions between storages, with whatever may go wrong meanwhile.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RelocationsTest {
   private final Switch firstPower = new Switch();
   private final Switch secondPower = new Switch();

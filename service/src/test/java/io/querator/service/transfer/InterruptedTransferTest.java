@@ -38,10 +38,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Transfers while one partition's database is down. Mostly that is the sender's, just after the
 /// target has stored an item: whatever changes until it is back, the item must not arrive again.
+@Tag("slow")
 class InterruptedTransferTest {
   private static final ConditionFactory EVENTUALLY = await().atMost(Duration.ofSeconds(60));
 

@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// That divided limits are used, and by all partitions. That they hold is in [ModelTest].
+@Tag("slow")
 final class LimitCoordinatorTest {
   private static DividedQueue filled(FlowLimit limit, int... items) {
     DividedQueue queue = new DividedQueue(limit, items.length);

@@ -17,14 +17,12 @@ import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsSearchRequest;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The attributes, message ids and first times of items. [DatabaseKindsIT] repeats the first test
 /// on the other databases.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 final class AttributesIT {
   private static final String TRACE = "Root=1-5759e988-bd862e3fe1be46a994272793";
 

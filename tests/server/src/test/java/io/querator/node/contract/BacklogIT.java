@@ -16,13 +16,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// What scales workers asks every few seconds.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class BacklogIT {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -37,13 +37,11 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// [ChainsContract] on one node, and the cases that do not depend on the number of nodes.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class ChainsIT extends ChainsContract {
   private final TestServer server;
   private final ChainCalls calls;

@@ -22,7 +22,6 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Every check of every call against the running server, as [Contract] has them: each alone in all
 /// encodings, and each together with every later one, which must not be the one that is answered.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class ContractIT {
   /// What only a server in trouble answers, and is tested where that is made.
   private static final List<String> TROUBLE =

@@ -10,13 +10,11 @@ import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.StorageItem;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The way to the dead queue.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class DeadLetterIT {
   private final TestServer server;
 

@@ -11,13 +11,11 @@ import io.querator.client.message.StorageItem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Leases and items that run out.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class ExpiryIT {
   private final TestServer server;
 

@@ -21,13 +21,11 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Why nothing is delivered, from a queue that is brought into each state.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class ExplainIT {
   private final TestServer server;
 

@@ -33,14 +33,12 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The retrying state, errors by cause, sorting by attempts, running items early, and redrives of a
 /// cause or of selected items.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class FailingWorkIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String TIMEOUT = "gateway timeout for order <n>";

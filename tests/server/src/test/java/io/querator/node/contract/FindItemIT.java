@@ -10,7 +10,6 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItemsDeleteRequest;
 import io.querator.client.message.StorageItemsFindRequest;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Looking at items, and deleting them, by the ids that they were produced with.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class FindItemIT {
   private final TestServer server;
 

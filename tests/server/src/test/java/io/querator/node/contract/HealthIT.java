@@ -30,13 +30,7 @@ class HealthIT {
 
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("Content-Type")).isEqualTo("application/health+json");
-    // A node that stores its items in memory warns about it in a note.
-    assertThat(health.fieldNames())
-        .toIterable()
-        .containsExactlyElementsOf(
-            SharedServer.IN_MEMORY
-                ? List.of("status", "version", "notes", "checks")
-                : List.of("status", "version", "checks"));
+    assertThat(health.fieldNames()).toIterable().containsExactly("status", "version", "checks");
     assertThat(health.path("status").asText()).isEqualTo("pass");
     assertThat(health.path("version").asText()).isNotBlank();
     assertThat(health.path("checks").fieldNames()).toIterable().containsExactly("queues:storage");

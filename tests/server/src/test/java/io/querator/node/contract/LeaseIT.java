@@ -3,7 +3,6 @@ package io.querator.node.contract;
 import static io.querator.node.contract.InTime.inTime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -35,13 +34,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Produce, lease, the order of items, and how calls wait.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class LeaseIT {
   private final TestServer server;
   private final ApiClient api;
@@ -500,7 +497,6 @@ class LeaseIT {
   /// The client hangs up while its lease is being written.
   @Test
   void keepsThePlaceOfWhatNobodyReceived() throws IOException, SQLException {
-    assumeFalse(SharedServer.IN_MEMORY, "it locks a table of the database");
     TestQueue queue = server.queue();
     queue.produce("a", "b");
 

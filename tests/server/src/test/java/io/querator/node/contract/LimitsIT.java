@@ -7,7 +7,6 @@ import io.querator.client.Call;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesInfoRequest;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What is just within the limits is accepted; the rest is in [ContractIT].
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class LimitsIT {
   private final TestServer server;
 

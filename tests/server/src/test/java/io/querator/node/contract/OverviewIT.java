@@ -12,13 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// What a dashboard shows of all queues.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class OverviewIT {
   private final TestServer server;
 

@@ -17,13 +17,11 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Items with priorities, through all calls that meet them.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class PrioritiesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

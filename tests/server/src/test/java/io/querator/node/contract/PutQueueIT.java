@@ -14,7 +14,6 @@ import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.Reply;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// queues.put, and the errors that lead to it.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class PutQueueIT {
 
   private final ApiClient api;

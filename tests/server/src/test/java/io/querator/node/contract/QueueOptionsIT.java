@@ -12,13 +12,11 @@ import io.querator.client.message.QueuesInfoRequest;
 import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.message.StringMap;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The queue settings `drop_expired`, `tags` and `sqs`, and chains of dead-letter queues.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 final class QueueOptionsIT {
   private static final StringMap TAGS =
       StringMap.newBuilder().putAllEntries(Map.of("Team", "shop", "team", "")).build();

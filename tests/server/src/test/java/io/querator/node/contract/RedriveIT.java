@@ -16,13 +16,11 @@ import io.querator.client.message.Reply;
 import io.querator.client.message.StorageItem;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// From a dead queue back into others.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class RedriveIT {
   private final TestServer server;
   private final TestQueue dead;

@@ -15,13 +15,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Another number of partitions, online.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class RepartitionIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

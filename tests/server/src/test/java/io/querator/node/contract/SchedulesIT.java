@@ -19,13 +19,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The calls about schedules, on one node.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 final class SchedulesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

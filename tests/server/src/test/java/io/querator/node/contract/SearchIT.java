@@ -15,13 +15,11 @@ import io.querator.client.message.StorageItemsSearchRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Looking into queues without leasing: storage/items.search and dead.overview.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class SearchIT {
   private final TestServer server;
 

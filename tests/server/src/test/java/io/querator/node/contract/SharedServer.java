@@ -1,6 +1,5 @@
 package io.querator.node.contract;
 
-import java.util.List;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -11,9 +10,6 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 ///
 /// Tests must not disturb each other on it: each uses queues of its own.
 public final class SharedServer implements ParameterResolver {
-  /// Whether the server stores its items in memory instead of PostgreSQL, as in `bin/check`.
-  static final boolean IN_MEMORY = "memory".equals(System.getProperty("querator.test.storage"));
-
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return parameter.getParameter().getType() == TestServer.class;
@@ -24,10 +20,6 @@ public final class SharedServer implements ParameterResolver {
     return context
         .getRoot()
         .getStore(Namespace.create(SharedServer.class))
-        .computeIfAbsent(TestServer.class, _ -> start(), TestServer.class);
-  }
-
-  private static TestServer start() {
-    return IN_MEMORY ? TestServer.onStorages(List.of("--storage=memory")) : TestServer.start();
+        .computeIfAbsent(TestServer.class, _ -> TestServer.start(), TestServer.class);
   }
 }

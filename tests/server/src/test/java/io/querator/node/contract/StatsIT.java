@@ -12,13 +12,11 @@ import io.querator.client.message.QueueReloadRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Stats, clear and reload.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class StatsIT {
   private final TestServer server;
   private final ApiClient api;

@@ -20,14 +20,12 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Lists, searches and clears of items with tenants and groups. An item is a text of the form
 /// `tenant/group/name`.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class TenantItemsIT {
   private final TestServer server;
 

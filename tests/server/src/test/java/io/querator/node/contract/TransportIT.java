@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What all calls have in common: methods, paths, headers, encodings, limits, the order of these
 /// checks.
 @ExtendWith(SharedServer.class)
-@Tag("basic")
 class TransportIT {
   private static final String INFO = Call.QUEUES_INFO.path();
   private static final String JSON = "application/json";

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks every cell of `tests/life-cycle.json` on a node and on the Java fake.
+@Tag("slow")
 class LifeCycleTest {
   @AutoClose
   private static final TestServer SERVER = TestServer.onStorages(List.of("--storage=memory"));

@@ -11,8 +11,10 @@ import io.querator.storage.Samples;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class MemoryPartitionStoreTest extends PartitionStoreContract {
   private final MemoryPartitionStore store = new MemoryPartitionStore(InstantSource.system());
 

@@ -5,11 +5,9 @@ import io.querator.storage.TestPostgres;
 import io.querator.storage.catalog.Catalogue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("basic")
 final class PostgresCatalogueIT extends CatalogueContract {
   private PostgresPartitionStore store;
 

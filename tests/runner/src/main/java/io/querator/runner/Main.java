@@ -1,0 +1,108 @@
+package io.querator.runner;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/// The command line of `bin/test`, which runs in the project's directory.
+public final class Main {
+  private static final String USAGE =
+      """
+      bin/test                 the core tests, which need only a JDK and Maven
+      bin/test AREA|CLASS...   all tests of those areas or classes, including the long ones
+      bin/test ci              the linters, and the tests that CI runs after the core
+      bin/test all             every test; this takes hours, and needs root and Docker
+
+      Areas: %s
+
+      If a run of areas, classes or all tests was interrupted or has failed, the same command runs
+      only what has not passed yet, unless the sources have changed.
+
+        --resume       resume the last run although the sources have changed
+        --list         print the selected classes, and run nothing
+        -DNAME=VALUE   set a property for Maven and the tests, such as -Dseed=42
+      """;
+
+  private static final Path ROOT = Path.of("").toAbsolutePath();
+
+  private Main() {}
+
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    try {
+      System.exit(run(List.of(arguments)) ? 0 : 1);
+    } catch (IllegalArgumentException e) {
+      System.err.println("bin/test: " + e.getMessage());
+      System.exit(2);
+    }
+  }
+
+  private static boolean run(List<String> arguments) throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>();
+    List<String> properties = new ArrayList<>();
+    for (String argument : arguments) {
+      if (argument.startsWith("-D")) {
+        properties.add(argument);
+      } else if (!argument.startsWith("-")) {
+        words.add(argument);
+      } else if (!argument.matches("-h|--(help|resume|list|programs)")) {
+        throw new IllegalArgumentException(
+            "'" + argument + "' is not an option; see bin/test --help");
+      }
+    }
+    Plan plan = Plan.of(ROOT, words);
+    boolean help = arguments.contains("--help") || arguments.contains("-h");
+    boolean list = arguments.contains("--list");
+    if (arguments.contains("--programs")) {
+      // bin/test first asks with this option which programs it must install.
+      System.out.println(help || list ? "" : String.join(", ", plan.programs()));
+    } else if (help) {
+      System.out.printf(USAGE, String.join(" ", Area.all(ROOT).keySet()));
+    } else if (list) {
+      if (!plan.isThorough()) {
+        throw new IllegalArgumentException("--list needs areas or 'all'");
+      }
+      plan.classes().forEach(System.out::println);
+    } else {
+      return execute(plan, properties, arguments.contains("--resume"));
+    }
+    return true;
+  }
+
+  private static boolean execute(Plan plan, List<String> properties, boolean despiteChanges)
+      throws IOException, InterruptedException {
+    // A signal that reaches only this process must not leave Maven and the servers running.
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
+    Run run = new Run(ROOT, plan, Main::start, System.out);
+    run.prepare(
+        plan.isThorough() ? sourceFingerprint() + properties + plan.classes() : "", despiteChanges);
+    boolean passed = run.execute(properties);
+    if (plan.isCore()) {
+      System.out.println(
+          "These are the core tests. For the rest, run bin/test AREA or bin/test all; see bin/test"
+              + " --help.");
+    }
+    return passed;
+  }
+
+  /// Returns a hash of the commit and of all changes to it. Outside a git clone, changes cannot be
+  /// detected, so every call returns another value.
+  private static String sourceFingerprint() throws IOException, InterruptedException {
+    String script =
+        "git rev-parse HEAD && git diff --binary HEAD"
+            + " && git ls-files --others --exclude-standard | git hash-object --stdin-paths";
+    Process git = start(List.of("sh", "-c", script));
+    byte[] state = git.getInputStream().readAllBytes();
+    return (git.waitFor() == 0 ? UUID.nameUUIDFromBytes(state) : UUID.randomUUID()).toString();
+  }
+
+  private static Process start(List<String> command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    return process;
+  }
+}

@@ -1,0 +1,145 @@
+package io.querator.runner;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Runs the stages of a plan, and keeps their logs and reports in `target/tests/PLAN`.
+///
+/// Those files are all the state that is needed to resume: Maven writes a report when a class has
+/// ended, and a stage that has passed leaves a marker.
+final class Run {
+  /// Starts a command. Its standard output and its standard error are read as one stream.
+  interface Launcher {
+    Process start(List<String> command) throws IOException;
+  }
+
+  private final Path root;
+  private final Plan plan;
+  private final Launcher launcher;
+  private final PrintStream out;
+  private final Path folder;
+  private final Progress progress;
+
+  /// Exists until the run has passed, and holds the fingerprint of its sources and arguments.
+  private final Path unfinished;
+
+  Run(Path root, Plan plan, Launcher launcher, PrintStream out) {
+    this.root = root;
+    this.plan = plan;
+    this.launcher = launcher;
+    this.out = out;
+    folder = root.resolve("target/tests", plan.name());
+    unfinished = folder.resolve("unfinished");
+    progress = new Progress(out);
+  }
+
+  /// Deletes the results of the last run, unless that run is resumed.
+  ///
+  /// @param despiteChanges whether to resume a run that had another fingerprint
+  void prepare(String fingerprint, boolean despiteChanges) throws IOException {
+    if (plan.isThorough()
+        && Files.exists(unfinished)
+        && (despiteChanges || Files.readString(unfinished).equals(fingerprint))) {
+      out.println("Resuming the last run. To start again, delete " + root.relativize(folder) + ".");
+      return;
+    }
+    if (Files.exists(folder)) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+    Files.createDirectories(folder);
+    Files.writeString(unfinished, fingerprint);
+  }
+
+  /// Runs every stage, even after a failure, prints the report, and returns whether all passed.
+  boolean execute(List<String> mavenOptions) throws IOException, InterruptedException {
+    Report report = new Report();
+    for (Stage stage : plan.stages()) {
+      Path reports = Files.createDirectories(folder.resolve(stage.label()));
+      run(stage, reports, mavenOptions, report);
+      results(reports).values().forEach(report::add);
+    }
+    report.require(plan.classes().stream().filter(plan::expects).toList());
+    progress.print("Finished. The logs are in " + root.relativize(folder) + ".");
+    if (!plan.isCore()) {
+      report.printSlowest(out);
+    }
+    report.print(out);
+    if (report.hasPassed()) {
+      Files.delete(unfinished);
+    }
+    return report.hasPassed();
+  }
+
+  private void run(Stage stage, Path reports, List<String> mavenOptions, Report report)
+      throws IOException, InterruptedException {
+    List<TestClass> open = open(stage, results(reports));
+    List<String> options = new ArrayList<>(mavenOptions);
+    options.add("-Dtest.reports=" + reports);
+    // The marker holds the selection, because a resumed run can select more than the last one.
+    Path passed = reports.resolve("passed");
+    String selection = plan.classes() + " " + plan.checks();
+    if ((Files.exists(passed) && Files.readString(passed).equals(selection))
+        || (open.isEmpty() && Stage.TAGGED.contains(stage))) {
+      return;
+    }
+
+    progress.print("Running the " + stage.label() + " tests.");
+    Path log = reports.resolve("output.log");
+    Process process = launcher.start(plan.command(stage, open, options));
+    try (BufferedReader lines = process.inputReader();
+        PrintStream copy = new PrintStream(Files.newOutputStream(log))) {
+      lines
+          .lines()
+          .forEach(line -> {
+            copy.println(line);
+            progress.follow(stage, line);
+          });
+    }
+    int status = process.waitFor();
+    if (status != 0) {
+      report.add(Failure.ofCommand(stage, status, log));
+    } else if (isComplete(stage, results(reports))) {
+      Files.writeString(passed, selection);
+    }
+  }
+
+  private boolean isComplete(Stage stage, Map<String, ClassResult> results) {
+    return results.values().stream().allMatch(ClassResult::hasPassed)
+        && plan.classes().stream()
+            .filter(stage::mustRun)
+            .allMatch(test -> results.containsKey(test.name()));
+  }
+
+  /// Returns the stage's classes that have not passed yet. A class with nested classes runs again
+  /// in any case, because its report can be written before all of them have ended.
+  private List<TestClass> open(Stage stage, Map<String, ClassResult> results) {
+    return plan.classes().stream()
+        .filter(stage::mayRun)
+        .filter(test -> {
+          ClassResult result = results.get(test.name());
+          return result == null || !result.hasPassed() || test.source().contains("@Nested");
+        })
+        .toList();
+  }
+
+  private Map<String, ClassResult> results(Path reports) throws IOException {
+    List<String> allowedSkips =
+        Files.readAllLines(root.resolve(".ci/allowed-skips.txt")).stream()
+            .filter(line -> line.matches("\\w+(#\\w+)?: \\S.*"))
+            .map(line -> line.substring(0, line.indexOf(':')))
+            .toList();
+    return ClassResult.readAll(reports, test -> plan.isCore() || allowedSkips.contains(test));
+  }
+}
