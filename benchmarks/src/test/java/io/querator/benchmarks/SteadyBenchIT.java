@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.querator.benchmarks.steady.SteadyBench;
 import io.querator.benchmarks.steady.SteadyFlags;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The benchmark itself checks each result that it reads.
+@Tag("long")
 final class SteadyBenchIT extends BenchFixture {
   private List<String> run(String arguments) throws Exception {
     return SteadyBench.run(

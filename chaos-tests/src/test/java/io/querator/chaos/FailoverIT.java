@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Three nodes work on a real replicated database while its primary is killed and replaced.
+@Tag("long")
 final class FailoverIT {
   private static final Path JAR = Path.of("../node/target/querator.jar");
 
@@ -36,20 +37,17 @@ final class FailoverIT {
   }
 
   @Test
-  @Tag("long")
   void losesNothingWhenMongoFailsOver() throws Exception {
     assumeTrue(TestMongoServer.program().isPresent(), TestMongoServer.MISSING);
     run(Storage.Own.MONGODB, FaultKind.FAIL_OVER);
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource(names = {"MYSQL", "MARIADB"})
   void losesNothingWhenMysqlFailsOver(Storage.Own kind) throws Exception {
     run(kind, FaultKind.FAIL_OVER);
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource(names = {"POSTGRES", "MYSQL", "MARIADB"})
   void losesOnlyWhatALaggingStandbyNeverReceived(Storage.Own kind) throws Exception {

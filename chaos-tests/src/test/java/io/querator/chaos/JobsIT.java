@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes run sagas, and jobs that are cancelled and redriven, while processes are killed.
+@Tag("long")
 final class JobsIT {
   private static final Path JAR = Path.of("../node/target/querator.jar");
 
@@ -36,7 +37,6 @@ final class JobsIT {
     assertThat(figures.jobs().cancelled()).isPositive();
   }
 
-  @Tag("long")
   @Test
   void settlesAThousandOrdersWhileWorkersNodesAndTheDatabaseAreKilled() throws Exception {
     Figures figures =

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whom a node without keys serves that listens on all addresses. It runs in a network namespace of
 /// its own, which is connected to nothing, and in which clients can have any address.
+@Tag("long")
 class AddressesIT {
   /// Reserved for documentation (RFC 5737).
   private static final String PUBLIC = "203.0.113.7";

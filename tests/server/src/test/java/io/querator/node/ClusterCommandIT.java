@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs `querator cluster` and `querator demo` from the packaged jar.
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 final class ClusterCommandIT {
   private static final Path JAR = NodeProcess.JAR;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -90,7 +91,6 @@ final class ClusterCommandIT {
   }
 
   @Test
-  @Tag("long")
   void showsEveryStateInADemo() throws IOException, InterruptedException {
     Path temporary = directory.resolve("temporary");
     Process demo = start(SHORT_LIVED, "demo", "--port=0", "--directory=" + temporary);

@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a new user types into a shell, with nothing set up: commands find the node and its key.
+@Tag("long")
 final class FirstMinuteIT {
   @TempDir private static Path home;
   private static NodeProcess node;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node on databases of its user's.
+@Tag("long")
 class NodeStorageIT {
   /// How many a node is given to show that it serves.
   private static final int ITEMS = 8;
@@ -164,7 +165,6 @@ class NodeStorageIT {
 
   /// Each start finds the second storage, which has two partitions, amiss in another way.
   @Test
-  @Tag("long")
   void saysWhatIsWrongWithAStorageAndLosesNothingOfIt() throws IOException, InterruptedException {
     try (TestPostgresServer server = TestPostgres.ownServer()) {
       String first = storage("first", TestPostgres.database());

@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How a node reacts to trace context and to the variables of OpenTelemetry.
+@Tag("long")
 final class NodeTracesIT {
   private static final String TRACE = "a".repeat(32);
   private static final String SPAN = "b".repeat(16);

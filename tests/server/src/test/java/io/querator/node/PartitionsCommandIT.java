@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs `querator partitions` from the packaged jar.
+@Tag("long")
 final class PartitionsCommandIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -24,9 +24,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The trial of the manual, with the commands as users type them.
+@Tag("long")
 final class TlsNodeIT {
   private final Path directory = TestDirectories.create("tls");
 

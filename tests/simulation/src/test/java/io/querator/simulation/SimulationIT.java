@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ final class SimulationIT {
   }
 
   @Test
+  @Tag("long")
   void replaysASeedInAnotherJvm() throws Exception {
     String options = " --seconds 10 --faults kill-leader --jobs 10 --sagas 5";
 
@@ -40,8 +42,14 @@ final class SimulationIT {
     assertThat(again.lastLine()).isEqualTo(first.lastLine());
   }
 
+  @Test
+  void passesAHandover() throws Exception {
+    passes("handover");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"resize", "drain", "handover", "redrive", "schedules", "handlers"})
+  @ValueSource(strings = {"resize", "drain", "redrive", "schedules", "handlers"})
+  @Tag("long")
   void passes(String scenario) throws Exception {
     Run run = simulate("--seed 1 --scenario " + scenario);
 
@@ -49,6 +57,7 @@ final class SimulationIT {
   }
 
   @Test
+  @Tag("long")
   void findsAPlantedDefectAndPrintsHowToReplayIt() throws Exception {
     String patch = "../../chaos-tests/sabotage/drop-deletes.patch";
 

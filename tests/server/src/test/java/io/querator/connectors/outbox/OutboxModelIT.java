@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -73,6 +74,7 @@ final class OutboxModelIT {
 
   @ParameterizedTest
   @EnumSource(names = {"NO_ASKING", "NO_COMPARING"})
+  @Tag("long")
   void findsDuplicatesIfASafeguardIsLeftOut(Sabotage sabotage) {
     boolean found =
         LongStream.range(0, 100)

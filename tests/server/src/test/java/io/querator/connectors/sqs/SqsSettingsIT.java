@@ -12,9 +12,11 @@ import io.querator.node.contract.Answer;
 import io.querator.node.contract.TestServer;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// SQS on nodes with settings of their own, and over a restart.
+@Tag("long")
 class SqsSettingsIT {
   private static TestServer inMemory(String... flags) {
     return TestServer.onStorages(

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The setting `apply` in a cluster that requires API keys.
+@Tag("long")
 final class ApplyAtStartIT {
   private static final String KEY = "qtr-admin-" + "0123456789".repeat(5);
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs the backup and restore commands of the database pages, with the privileges that the pages
 /// grant.
+@Tag("long")
 final class BackupPagesIT {
   private static final String SECTION = "Backup and restore";
   private static final String PASSWORD = "change-me";
@@ -72,7 +73,6 @@ final class BackupPagesIT {
   }
 
   @Test
-  @Tag("long")
   void restoresAThousandQueuesWithTheDefaultLockTable() throws Exception {
     List<String> commands = blocks("postgresql.md", SECTION, "sh");
     try (TestPostgresServer postgres = TestPostgres.ownServer()) {

@@ -19,9 +19,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node behind real load balancers that ask for its health, and keep their connections to it.
+@Tag("long")
 class BalancedNodeIT {
   /// How long the node keeps an idle connection. The balancers keep theirs for less, as they do in
   /// earnest, where each takes a thousand times as long.

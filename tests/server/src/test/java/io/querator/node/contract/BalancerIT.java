@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(
     value = "io.querator.node.contract.Balancer#isAnyInstalled",
     disabledReason = "haproxy and nginx are missing")
+@Tag("long")
 class BalancerIT {
   private static Optional<Map<String, Integer>> haproxy = Optional.empty();
   private static Optional<Map<String, Integer>> nginx = Optional.empty();

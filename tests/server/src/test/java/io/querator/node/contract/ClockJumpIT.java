@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Nodes whose clocks jump forward, on real databases.
 @Isolated("sets a system property that every starting node reads")
+@Tag("long")
 final class ClockJumpIT {
   private static final String OFFSET_FILE = "querator.clock-offset-file";
   private static final String FOLLOWED = "followed a forward jump of the clock";
@@ -84,7 +85,6 @@ final class ClockJumpIT {
     }
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
   void aLeaseKeepsItsTimeThroughASleepAndACrash(Kind kind) throws Exception {
@@ -118,7 +118,6 @@ final class ClockJumpIT {
     }
   }
 
-  @Tag("long")
   @Test
   void aPausedNodeReturnsToItsClusterWithTheRightTime() throws Exception {
     Path slept = TestDirectories.create("clock").resolve("slept");

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// A node that has died owns nothing for ten seconds or more. In this order the tests wait little
 /// for that.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ClusterIT {
   private static final int PARTITIONS = 6;
   private static final int PAIRS = 3;
@@ -177,7 +178,6 @@ class ClusterIT {
   }
 
   @Test
-  @Tag("long")
   @Order(2)
   void findsEverythingAfterAllNodesDiedOrForgotWhoOwnsWhat()
       throws IOException, InterruptedException {

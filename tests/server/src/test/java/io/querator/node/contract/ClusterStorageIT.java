@@ -15,9 +15,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes as processes, each with its own way to the database, which is cut.
+@Tag("long")
 class ClusterStorageIT {
   private static final int PARTITIONS = 6;
   private static final int PAIRS = 2;

@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The embedded database on a disk that gets full: a small file system in memory, which only root
 /// may make.
+@Tag("long")
 final class DiskFullIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// What an idle node gets from its database does not grow with its queues, and it still sees every
 /// change.
+@Tag("long")
 final class IdleReadsIT {
   private static final int QUEUES = 20;
 
@@ -35,7 +36,6 @@ final class IdleReadsIT {
     check(Kind.POSTGRES);
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource(names = {"MYSQL", "MARIADB", "MONGODB"})
   void onOtherDatabases(Kind kind) throws IOException, SQLException {
@@ -63,7 +63,6 @@ final class IdleReadsIT {
   }
 
   /// To notice a restore, a store on MongoDB lists collections with its heartbeats.
-  @Tag("long")
   @Test
   void listsAllCollectionsOfMongoLessOftenWhenThereAreMore() throws IOException, SQLException {
     int partitions = 200;

@@ -50,12 +50,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// Three nodes as processes, which were open at first and ask for keys after each has been started
 /// again.
 @TestMethodOrder(OrderAnnotation.class)
+@Tag("long")
 class KeysClusterIT {
   private static final List<String> NAMES = List.of("a", "b", "c");
   private static final Duration PATIENCE = Duration.ofSeconds(60);

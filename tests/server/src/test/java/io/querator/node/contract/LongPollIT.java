@@ -22,9 +22,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Thousands of consumers that wait at the same time, on a node with 256 MB of heap.
+@Tag("long")
 class LongPollIT {
   private static final int CONSUMERS = 5_000;
   private static final int QUEUES = 10;

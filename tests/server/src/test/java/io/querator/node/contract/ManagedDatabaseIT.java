@@ -18,9 +18,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node on a PostgreSQL server that somebody else has configured.
+@Tag("long")
 final class ManagedDatabaseIT {
   private static void execute(Database database, String sql) throws SQLException {
     try (Connection connection = database.connect();

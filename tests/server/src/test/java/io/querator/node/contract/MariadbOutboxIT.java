@@ -2,8 +2,10 @@ package io.querator.node.contract;
 
 import io.querator.storage.TestMysql;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /// An outbox in a MariaDB database that is not a storage.
+@Tag("long")
 final class MariadbOutboxIT extends SqlOutboxContract {
   @Override
   TestOutbox newApplication() {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A running node whose MongoDB goes back in time: by the backup and restore commands of the
 /// manual, and by a forced reconfiguration.
+@Tag("long")
 final class MongoRestoreIT {
   private static final Path PAGE = Path.of("../../docs/operations/databases/mongodb.md");
 
@@ -71,7 +72,6 @@ final class MongoRestoreIT {
   }
 
   @Test
-  @Tag("long")
   void followsAForcedReconfigurationOntoALaggingMember() throws Exception {
     try (TestReplicaSet set = new TestReplicaSet(Duration.ofMinutes(5))) {
       List<TestMongoServer> lagging = new ArrayList<>();
@@ -84,7 +84,6 @@ final class MongoRestoreIT {
 
   /// Like `moveCollection` in a sharded cluster, `$out` gives the same documents a new UUID.
   @Test
-  @Tag("long")
   void resumesAfterARestartIfACollectionWasMoved() throws Exception {
     try (TestMongoServer server = new TestMongoServer();
         MongoClient client = MongoClients.create(server.url());

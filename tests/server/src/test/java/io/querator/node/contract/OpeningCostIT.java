@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// What it costs a node to take over partitions that are in use, from raising their epochs to the
 /// end of their first turns. A restart opens them in the same way as a failover.
+@Tag("long")
 final class OpeningCostIT {
   private static final int QUEUES = 16;
 
@@ -69,7 +70,6 @@ final class OpeningCostIT {
   }
 
   /// The limits leave some room above the figures in the manual.
-  @Tag("long")
   @ParameterizedTest
   @CsvSource({"POSTGRES, 3, 5", "MYSQL, 10, 55", "MONGODB, 33, 95"})
   void takesAsManyRoundTripsAsTheManualSays(Kind kind, double plain, double all)
@@ -81,7 +81,6 @@ final class OpeningCostIT {
   }
 
   /// These include the background counts, of which a partition with subqueues needs two.
-  @Tag("long")
   @ParameterizedTest
   @CsvSource({"false, 100, 12, 5", "false, 10000, 1, 5", "true, 100, 12, 8"})
   void readsOnlyTheStartOfABacklogOnPostgres(

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A database that is stopped under load, stays away, and comes back: callers are told within their
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// It stays away until the node has told of it and a number of calls were refused, or for
 /// `-Dquerator.outage.seconds=20`.
+@Tag("long")
 class OutageIT {
   private static final int PARTITIONS = 7;
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An outbox with several nodes, with a quota, and in the embedded database.
+@Tag("long")
 final class OutboxNodesIT {
   private static SqlTestOutbox newApplication() {
     SqlTestOutbox application = SqlTestOutbox.postgres(TestPostgres.database());
@@ -83,7 +84,6 @@ final class OutboxNodesIT {
   }
 
   @Test
-  @Tag("long")
   void deliversEachRowOnceWhileTheDrainingNodeIsKilled() throws IOException, InterruptedException {
     int rows = 20_000;
     try (SqlTestOutbox application = newApplication();
@@ -146,7 +146,6 @@ final class OutboxNodesIT {
   }
 
   @Test
-  @Tag("long")
   void createsItsTablesInTheEmbeddedDatabaseAndRunsTheManualsInsert()
       throws IOException, SQLException {
     Matcher insert =

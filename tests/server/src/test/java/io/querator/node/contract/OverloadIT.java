@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// More than the database takes, and a database that is away: whoever is refused is told the truth,
 /// what is acknowledged is kept, and the node can be asked how it is.
+@Tag("long")
 class OverloadIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Follows the manual's recipe for rotating the database password, while clients are working.
+@Tag("long")
 final class PasswordRotationIT {
   private static final int ITEMS = 50;
 
@@ -46,7 +47,6 @@ final class PasswordRotationIT {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("long")
   void followsThePasswordFileOnMysql(TestMysql.Kind kind) throws Throwable {
     try (TestMysqlServer server = TestMysql.ownServer(kind)) {
       TestMysql.Database database = server.createDatabase();
@@ -60,7 +60,6 @@ final class PasswordRotationIT {
   }
 
   @Test
-  @Tag("long")
   void followsThePasswordFileOnMongo() throws Throwable {
     Assumptions.assumeTrue(TestMongoServer.program().isPresent(), "needs mongod");
     Path key = Files.writeString(folder.resolve("key"), "secretOfTheMembers");

@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /// An outbox behind PgBouncer in transaction mode, in a database that is not a storage.
+@Tag("long")
 final class PgBouncerOutboxIT extends SqlOutboxContract {
   private @Nullable TestPgBouncer pooler;
 

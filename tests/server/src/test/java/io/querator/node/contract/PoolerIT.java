@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A node whose PostgreSQL is behind PgBouncer, which is set up as it is installed.
+@Tag("long")
 final class PoolerIT {
   private static final int PARTITIONS = 6;
   private static final int CALLERS = 12;

@@ -32,12 +32,14 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Pushes items that come from events, topics, splits and an outbox. The node needs API keys, and
 /// sends through a proxy.
+@Tag("long")
 final class PushSourcesIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String EVENT = "{'specversion':'1.0','id':'1','source':'/s','type':'t'";

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// Routes are learned from responses, so the tests repeat a round of calls until one round causes
 /// no forwarded call.
+@Tag("long")
 class RoutingIT {
   private static final int PARTITIONS = 3;
   private static final int ITEMS_PER_NODE = 6;
@@ -211,7 +212,6 @@ class RoutingIT {
 
   /// Each of the clients has a route to the node that is killed.
   @Test
-  @Tag("long")
   void routesAgainAfterAnOwnerHasDied() throws Exception {
     try (Balancer haproxy = start("haproxy");
         Balancer nginx = start("nginx");

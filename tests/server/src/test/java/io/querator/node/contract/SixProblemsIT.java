@@ -25,12 +25,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// The six problems that `docs/guides/flow-control.md` begins with, by its JSON, on three nodes.
 /// One that owns a partition of each queue is killed meanwhile.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class SixProblemsIT {
   private static final Path PAGE = Path.of("../../docs/guides/flow-control.md");
   private static final int PARTITIONS = 3;

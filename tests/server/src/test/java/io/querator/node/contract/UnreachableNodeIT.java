@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node that can call the other nodes, while they cannot call it.
+@Tag("long")
 final class UnreachableNodeIT {
   private final List<String> database = TextDatabase.Kind.POSTGRES.fresh().flags();
 
@@ -45,7 +46,6 @@ final class UnreachableNodeIT {
 
   /// Follows the steps of "Move a seed node" in the manual.
   @Test
-  @Tag("long")
   void movesASeedToANewAddress() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster("a", "b", "c")) {
       List.of("a", "b", "c").forEach(name -> cluster.start(name, database));

@@ -9,6 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /// message has an effect. `-Dquerator.race.rounds=10000` for many, `-Dseed=…` for a certain one.
 @Isolated("an answer that is late for want of a processor is not the one that the seed chose")
 @OnServer
+@Tag("long")
 final class MongoRaceIT {
   private static final int ROUNDS = Integer.getInteger("querator.race.rounds", 100);
 

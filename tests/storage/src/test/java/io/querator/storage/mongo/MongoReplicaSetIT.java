@@ -22,10 +22,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The commands that the store sends to a replica set or a router. The server is an emulator,
 /// because it records each command as it arrives and can play a router.
+@Tag("long")
 final class MongoReplicaSetIT {
   private static final PartitionKey KEY = new PartitionKey(7);
 

@@ -21,11 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A real server that is killed, or whose primary steps down, under load.
 @Order(1)
 @OnServer
+@Tag("long")
 final class MongoServerOutageIT extends OutageContract {
   @Override
   protected StoppableServer server() {

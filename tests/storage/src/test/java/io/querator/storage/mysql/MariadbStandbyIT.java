@@ -18,9 +18,11 @@ import io.querator.storage.TestMysql.Kind;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// On MariaDB, `KILL QUERY` lets a commit succeed that the semi-synchronous replica never received.
+@Tag("long")
 final class MariadbStandbyIT {
   private static final PartitionKey KEY = new PartitionKey(7);
 

@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 
 /// The same where every turn may reach another session, or wait for one.
+@Tag("long")
 final class PgBouncerUnknownOutcomeIT extends SqlUnknownOutcomeContract {
   private final TestPostgres.Database database = TestPostgres.database();
   @AutoClose private final TestPgBouncer pooler;
