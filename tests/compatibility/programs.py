@@ -64,6 +64,9 @@ def python_hosts(release: Release) -> str:
 
 def typescript_tests(release: Release) -> str:
     package, report = release.typescript_package(), WORK / "typescript.xml"
+    # These tests import a private module that has moved.
+    replays = package / "test/replays.test.js"
+    replays.write_text(replays.read_text().replace("steps/error-copies", "steps/earlier-modes/error-copies"))
     for name in EXCLUDED["typescript"]:
         file, _, title = name.partition("::")
         # Node.js 20 has no option to leave out a test, so the call that registers it is disabled.

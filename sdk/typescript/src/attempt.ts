@@ -1,15 +1,19 @@
 import { noteUseOfResults, runAsCurrent, type CurrentJob } from "./current-job.js";
 import { keepsNothing, QueratorError } from "./errors.js";
-import type { Router } from "./handlers.js";
+import { UndecodablePayload, type Router } from "./handlers.js";
 import { readItem, type JobItem } from "./items.js";
 import { limited } from "./limits.js";
 import type { QueueLeaseItem, QueuePartsResponse } from "./messages.js";
-import { Done, writeValue } from "./outputs.js";
-import type { Branches } from "./steps/branches.js";
+import { Done, Split, writeValue } from "./outputs.js";
 import { StepContext, type StepLinks } from "./steps/context.js";
+import { Unreadable } from "./steps/endings.js";
+import { QueueSettings, type QueueCache } from "./steps/queue-settings.js";
 import { StepRunner } from "./steps/runner.js";
-import { FAILURE } from "./tasks/failed.js";
-import { describe, verdictOf, type Verdict } from "./verdicts.js";
+import { clearUnreadable, recordUnreadable } from "./steps/unreadable.js";
+import { UnknownArguments } from "./tasks/arguments.js";
+import { FAILURE, type FailureLink } from "./tasks/failed.js";
+import { checkPlainValues } from "./values/outputs.js";
+import { attempt, describe, verdictOf, type Verdict } from "./verdicts.js";
 import { warnOnce } from "./warnings.js";
 
 interface Delivered {
@@ -18,7 +22,8 @@ interface Delivered {
   item: QueueLeaseItem;
 }
 
-interface Links extends Pick<StepLinks, "call" | "now"> {
+interface Links extends Pick<StepLinks, "call" | "now" | "logStepError"> {
+  queues?: QueueCache;
   /** Default: a process warning. */
   warn?: StepLinks["warn"];
   cancel: Pick<AbortController, "signal">;
@@ -28,6 +33,8 @@ interface Links extends Pick<StepLinks, "call" | "now"> {
 /** One run of a handler. Workers and the test helpers share it, so that they behave alike. */
 export class Attempt implements CurrentJob {
   readonly item: JobItem;
+  /** Whether the job is given back, and the reason logged, because this code cannot read it. */
+  isUnreadable = false;
   readonly #steps: StepRunner;
   readonly #warn: StepLinks["warn"];
   /** Whether a node has said that the queue has `keep`. */
@@ -50,15 +57,21 @@ export class Attempt implements CurrentJob {
     const item = readItem(queue, partition, leased, links.cancel, { parts, progress: links.progress });
     this.#warn = links.warn ?? warnOnce;
     this.#keeps = leased.has_checkpoints !== undefined;
-    this.#steps = new StepRunner(
-      (abandon) => new StepContext(item, leased, { ...links, warn: this.#warn, route: router.find(item) }, abandon),
-    );
+    this.#steps = new StepRunner((abandon) => {
+      const route = router.find(item);
+      const settings = new QueueSettings(queue, route, links.call, links.queues);
+      const all = { ...links, warn: this.#warn, route, rules: router.rulesOf(route), queue: settings };
+      return new StepContext(item, leased, all, abandon);
+    });
     this.item = Object.assign(item, this.#steps.methods(), { alias: leased.alias ?? "", cancelMessage: undefined });
-    if (leased.failed_job) Object.assign(item, { [FAILURE]: { job: leased.failed_job, call: links.call } });
+    if (leased.failed_job) {
+      const link: FailureLink = { job: leased.failed_job, call: links.call, context: () => this.context };
+      Object.assign(item, { [FAILURE]: link });
+    }
   }
 
-  get branches(): Branches {
-    return this.#steps.workflow.context.branches;
+  get context(): StepContext {
+    return this.#steps.workflow.context;
   }
 
   /** Resolves to what the handler has returned, or to the `Split` with which the job waits. */
@@ -66,9 +79,35 @@ export class Attempt implements CurrentJob {
     if (this.#keeps) noteUseOfResults();
     // Middleware sees a wait as a normal return, and so does not roll back what the stored steps have done.
     const dispatch = () => this.router.dispatch(this.item, (handler) => this.#steps.supervise(handler));
-    const returned = await this.#steps.run(() => runAsCurrent(this, dispatch));
-    const isReadable = this.#keeps || this.item.part !== undefined;
+    let returned: unknown;
+    try {
+      returned = await this.#steps.run(() => runAsCurrent(this, dispatch));
+    } catch (thrown) {
+      return this.#fail(thrown);
+    }
+    if (this.#steps.context) await clearUnreadable(this.#steps.context.records);
+    if (!(returned instanceof Done || returned instanceof Split)) return returned;
+    const [route, isReadable] = [this.router.find(this.item), this.#keeps || this.item.part !== undefined];
+    checkPlainValues(returned, isReadable && !route?.checksResult, this.router.rulesOf(route).strict);
     return returned instanceof Done && !isReadable ? this.#withoutUnstorableResult(returned) : returned;
+  }
+
+  /** Records whether this worker could read the job, and throws what ends the attempt. */
+  async #fail(thrown: unknown): Promise<never> {
+    if (!attempt(() => this.#mayBeUnreadable(thrown))) {
+      if (this.#steps.context) await clearUnreadable(this.#steps.context.records);
+      throw thrown;
+    }
+    const ending = await recordUnreadable(this.context, thrown as Unreadable | UndecodablePayload);
+    this.isUnreadable = ending instanceof Unreadable;
+    throw ending;
+  }
+
+  #mayBeUnreadable(thrown: unknown): boolean {
+    const blamesPayload = thrown instanceof UndecodablePayload || thrown instanceof UnknownArguments;
+    return blamesPayload
+      ? this.router.rulesOf(this.router.find(this.item)).strict === "0.6"
+      : thrown instanceof Unreadable;
   }
 
   /** Finished work must not fail because of a result that nobody can read. */

@@ -7,7 +7,7 @@ import type { Job } from "./tasks/job.js";
 import type { StandardSchema } from "./tasks/schemas.js";
 import { Reject } from "./verdicts.js";
 
-/** The type of a value after it was stored as JSON. A `Date` becomes a string, and `undefined` becomes null. */
+/** The type of a value after it was stored as JSON. `undefined` becomes null. Before 0.6, a `Date` becomes a string. */
 export type Stored<T> = unknown extends T ? T : T extends void ? null : Parsed<T>;
 
 type Parsed<T> = T extends string | number | boolean
@@ -28,10 +28,27 @@ export type TypedItem<R> = NextItem & { readonly [RESULT]?: R };
 /** How `once` treats the errors of its work. */
 export interface StepOptions {
   /**
-   * After so many errors, or after an error in the job's last attempt, the step throws a `Reject`, which you can catch to
-   * compensate. Each earlier error ends the job's attempt, whatever the handler catches.
+   * After so many errors, the step throws a `Reject`, which you can catch to recover. Each earlier error gives the job back
+   * with the back-off, whatever the handler catches, and uses none of the job's attempts.
    */
   attempts?: number;
+}
+
+/** The declared form of a stored value. */
+export interface ValueOptions<V = unknown> {
+  /**
+   * Gets the value's JSON form, and can restore what is not plain data, such as a `Date`. A new value that does not fit
+   * rejects the job. If a value of an earlier attempt does not fit, or has an unknown field, the job is given back.
+   */
+  schema?: StandardSchema<unknown, V>;
+  /** The fields that the code no longer has, and that are ignored. `lines.discount` names a field of an object, or of each row. */
+  retired?: readonly string[];
+}
+
+/** `schema` is that of a loop's state. Unknown fields at the top of the state are carried over to the next round. */
+export interface LoopOptions<S = unknown, R = unknown> extends ValueOptions<S> {
+  /** The schema of the value with which the loop ends. */
+  resultSchema?: StandardSchema<unknown, R>;
 }
 
 /** How `waitFor` waits for a signal. */
@@ -55,9 +72,16 @@ export interface GatherOptions {
 /**
  * The checkpoints of a job. They need a queue with `keepMs`. After a failure or a wait, the handler starts again from its
  * first line, and finished steps return their stored values. A name that is used twice rejects the job, except with
- * `save` and `saved`, in different rounds of a `loop`, or after its step has thrown. A value is up to 1 MiB of JSON.
+ * `save` and `saved`, or in different rounds of a `loop`. A value is up to 1 MiB of JSON. This describes `strict: "0.6"`.
  */
 export interface Steps {
+  /** With a schema, a step resolves to the schema's output. */
+  once<V>(
+    this: void,
+    name: string,
+    work: () => unknown,
+    options: StepOptions & ValueOptions<V> & { schema: object },
+  ): Promise<V>;
   /** A step that enqueues jobs returns their handles, also in later attempts. */
   once<J extends Job | readonly Job[]>(
     this: void,
@@ -67,7 +91,7 @@ export interface Steps {
   ): Promise<J>;
   /**
    * Runs `work` unless its outcome is already stored. A `Reject` is stored too, and is thrown again in later attempts.
-   * Another error is stored only if the handler catches it and continues. A value that cannot be stored rejects the job.
+   * Another error ends the attempt, whatever the handler catches. A value that is not plain data rejects the job.
    */
   once<V>(this: void, name: string, work: () => V, options?: StepOptions): Promise<Stored<Awaited<V>>>;
   /**
@@ -75,6 +99,22 @@ export interface Steps {
    * a final failure handler gets new keys, such as `ORIGIN.1/name`.
    */
   stepKey(this: void, name: string): string;
+  /** With `resultSchema`, a loop resolves to that schema's output. */
+  loop<S, R>(
+    this: void,
+    name: string,
+    round: (state: S) => unknown,
+    initial: S,
+    options: LoopOptions<S, R> & { resultSchema: object },
+  ): Promise<R>;
+  /** With a schema, each round gets the schema's output. */
+  loop<S, R>(
+    this: void,
+    name: string,
+    round: (state: S) => R,
+    initial: S,
+    options: LoopOptions<S>,
+  ): Promise<Stored<Exclude<Awaited<R>, Again<S>>>>;
   /**
    * Calls `round` until it returns something other than an `Again`, and resolves to that value. Each round has its own
    * step names, and finished rounds take no storage and are not replayed. Loops cannot be nested or concurrent.
@@ -85,8 +125,10 @@ export interface Steps {
     round: (state: Stored<S>) => R,
     initial: S,
   ): Promise<Stored<Exclude<Awaited<R>, Again<S | Stored<S>>>>>;
-  /** Stores a value, such as a cursor, and overwrites the previous one. */
-  save(this: void, name: string, value: unknown): Promise<void>;
+  /** Stores a value, such as a cursor, and overwrites the previous one. The default schema is the one that `saved` was given. */
+  save(this: void, name: string, value: unknown, options?: ValueOptions): Promise<void>;
+  /** With a schema, it resolves to the schema's output, or to `fallback`. */
+  saved<V, F = V>(this: void, name: string, fallback: F, options: ValueOptions<V>): Promise<V | F>;
   /** The value that `save` stored last, or `fallback`. */
   saved<V>(this: void, name: string, fallback: V): Promise<V | Stored<V>>;
   /** Resolves to true if the signal has arrived, which ends the pause early. You can still receive it with `waitFor`. */
@@ -104,6 +146,13 @@ export interface Steps {
     names: readonly N[],
     options?: { timeoutMs?: number },
   ): Promise<{ name: N; value: unknown }>;
+  /** With a schema, a gather resolves to the schema's output. */
+  gather<R, V>(
+    this: void,
+    name: string,
+    parts: Iterable<TypedItem<R>>,
+    options: GatherOptions & ValueOptions<V> & { schema: object; combine?: (results: R[]) => unknown },
+  ): Promise<V>;
   /**
    * Adds up to 10,000 parts, waits for them, and stores what `combine` makes of their results. Throws a `Reject` if a
    * part fails or the time is over. Concurrent gathers run one after another.

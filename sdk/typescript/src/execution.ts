@@ -4,6 +4,7 @@ import { Cancelled, type CancelReason, type Item } from "./items.js";
 import { aboutJob } from "./log.js";
 import type { Result, Start, Warn } from "./loop/protocol.js";
 import { verdictOfReturn, writeOutput } from "./outputs.js";
+import type { QueueCache } from "./steps/queue-settings.js";
 import { UnknownArguments } from "./tasks/arguments.js";
 import { observe } from "./telemetry.js";
 import type { Carrier } from "./trace-context.js";
@@ -51,6 +52,8 @@ export const NOT_STARTED: Ending = { result: { verdict: { action: "release" } } 
 
 /** Runs handlers on this thread, which is the main thread of a worker or of one of its child processes. */
 export class LocalExecutor implements Executor {
+  readonly #queues: QueueCache = new Map();
+
   constructor(
     private readonly router: Router,
     private readonly settings: ExecutionSettings,
@@ -66,6 +69,8 @@ export class LocalExecutor implements Executor {
     const attempt = new Attempt(this.router, start, {
       cancel,
       now: Date.now,
+      queues: this.#queues,
+      logStepError: (values) => this.links.warn("step failed", { ...aboutJob(start), ...values }),
       call: (name, fields) => this.links.call(start.key, name, fields),
       progress: (text) => this.links.progress(start.key, text),
       warn: (message, values) => this.links.warn(message, { ...aboutJob(start), ...values }),
@@ -109,8 +114,9 @@ export class LocalExecutor implements Executor {
   #endingOf(thrown: unknown, start: Start, attempt: Attempt): Ending {
     const verdict = attempt.verdictOf(thrown);
     const { action, delayMs, error: text } = verdict;
+    const delay = { delayMs: this.settings.unknownKindDelayMs ?? delayMs };
+    if (attempt.isUnreadable) return { result: { verdict: { action, ...delay } } };
     if (action === "release" && thrown instanceof UnknownArguments) {
-      const delay = { delayMs: this.settings.unknownKindDelayMs ?? delayMs };
       const values = { ...aboutJob(start), arguments: thrown.names, ...delay };
       this.links.warn("the task does not know these arguments; the job is given back", values);
       return { result: { verdict: { action, ...delay } } };

@@ -2,6 +2,8 @@ import type { Item, JobItem } from "./items.js";
 import type { Limits, RouteInfo } from "./limits.js";
 import { Done, Split } from "./outputs.js";
 import { decode, readings } from "./payloads.js";
+import type { QueueOptions } from "./queues.js";
+import { checkRules, type StepRules, type Strictness } from "./strictness.js";
 import { describe, GiveBack, Reject, RetryLater } from "./verdicts.js";
 
 /** Does the work for an item. Returning completes the item, unless it returns a `Split`; throwing retries it. */
@@ -19,8 +21,14 @@ export class Route {
   declare readonly limits?: Limits;
   /** @internal Whether an error is worth another attempt. */
   declare readonly retries?: (thrown: unknown) => boolean;
-  /** @internal It belongs to `Tasks` with the option `strict`. */
-  declare readonly strict?: boolean;
+  /** @internal Set for a task. */
+  declare readonly strict?: Strictness;
+  /** @internal */
+  declare readonly failureBody?: boolean;
+  /** @internal What the task's `Tasks` declares. */
+  declare readonly queueOptions?: QueueOptions;
+  /** @internal The task has a schema for its result. */
+  declare readonly checksResult?: boolean;
 
   constructor(
     readonly decode: (item: Item) => unknown,
@@ -29,6 +37,9 @@ export class Route {
     checkHandler(handler);
   }
 }
+
+/** Its cause is the error of the decoder or the schema. */
+export class UndecodablePayload extends Reject {}
 
 export function checkHandler(handler: unknown): void {
   if (typeof handler !== "function") throw new TypeError(`a handler must be a function, not ${typeof handler}`);
@@ -79,9 +90,12 @@ export class Router {
   /** By queue and then by kind. The queue `undefined` stands for all queues. */
   readonly #routes = new Map<string | undefined, Map<string, Route>>();
   readonly #middleware: readonly Middleware[];
+  readonly #rules: StepRules;
 
   // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the router does not depend on the payload's type
-  constructor(handlers: JobHandlers<any> | undefined, middleware: readonly Middleware[] = []) {
+  constructor(handlers: JobHandlers<any> | undefined, middleware: readonly Middleware[] = [], rules: StepRules = {}) {
+    checkRules(rules);
+    this.#rules = rules;
     if (!Array.isArray(middleware) || !middleware.every((layer) => typeof layer === "function")) {
       throw new TypeError("middleware must be an array of functions");
     }
@@ -93,6 +107,9 @@ export class Router {
 
   add(kind: string, handler: JobHandler<never> | Route, queue?: string): void {
     if (typeof kind !== "string") throw new TypeError(`a kind must be a string, or "*" for all other kinds`);
+    if (this.#rules.strict === "0.6" && handler instanceof Route && (handler.strict ?? "0.6") !== "0.6") {
+      throw new TypeError('a task has the strictness of its Tasks, so pass strict: "0.6" to new Tasks');
+    }
     const byKind = this.#routes.get(queue) ?? new Map<string, Route>();
     if (byKind.has(kind)) throw new TypeError(`the kind ${JSON.stringify(kind)} already has a handler`);
     this.#routes.set(
@@ -145,6 +162,12 @@ export class Router {
     return own?.get(kind) ?? shared?.get(kind) ?? own?.get("*") ?? shared?.get("*");
   }
 
+  /** A task's own settings come before the worker's. */
+  rulesOf(route: Route | undefined): StepRules {
+    const { strict, failureBody, inTransaction } = this.#rules;
+    return { strict: route?.strict ?? strict, failureBody: route?.failureBody ?? failureBody, inTransaction };
+  }
+
   #noHandler({ queue, kind }: Item): Error {
     const [own, shared] = [this.#routes.get(queue), this.#routes.get(undefined)];
     const kinds = [...(own?.keys() ?? []), ...(shared?.keys() ?? [])].join(", ") || "none for this queue";
@@ -174,6 +197,6 @@ async function payloadOf(item: Item, route: Route): Promise<unknown> {
     return await route.decode(item);
   } catch (cause) {
     if (!blamesPayload(cause)) throw cause;
-    throw new Reject(`cannot decode the payload: ${describe(cause)}`, { cause });
+    throw new UndecodablePayload(`cannot decode the payload: ${describe(cause)}`, { cause });
   }
 }

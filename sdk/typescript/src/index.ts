@@ -10,6 +10,7 @@ export { Client, type ProduceOptions } from "./client.js";
 export type { ClientOptions, TlsOptions } from "./settings.js";
 export { Worker } from "./worker.js";
 export type { WorkerOptions } from "./worker-options.js";
+export type { Strictness, StepRules } from "./strictness.js";
 export type { Logger } from "./log.js";
 export type { HandlerModule } from "./processes/handler-module.js";
 export { type Attribute } from "./attributes.js";
@@ -25,6 +26,8 @@ export {
 export {
   type Steps,
   type StepOptions,
+  type ValueOptions,
+  type LoopOptions,
   type WaitOptions,
   type GatherOptions,
   type Stored,
@@ -37,7 +40,7 @@ export {
 export { newAlias, type JobRef, type JobStatus, type CancelOptions, type CancelResult } from "./jobs.js";
 export type { JobPhase, SignalResult, RescheduleResult, OpenParts, OpenPart } from "./jobs.js";
 export { outboxRow, type OutboxRow } from "./outbox.js";
-export { GiveBack, Reject, RetryLater, type Counts, type Verdict } from "./verdicts.js";
+export { GiveBack, Reject, RetryLater, type StepFailure, type Counts, type Verdict } from "./verdicts.js";
 export {
   withBytes,
   withSchema,

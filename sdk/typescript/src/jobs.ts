@@ -176,7 +176,7 @@ export async function awaitedSignals(call: MakeCall, queue: string, job: JobRef)
 }
 
 /** `queue.wait` needs `keep`. The other call works in every queue. */
-async function find(call: MakeCall, fields: Record<string, unknown>): Promise<messages.QueueItem> {
+export async function find(call: MakeCall, fields: Record<string, unknown>): Promise<messages.QueueItem> {
   try {
     return await call("queue.wait", fields);
   } catch (error) {

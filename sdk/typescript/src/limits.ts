@@ -7,7 +7,13 @@ const JITTER = 0.1;
 export interface Limits {
   maxAttempts?: number;
   maxRuntimeMs?: number;
-  backOff?: { firstMs: number; longestMs: number };
+  backOff?: BackOff;
+}
+
+export interface BackOff {
+  firstMs: number;
+  longestMs: number;
+  factor?: number;
 }
 
 /** Describes a handler. The queue `undefined` stands for all queues, and the kind `"*"` for all other kinds. */
@@ -28,6 +34,9 @@ export function limited(verdict: Verdict, attempt: number, { maxAttempts = Infin
   if (verdict.action !== "retry") return verdict;
   if (attempt >= maxAttempts) return { ...verdict, action: "reject", delayMs: undefined };
   if (!backOff || verdict.delayMs !== undefined) return verdict;
-  const delayMs = Math.min(backOff.firstMs * 2 ** Math.min(attempt - 1, DOUBLINGS_MAX), backOff.longestMs);
-  return { ...verdict, delayMs: delayMs * (1 - JITTER * Math.random()) };
+  return { ...verdict, delayMs: backOffMs(backOff, attempt) };
+}
+
+export function backOffMs({ firstMs, longestMs, factor = 2 }: BackOff, attempt: number): number {
+  return Math.min(firstMs * factor ** Math.min(attempt - 1, DOUBLINGS_MAX), longestMs) * (1 - JITTER * Math.random());
 }

@@ -9,6 +9,7 @@ import type { QueuePart, QueueProduceItem } from "./messages.js";
 import type { OptionNames } from "./options.js";
 import { readOutboxRow, type OutboxRow } from "./outbox.js";
 import type { Part } from "./parts.js";
+import { STEP_RULES, type StepRules } from "./strictness.js";
 import type { Verdict } from "./verdicts.js";
 
 export { FakeQueue } from "./fake/queue.js";
@@ -16,7 +17,7 @@ export type { FakeRunOptions } from "./fake/runner.js";
 export { localNode, type LocalNode } from "./local-node.js";
 
 /** The item that `runItem` makes, and what runs around its handler. */
-export interface RunOptions extends ItemOptions {
+export interface RunOptions extends ItemOptions, StepRules {
   attempts?: number;
   /** With `memo` and `parts`, it makes an item that has split. */
   step?: number;
@@ -29,6 +30,7 @@ export interface RunOptions extends ItemOptions {
 
 const RUN_OPTIONS: OptionNames<RunOptions> = {
   ...ITEM_OPTIONS,
+  ...STEP_RULES,
   attempts: true,
   step: true,
   memo: true,
@@ -67,7 +69,7 @@ async function run<T>(handler: JobHandlers<T>, queue: string, item: QueueProduce
   });
   const job = Object.assign(new FakeJob(queue, item, 0, 0), { attempts, step });
   job.join = { total: reports.length, reports, parts: new Set(), memo: jsonOf(options.memo) };
-  const router = new Router(handler, middleware);
+  const router = new Router(handler, middleware, options);
   router.checkNotEmpty();
   const call = <A>(name: string, fields: Readonly<Record<string, unknown>>) => {
     if (name === "queue.checkpoint") return Promise.resolve(job.write(fields, Date.now()) as A);

@@ -39,14 +39,40 @@ export class GiveBack extends Error {
   }
 }
 
+/** Plain data about the error behind a step's `Reject`. It never has the request or any headers. */
+export interface StepFailure {
+  /** The name of the error's class, such as `AxiosError`. */
+  type: string;
+  message: string;
+  /** The HTTP status of the error or of one of its causes. */
+  status?: number;
+  /** For example `ECONNREFUSED`, or a database's SQLSTATE. */
+  code?: string;
+  /** Up to 16 KiB of the response's body. It is stored only with the option `failureBody`. */
+  body?: string;
+}
+
+/** The errors that were passed to `Reject` in place of a text. */
+const reasons = new WeakMap<Reject, unknown>();
+
 /** Throw it to move the item to the dead-letter queue. A queue without a dead-letter queue deletes the item. */
 export class Reject extends Error {
   override name = "Reject";
+  /**
+   * With `strict: "0.6"`, a step's rejection has this in place of a cause. It describes the step's last error, or the cause
+   * of the `Reject` that its work threw, and is the same in the first run and in a replay.
+   */
+  declare failure?: StepFailure;
 
   /** `reason` is a text or the error that you caught. */
   constructor(reason: unknown = "", options?: { cause?: unknown }) {
     super(typeof reason === "string" ? reason : describe(reason), options);
+    if (typeof reason === "object") reasons.set(this, reason);
   }
+}
+
+export function causeOf(rejection: Reject): unknown {
+  return rejection.cause ?? reasons.get(rejection);
 }
 
 /** What the worker reports to the node when a handler has ended. */

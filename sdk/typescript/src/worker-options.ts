@@ -8,10 +8,11 @@ import type { Logger } from "./log.js";
 import type { Plan } from "./loop/protocol.js";
 import { newSlotMemory } from "./loop/slots.js";
 import { warnOfUnknownOptions, type OptionNames } from "./options.js";
+import { STEP_RULES, type StepRules } from "./strictness.js";
 import { checkedMs, TIMER_MS_MAX } from "./time.js";
 
 /** The settings of a worker. */
-export interface WorkerOptions {
+export interface WorkerOptions extends StepRules {
   /** Supplies the URL, the API key and the certificates. Default: `new Client()`. */
   client?: Client;
   /**
@@ -79,6 +80,7 @@ const WORKER_OPTIONS: OptionNames<WorkerOptions> = {
   signals: true,
   stackTraces: true,
   logger: true,
+  ...STEP_RULES,
 };
 const QUEUES_MAX = 100;
 /** A few processes cannot fill a batch by themselves, and would wait for a commit after every job. */

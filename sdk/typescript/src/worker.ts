@@ -92,14 +92,18 @@ export class Worker<T = unknown> {
   /** Creates a worker whose handlers you register with `handle`, or export from the module in `processes`. */
   constructor(queues: string | readonly string[], options?: WorkerOptions);
   constructor(queues: string | readonly string[], second?: JobHandlers<T> | WorkerOptions, third?: WorkerOptions) {
-    // No option is a function, so an object without any holds options.
-    const hasHandlers = third !== undefined || isHandler(second) || Object.values(second ?? {}).some(isHandler);
+    // Only one option is a function, so an object without any other holds options.
+    const holdsHandlers = Object.entries(second ?? {}).some(
+      ([key, each]) => key !== "inTransaction" && isHandler(each),
+    );
+    const hasHandlers = third !== undefined || isHandler(second) || holdsHandlers;
     this.#options = ((hasHandlers ? third : second) as WorkerOptions | undefined) ?? {};
     this.#plan = planOf(typeof queues === "string" ? [queues] : queues, this.#options);
     this.#slots = new Slots(this.#plan.slotMemory);
     this.#router = new Router(
       hasHandlers ? (second as JobHandlers<T> | undefined) : undefined,
       this.#options.middleware,
+      this.#options,
     );
     const { logger, health } = this.#options;
     this.#log = logTo(logger ?? console, this.#plan.queues);
@@ -203,7 +207,9 @@ export class Worker<T = unknown> {
   #startPool(options: ProcessOptions): Pool {
     const { queues, routes, concurrency, cancelGraceMs } = this.#plan;
     const middlewareCount = this.#options.middleware?.length ?? 0;
-    const settings = { ...this.#executionSettings, ...options, queues, routes, middlewareCount };
+    const { strict, failureBody, inTransaction } = this.#options;
+    const rules = { strict, failureBody, checksTransactions: inTransaction !== undefined };
+    const settings = { ...this.#executionSettings, ...options, ...rules, queues, routes, middlewareCount };
     const context = { settings, cancelGraceMs, links: this.#links, log: this.#log };
     return (this.#pool = new Pool(concurrency, context, () => this.#reportCapacity()));
   }

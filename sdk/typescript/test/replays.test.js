@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { Again, Done, Reject, RetryLater, Tasks, Worker } from "querator";
 import { FakeQueue, runItem } from "querator/testing";
 import { z } from "zod";
-import { copyError, isCompleteCopy, storeError } from "../dist/steps/error-copies.js";
+import { copyError, isCompleteCopy, storeError } from "../dist/steps/earlier-modes/error-copies.js";
 import { nodeTest, processWarnings, root, tapped, until } from "./support.js";
 import { bothTest, simulate } from "./worlds.js";
 

@@ -1,16 +1,19 @@
 // Compares what a job did with replays to what its handler does when it runs straight through.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Again, Waiting } from "../checkpoints.js";
+import { Again, Waiting, type LoopOptions, type ValueOptions } from "../checkpoints.js";
 import type { MakeCall } from "../declaring.js";
 import type { Router } from "../handlers.js";
 import type { Item } from "../items.js";
 import type { Checkpoint } from "../messages.js";
+import { loopShapes } from "../steps/loops.js";
 import { PREFIX, runOf, Scope } from "../steps/scope.js";
 import { mayStayUnhandled } from "../steps/unhandled.js";
 import { readStepValue, writeStepValue } from "../steps/values.js";
 import { deferred } from "../time.js";
-import { CallNames, copyOf, RECORDED, type RecordedCall, type Recording } from "./recording.js";
+import { copyOf } from "../values/objects.js";
+import { Shape } from "../values/shape.js";
+import { CallNames, RECORDED, type RecordedCall, type Recording } from "./recording.js";
 
 const ADVICE =
   "Use item.loop instead of a saved cursor, and put a race, or anything else that can differ between runs, inside one step.";
@@ -65,12 +68,18 @@ class StraightRun {
 
   methods(run: string): object {
     return {
-      ...Object.fromEntries(RECORDED.map((method) => [method, (name: unknown) => quiet(this.#outcome(method, name))])),
-      loop: (name: string, body: (state: unknown) => unknown, state: unknown) => quiet(this.#loop(name, body, state)),
+      ...Object.fromEntries(
+        RECORDED.map((method) => [
+          method,
+          (name: unknown, _: unknown, options?: ValueOptions) => quiet(this.#outcome(method, name, options)),
+        ]),
+      ),
+      loop: (name: string, body: (state: unknown) => unknown, state: unknown, options: LoopOptions = {}) =>
+        quiet(this.#loop(name, body, state, options)),
       save: (name: string, value: unknown) => Promise.resolve(this.#save(name, value)),
-      saved: (name: string, fallback: unknown) => {
+      saved: (name: string, fallback: unknown, options?: ValueOptions) => {
         const stored = this.#saved.get(scope().storedName(name)) ?? this.#saved.get(name);
-        return Promise.resolve(stored ? readStepValue(stored, this.call) : fallback);
+        return Promise.resolve(stored ? this.#read(stored, new Shape(options)) : fallback);
       },
       stepKey: (name: string) => scope().stepKey(run, name),
       progress: () => {},
@@ -108,7 +117,7 @@ class StraightRun {
     return true;
   }
 
-  async #outcome(method: string, step: unknown): Promise<unknown> {
+  async #outcome(method: string, step: unknown, options?: ValueOptions): Promise<unknown> {
     const name = this.#names.next(scope(), method, step);
     const recorded = this.recording.calls.get(name);
     this.#called.add(name);
@@ -117,21 +126,33 @@ class StraightRun {
     if (this.#stopped || !recorded?.outcome) throw mayStayUnhandled(new Waiting("the comparison has ended"));
     for (const [saved, value] of recorded.saves) this.#save(saved, value);
     if ("error" in recorded.outcome) throw mayStayUnhandled(recorded.outcome.error);
-    return copyOf(recorded.outcome.value);
+    const { value, json } = recorded.outcome;
+    // The handler may have changed an object that a schema has restored, so the schema makes a new one.
+    return json && options?.schema ? this.#read(json, new Shape(options)) : copyOf(value);
   }
 
-  async #loop(loop: string, body: (state: unknown) => unknown, initial: unknown): Promise<unknown> {
+  async #loop(
+    loop: string,
+    body: (state: unknown) => unknown,
+    initial: unknown,
+    options: LoopOptions,
+  ): Promise<unknown> {
+    const shapes = loopShapes(options);
     const begun = this.#saved.get(PREFIX.loop + loop);
     let stored: Checkpoint = begun ?? { name: loop, value: writeStepValue(initial, true) };
     for (let number = begun?.round ?? 1; !stored.finished; number++) {
       const returned = await currentRound.run(new Scope({ loop, number }), async () => {
         await this.#outcome("loop", loop);
-        return body(readStepValue(stored, this.call));
+        return body(await this.#read(stored, shapes.state));
       });
       const finished = !(returned instanceof Again);
       stored = { name: loop, finished, value: writeStepValue(finished ? returned : returned.state, true) };
     }
-    return readStepValue(stored, this.call);
+    return this.#read(stored, shapes.result);
+  }
+
+  #read(stored: Checkpoint, shape: Shape): unknown {
+    return shape.validate(shape.withoutRetired(readStepValue(stored, this.call)));
   }
 
   #save(name: string, value: unknown): void {

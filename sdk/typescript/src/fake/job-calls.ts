@@ -74,7 +74,7 @@ export class JobCalls {
     const status = WAITS.includes(phase) || job.cancelled ? phase : state;
     const has_checkpoints = job.checkpoints.list().length > 0;
     const handling = { handler_job: job.handler?.job.id, undone: job.handler?.final };
-    return { state, status, item: { ...item, phase, has_checkpoints, ...handling } };
+    return { state, status, item: { ...item, kind: job.item.kind, phase, has_checkpoints, ...handling } };
   }
 
   #cancel({ queue_name, ids = [""], alias, reason = "" }: JobFields): messages.QueueCancelResponse {

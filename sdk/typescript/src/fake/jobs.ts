@@ -180,7 +180,13 @@ export class FakeStore {
   /** The queue's settings, with the defaults of `queues.put`. */
   settings(queue_name: string): messages.QueueInfo {
     const { dead_queue = `${queue_name}-dead`, ...given } = this.queues.get(queue_name) ?? {};
-    return { queue_name, dead_queue, max_attempts: dead_queue ? 10 : 0, ...given };
+    return {
+      queue_name,
+      dead_queue,
+      max_attempts: dead_queue ? 10 : 0,
+      expire_timeout: EXPIRE_TIMEOUT_DEFAULT,
+      ...given,
+    };
   }
 
   find({ queue_name = "", id, alias }: messages.QueueWaitRequest): FakeJob | undefined {

@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { Attempt } from "../attempt.js";
 import type { Checkpoint } from "../messages.js";
 import type { Scope } from "../steps/scope.js";
+import { copyOf } from "../values/objects.js";
 import { attempt } from "../verdicts.js";
 
 /** The methods whose outcomes come from outside the handler. */
@@ -11,7 +12,7 @@ export const RECORDED = ["once", "gather", "pause", "waitFor", "waitForAny"] as 
 export interface RecordedCall {
   /** Its place among the calls, in the order in which they finished. */
   order?: number;
-  outcome?: { value: unknown } | { error: unknown };
+  outcome?: { value: unknown; json?: Checkpoint } | { error: unknown };
   /** What the step's work has passed to `save`. */
   saves: Map<string, unknown>;
   /** It has had an effect, so a run without replays must make this call too. */
@@ -44,7 +45,7 @@ export class Recording {
   constructor(readonly initial: Checkpoint[]) {}
 
   /** Replaces the item's methods with ones that record. Calls inside a step count as a part of that step. */
-  observe({ item, branches }: Attempt): void {
+  observe({ item, context: { branches, records } }: Attempt): void {
     const names = new CallNames();
     this.#ofAttempt = [];
     for (const method of RECORDED) {
@@ -53,10 +54,15 @@ export class Recording {
         if (branches.insideStep) return original(name, ...values);
         const call = this.#call(names.next(branches.scope, method, name));
         const outcome = original(name, ...values.map((value) => this.#watched(call, value)));
-        outcome.then(
+        // The promise's own method would count as an `await` of the handler.
+        void Promise.prototype.then.call(
+          outcome,
           (value) => {
             if (method === "gather") call.required ??= true;
-            this.#finish(call, { value: copyOf(value) });
+            this.#finish(call, {
+              value: copyOf(value),
+              json: records.steps.get(branches.scope.storedName(String(name))),
+            });
           },
           (error: unknown) => branches.isHalt(error) || this.#finish(call, { error }),
         );
@@ -65,17 +71,18 @@ export class Recording {
       Object.assign(item, { [method]: recording });
     }
     const { save, loop } = item;
-    item.save = (name, value) => {
+    item.save = (name, value, options) => {
       attempt(() => enclosingCall.getStore()?.saves.set(name, copyOf(value)));
-      return save(name, value);
+      return save(name, value, options);
     };
-    item.loop = (name, round, initial) => {
-      const recording: typeof round = (state) => {
+    const recordingLoop = (name: string, round: Method, ...values: unknown[]) => {
+      const recording: Method = (state) => {
         this.#finish(this.#call(names.next(branches.scope, "loop", name)), { value: null });
         return round(state);
       };
-      return loop(name, recording, initial);
+      return (loop as Method)(name, recording, ...values);
     };
+    Object.assign(item, { loop: recordingLoop });
   }
 
   /** A failed attempt may have taken a path of its own, such as an alert, and its failed steps run again. */
@@ -108,11 +115,4 @@ export class Recording {
     call.order ??= this.#finished++;
     call.outcome ??= outcome;
   }
-}
-
-/** Copies arrays and plain objects, because a handler may change them. Other objects, such as a `Job`, are shared. */
-export function copyOf(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(copyOf);
-  if (!value || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, copyOf(each)]));
 }

@@ -5,7 +5,7 @@ import type { MakeCall } from "../declaring.js";
 import { Cancelled } from "../items.js";
 import type { QueueCheckpointRequest, QueueLeaseItem, QueueProduceItem } from "../messages.js";
 import { Gather, verdictOfReturn, Wait, writeOutput, type Output } from "../outputs.js";
-import { PREFIX } from "../steps/scope.js";
+import { PREFIX, UNREADABLE } from "../steps/scope.js";
 import { parseDuration } from "../time.js";
 import type { Verdict } from "../verdicts.js";
 import type { Internals } from "../worker.js";
@@ -21,7 +21,7 @@ const CRASHES_PER_NAME_MAX = 100;
 export interface FakeRunOptions {
   /**
    * How much simulated time passes. With 0, jobs stop at their next wait, so that you can send a signal. By default,
-   * all delays, pauses and timeouts pass.
+   * all delays, pauses and timeouts pass, and a job that the worker cannot read is left for the next run.
    */
   forMs?: number;
   /** Starts the handler again after each stored step, as if its worker had crashed. That uses no attempt. */
@@ -39,6 +39,8 @@ export class FakeRunner {
   readonly #crashes = new Map<string, Set<unknown>>();
   /** The comparisons of waiting jobs, which are made once, when the run ends. */
   readonly #comparisons = new Map<FakeJob, () => Promise<void>>();
+  /** Without a time limit, these jobs would be given back for weeks. */
+  readonly #unreadable = new Set<FakeJob>();
 
   constructor(
     private readonly store: FakeStore,
@@ -74,6 +76,7 @@ export class FakeRunner {
     for (const job of live.sort((one, other) => Number(other.started) - Number(one.started))) {
       if (job.group && blocked.has(job.group)) continue;
       if (job.started || job.dueAt <= this.store.now) blocked.add(job.group);
+      if (this.#unreadable.has(job)) continue;
       if (!job.interrupt && this.worker.accepts({ queue: job.queue, kind: job.item.kind ?? "" })) jobs.push(job);
     }
     return jobs.sort((one, other) => (one.item.priority ?? 3) - (other.item.priority ?? 3));
@@ -103,6 +106,7 @@ export class FakeRunner {
       this.store.checkAccepts(item.queue_name ?? job.queue, item),
     );
     job.interrupt = job.progress = undefined;
+    if (attempt.isUnreadable && this.options.forMs === undefined) this.#unreadable.add(job);
     // The handler's own job was deleted.
     if (job.ending) return;
     if (job.cancelled) job.end({ reason: "cancelled" }, this.store.now);
@@ -124,8 +128,8 @@ export class FakeRunner {
     return count_retries && job.attempts >= (max_attempts || Infinity);
   }
 
-  async #review(job: FakeJob, recording: Recording, { item, branches }: Attempt, verdict: Verdict): Promise<void> {
-    if (["retry", "release"].includes(verdict.action) || "cause" in verdict || branches.failure) {
+  async #review(job: FakeJob, recording: Recording, { item, context }: Attempt, verdict: Verdict): Promise<void> {
+    if (["retry", "release"].includes(verdict.action) || "cause" in verdict || context.branches.failure) {
       return recording.noteFailedAttempt();
     }
     const waits = verdict.output instanceof Wait || verdict.output instanceof Gather;
@@ -139,7 +143,8 @@ export class FakeRunner {
 
   #crashesAfter(job: FakeJob, { name = "", value, round }: QueueCheckpointRequest): boolean {
     // The attempt fails after these writes anyway, and a crash would hide its error.
-    const endsAttempt = name.includes(PREFIX.attempts) || (name.includes(PREFIX.failed) && value === "null");
+    const endsAttempt =
+      name === UNREADABLE || name.includes(PREFIX.attempts) || (name.includes(PREFIX.failed) && value === "null");
     if (endsAttempt || !(this.options.crashAfterSteps || this.options.compareReplays)) return false;
     const key = `${job.id} ${round} ${name}`;
     const values = this.#crashes.get(key) ?? new Set();

@@ -8,6 +8,8 @@ export interface HandlerModule {
   handlers: readonly TaskHandler[] | JobHandlers<never>;
   /** Runs in the child process. The outermost comes first. */
   middleware?: readonly Middleware[];
+  /** The worker's option of this name. It runs in the child process. */
+  inTransaction?: () => boolean | Promise<boolean>;
   /** Runs before a child process exits, for up to `cancelGraceMs`. Use it to flush spans and close connections. */
   shutdown?: () => unknown;
 }
@@ -21,8 +23,11 @@ export async function importHandlers(url: string): Promise<HandlerModule> {
 }
 
 /** Throws if the module lacks a handler or middleware that the worker was given, since that would silently not run. */
-export function routerOf({ handlers, middleware = [] }: HandlerModule, settings: ChildSettings): Router {
-  const { module, routes, middlewareCount } = settings;
+export function routerOf({ handlers, middleware = [], inTransaction }: HandlerModule, settings: ChildSettings): Router {
+  const { module, routes, middlewareCount, strict, failureBody } = settings;
+  if (settings.checksTransactions && !inTransaction) {
+    throw new TypeError(`inTransaction runs in the child processes, so ${module} must export it under that name`);
+  }
   if (middlewareCount > 0 && middleware.length !== middlewareCount) {
     throw new TypeError(`middleware runs in the child processes, so ${module} must export it as 'middleware'`);
   }
@@ -32,7 +37,7 @@ export function routerOf({ handlers, middleware = [] }: HandlerModule, settings:
     if (found.length === 0) throw new TypeError(`the 'handlers' of ${module} lack the worker's handler for '${kind}'`);
     return found;
   });
-  const router = new Router(undefined, middleware);
+  const router = new Router(undefined, middleware, { strict, failureBody, inTransaction });
   for (const { kind, handler, queue } of routes.length > 0 ? wanted : exported) router.add(kind, handler, queue);
   router.checkServes(settings.queues);
   return router;

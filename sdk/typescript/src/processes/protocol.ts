@@ -5,6 +5,7 @@ import type { Ending, ExecutionSettings } from "../execution.js";
 import { Cancelled, type CancelReason } from "../items.js";
 import type { RouteInfo } from "../limits.js";
 import type { Start } from "../loop/protocol.js";
+import type { StepRules } from "../strictness.js";
 import { describe } from "../verdicts.js";
 
 /** The file descriptor of the socket between the worker and a child's watchdog. */
@@ -13,7 +14,7 @@ export const WATCHDOG_FD = 4;
 export const IS_CHILD = Symbol.for("querator.child");
 const CAUSES_MAX = 5;
 
-export interface ChildSettings extends ExecutionSettings {
+export interface ChildSettings extends ExecutionSettings, Omit<StepRules, "inTransaction"> {
   /** The URL of the module that exports the handlers. */
   module: string;
   queues: string[];
@@ -21,6 +22,8 @@ export interface ChildSettings extends ExecutionSettings {
   routes: RouteInfo[];
   /** How much middleware the worker was given. */
   middlewareCount: number;
+  /** Whether the worker was given `inTransaction`. */
+  checksTransactions: boolean;
   maxJobs?: number;
   maxMemoryBytes?: number;
 }

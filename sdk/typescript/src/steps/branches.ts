@@ -3,17 +3,28 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { Waiting } from "../checkpoints.js";
 import { checkName } from "../checks.js";
 import { describe, Reject } from "../verdicts.js";
+import { replaces } from "./endings.js";
+import type { Thrown } from "./error-rules.js";
 import { Scope } from "./scope.js";
 import { mayStayUnhandled } from "./unhandled.js";
 
 /** A handler that retries in a loop would catch `Waiting` for ever. After so many refused steps, it is left behind. */
 const REFUSALS_MAX = 100;
 
+/** The handler, a round or the work of a step. */
+export interface Caller {
+  running: Set<Promise<unknown>>;
+  /** The error of an inner step, which is then the error of this step too. */
+  failed?: Thrown;
+}
+
 /** A step whose work is running. If a halt is thrown inside it, what it returns or throws is not its outcome. */
-interface RunningStep {
+interface RunningStep extends Caller {
   parent?: RunningStep;
   halt?: Error;
-  abandon?: (halt: Error) => void;
+  abandon?: (thrown: Error) => void;
+  hasCalled?: boolean;
+  ended?: boolean;
   /** The names that its work has claimed. */
   claims: [used: Set<string>, name: string][];
 }
@@ -29,6 +40,8 @@ const place = new AsyncLocalStorage<{ owner: Branches; scope: Scope; step?: Runn
  */
 export class Branches {
   readonly outside = new Scope();
+  /** The handler has returned, or has made a call after a failure. */
+  triedToContinue = false;
   readonly #running = new Set<Promise<unknown>>();
   /** Resumes the waits that are letting the handler's other branches proceed. */
   readonly #waiters: (() => void)[] = [];
@@ -36,8 +49,14 @@ export class Branches {
   #failure?: Error;
   #ended = false;
   #refusals = 0;
+  /** Whether the steps that are running can still start inner steps. */
+  #sparesRunningSteps = true;
 
-  constructor(private readonly abandonHandler: () => void) {}
+  /** With `joinsInnerSteps`, a step ends only after its inner steps, and can start them even if the handler has ended. */
+  constructor(
+    private readonly abandonHandler: () => void,
+    private readonly joinsInnerSteps: boolean,
+  ) {}
 
   /** What further calls throw. */
   get halt(): Error | undefined {
@@ -58,6 +77,16 @@ export class Branches {
     return this.#place?.step !== undefined;
   }
 
+  get caller(): Caller {
+    return this.#joiningStep ?? this.scope;
+  }
+
+  /** A timer or a callback can keep the context of a step that has ended. */
+  get #joiningStep(): RunningStep | undefined {
+    const step = this.#place?.step;
+    return this.joinsInnerSteps && !step?.ended ? step : undefined;
+  }
+
   /** A connection pool can call one job's code in the asynchronous context of another. */
   get #place() {
     const current = place.getStore();
@@ -71,12 +100,13 @@ export class Branches {
   /** Runs a call of the handler, unless the attempt has halted. */
   start<V>(call: () => Promise<unknown>): Promise<V> {
     const [scope, enclosing] = [this.scope, this.#place?.step];
-    if (this.halt && ++this.#refusals > REFUSALS_MAX) {
-      enclosing?.abandon?.(this.halt);
-      this.abandonHandler();
+    const refusal = this.#refusal(scope);
+    if (this.#failure && !enclosing && !this.#ended) this.triedToContinue = true;
+    if (refusal && (this.halt || enclosing?.failed) && ++this.#refusals > REFUSALS_MAX) {
+      enclosing?.abandon?.(refusal);
+      if (this.halt) this.abandonHandler();
       return new Promise(() => {});
     }
-    const refusal = this.#refusal(scope);
     const outcome = refusal ? Promise.reject(refusal) : call();
     const noteHalt = (thrown: unknown) => {
       if (enclosing && this.isHalt(thrown)) enclosing.halt = this.halt;
@@ -85,14 +115,19 @@ export class Branches {
     const settled: Promise<unknown> = outcome.catch(noteHalt).then(() => {
       this.#running.delete(settled);
       scope.running.delete(settled);
+      enclosing?.running.delete(settled);
       if (this.#waiters.length > 0) void this.#resumeWaitersIfIdle();
     });
     this.#running.add(settled);
     scope.running.add(settled);
+    enclosing?.running.add(settled);
+    if (enclosing) enclosing.hasCalled = true;
     return outcome as Promise<V>;
   }
 
   #refusal(scope: Scope): Error | undefined {
+    const step = this.#joiningStep;
+    if (step && !step.halt && this.#sparesRunningSteps) return step.failed && asError(step.failed.error);
     if (this.halt) return this.halt;
     if (this.#ended) return new Error("the handler has ended; await each step");
     if (!scope.ended) return undefined;
@@ -106,20 +141,35 @@ export class Branches {
     for (let step = this.#place?.step; step; step = step.parent) step.claims.push([used, name]);
   }
 
-  /** Runs the work of a step. If it fails, the names that it has claimed are free for the next call of that step. */
-  async runStep(work: () => unknown): Promise<unknown> {
-    const step: RunningStep = { parent: this.#place?.step, claims: [] };
+  /**
+   * Runs the work of a step, and then `finish` if the work has made calls. If it fails, the names that it has claimed are
+   * free for the next call of that step.
+   */
+  async runStep(work: () => unknown, finish?: (step: Caller) => Promise<void>): Promise<unknown> {
+    const step: RunningStep = { parent: this.#place?.step, claims: [], running: new Set() };
     try {
       const value = await new Promise((resolve, reject) => {
-        step.abandon = (halt) => reject((step.halt = halt));
+        step.abandon = reject;
         Promise.resolve(place.run({ owner: this, scope: this.scope, step }, work)).then(resolve, reject);
       });
+      if (finish && step.hasCalled) await finish(step);
       if (step.halt) throw step.halt;
+      if (step.failed) throw step.failed.error;
       return value;
     } catch (thrown) {
+      while (this.joinsInnerSteps && step.running.size > 0) await Promise.all(step.running);
       if (!(thrown instanceof Reject)) for (const [used, name] of step.claims) used.delete(name);
       throw step.halt ?? thrown;
+    } finally {
+      step.ended = true;
     }
+  }
+
+  /** Makes an error that of the caller's step, whatever its work catches. Returns false outside a step. */
+  failEnclosingStep(error: unknown): boolean {
+    const step = this.#joiningStep;
+    if (step) step.failed ??= { error };
+    return step !== undefined;
   }
 
   runRound(scope: Scope, body: () => unknown): unknown {
@@ -156,10 +206,16 @@ export class Branches {
     return this.halt ?? this.#haltWith(new Waiting(`the job waits for ${what}`));
   }
 
-  /** The first failure ends the attempt, unless a later one rejects the job. */
+  /** The first failure ends the attempt, unless a later one matters more. */
   fail(error: unknown): Error {
-    if (this.#failure instanceof Reject || (this.#failure && !(error instanceof Reject))) return this.halt!;
-    this.#failure = error instanceof Error ? error : new Error(describe(error));
+    this.#sparesRunningSteps = false;
+    return this.failAfterRunningSteps(error);
+  }
+
+  /** Like `fail`, but the steps that are running finish with their inner steps. */
+  failAfterRunningSteps(error: unknown): Error {
+    if (this.#failure && !replaces(error, this.#failure)) return this.halt!;
+    this.#failure = asError(error);
     // A handler compensates for a `Reject`, but a step whose value cannot be stored has succeeded.
     return this.#haltWith(error instanceof Reject ? new Error(error.message) : this.#failure);
   }
@@ -172,4 +228,8 @@ export class Branches {
     this.#halts.push(mayStayUnhandled(halt));
     return halt;
   }
+}
+
+function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(describe(thrown));
 }

@@ -2,15 +2,25 @@ import type { MakeCall } from "../declaring.js";
 import type { Route } from "../handlers.js";
 import type { Item } from "../items.js";
 import type { QueueLeaseItem } from "../messages.js";
+import type { StepRules } from "../strictness.js";
+import { Awaits } from "./awaits.js";
 import { Branches } from "./branches.js";
-import { CaughtErrors } from "./caught-errors.js";
+import { CheckedValues } from "./checked-values.js";
+import { EarlierRules } from "./earlier-modes/rules.js";
+import type { ErrorRules } from "./error-rules.js";
+import type { QueueSettings } from "./queue-settings.js";
 import { Records } from "./records.js";
+import { StepErrors } from "./step-errors.js";
 
 /** How steps reach the node, the clock and the log. */
 export interface StepLinks {
   call: MakeCall;
   now: () => number;
   warn: (message: string, values: Record<string, unknown>) => void;
+  /** Gets the errors of steps with `attempts`, which neither the handler nor its middleware sees. */
+  logStepError?: (values: Record<string, unknown>) => void;
+  rules: StepRules;
+  queue: QueueSettings;
   /** The handler's route, which has the settings of its task. */
   route: Route | undefined;
 }
@@ -19,7 +29,13 @@ export interface StepLinks {
 export class StepContext {
   readonly branches: Branches;
   readonly records: Records;
-  readonly caught: CaughtErrors;
+  readonly errors: ErrorRules;
+  readonly values = new CheckedValues(this);
+  readonly awaits = new Awaits(this);
+  /** Each `Reject` that a step or wait has thrown. */
+  readonly rejections = new WeakSet<object>();
+  /** Whether the rules of 0.6 apply. */
+  readonly isCurrent: boolean;
   #warnedOfCancel = false;
 
   constructor(
@@ -28,24 +44,23 @@ export class StepContext {
     readonly links: StepLinks,
     abandonHandler: () => void,
   ) {
-    this.branches = new Branches(abandonHandler);
-    this.records = new Records(item, leased, links.call, this.branches);
-    this.caught = new CaughtErrors(this.records, this.branches.outside, links.warn);
+    this.isCurrent = links.rules.strict === "0.6";
+    this.branches = new Branches(abandonHandler, this.isCurrent);
+    this.records = new Records(item, leased, links, this.branches);
+    this.errors = this.isCurrent ? new StepErrors(this) : new EarlierRules(this);
   }
 
-  /** Comes before each step or wait. It loads the records, and stores the errors that the handler has caught. */
+  /** Comes before each step or wait, and loads the records. */
   async prepare(step: string): Promise<void> {
     this.#checkNotCancelled(step);
-    await Promise.all([this.records.load(), this.branches.insideStep ? undefined : this.caught.store(step)]);
+    await Promise.all([this.records.load(), this.errors.tracker?.beforeCall(step)]);
     this.#checkNotCancelled(step);
   }
 
   /** Halts the attempt once its other branches are idle, and resolves to what the wait must throw. */
   async suspend(what: string): Promise<Error> {
     await this.branches.letOthersProceed();
-    // The signal may depend on a step that has failed beside this wait, so the job must be retried instead.
-    const { unstored } = this.caught;
-    return unstored ? this.branches.fail(unstored.error) : this.branches.wait(what);
+    return this.errors.tracker?.beforeWait() ?? this.branches.wait(what);
   }
 
   #checkNotCancelled(step: string): void {

@@ -1,12 +1,15 @@
-import { Buffer } from "node:buffer";
-import type { StepOptions } from "../checkpoints.js";
+import type { StepOptions, ValueOptions } from "../checkpoints.js";
 import { Cancelled } from "../items.js";
 import type { Checkpoint } from "../messages.js";
 import { checkOptions } from "../options.js";
-import { describe, ERROR_BYTES_MAX, GiveBack, Reject } from "../verdicts.js";
-import type { StepCall } from "./caught-errors.js";
+import { andThen } from "../tasks/schemas.js";
+import { Shape, VALUE_OPTIONS } from "../values/shape.js";
+import { Reject } from "../verdicts.js";
 import type { StepContext } from "./context.js";
-import { PREFIX, prefixed } from "./scope.js";
+import { overridesHandler, Unreadable } from "./endings.js";
+import { attemptsAddress, type AttemptsRecord, type StepCall } from "./error-rules.js";
+
+const ONCE_OPTIONS = { attempts: true, ...VALUE_OPTIONS } as const;
 
 type Work = () => unknown;
 type Outcome = Pick<Checkpoint, "value" | "rejected">;
@@ -18,54 +21,56 @@ export class Effects {
 
   constructor(private readonly context: StepContext) {}
 
-  async once(name: string, work: Work, options: StepOptions): Promise<unknown> {
+  async once(name: string, work: Work, options: StepOptions & ValueOptions): Promise<unknown> {
     if (typeof work !== "function") throw new TypeError(`the step '${name}' needs a function, such as () => charge()`);
-    checkOptions("the options of once", options, { attempts: true });
+    checkOptions("the options of once", options, ONCE_OPTIONS);
     const { attempts } = options;
     if (attempts !== undefined && !(Number.isInteger(attempts) && attempts >= 1)) {
       throw new RangeError(`attempts must be a whole number of 1 or more, not ${attempts}`);
     }
-    return this.step(name, (call) => this.execute(call, work, attempts));
+    const shape = new Shape(options);
+    return this.step(name, shape, (call) => this.execute(call, work, shape, attempts));
   }
 
   /** Replays the outcome of a step. If there is none, `run` must store one. */
-  async step(name: string, run: (call: StepCall) => Promise<Checkpoint>): Promise<unknown> {
-    const { branches, records, caught } = this.context;
+  async step(name: string, shape: Shape, run: (call: StepCall) => Promise<Checkpoint>): Promise<unknown> {
+    const { branches, records, errors, values } = this.context;
     const { scope } = branches;
     branches.claim(name);
     const call = { scope, name, number: (scope.calls.get(name) ?? 0) + 1 };
     scope.calls.set(name, call.number);
-    const errorsBefore = caught.count;
+    errors.tracker?.note("called", call);
     await this.context.prepare(name);
     let stored: Checkpoint;
     try {
-      caught.replay(call);
-      stored = records.steps.get(scope.storedName(name)) ?? (await run(call));
+      errors.replay(call);
+      stored = records.steps.get(scope.storedName(name)) ?? (await (this.#resumeRejection(call) ?? run(call)));
     } catch (error) {
       scope.used.delete(name);
       throw error;
     }
-    if (stored.rejected) throw new Reject(stored.value);
-    caught.noteValue(errorsBefore);
-    return records.decode(stored);
+    if (stored.rejected) throw this.#rejectionOf(call, stored.value);
+    errors.tracker?.note("returned", call);
+    return values.restore(`the step '${name}'`, records.decode(stored), shape);
   }
 
-  async execute(call: StepCall, work: Work, attempts?: number): Promise<Checkpoint> {
+  async execute(call: StepCall, work: Work, shape: Shape, attempts?: number): Promise<Checkpoint> {
+    if (this.context.links.rules.inTransaction) await this.#checkNoTransaction(call.name);
     this.checkRoom(call.name);
-    this.context.caught.noteRun();
+    this.context.errors.tracker?.note("running");
     this.#executing++;
     try {
-      const outcome = await this.#outcome(call, work, attempts);
+      const outcome = await this.#outcome(call, work, shape, attempts);
       return await this.context.records.write({ ...call.scope.address(call.name), ...outcome });
     } finally {
       this.#executing--;
     }
   }
 
-  /** Nothing may start whose outcome could not be stored, or whose job has just been rejected. */
+  /** Nothing may start whose outcome could not be stored, or whose job has just been rejected or found unreadable. */
   checkRoom(name: string): void {
     const { branches, records } = this.context;
-    if (branches.failure instanceof Reject) throw branches.halt!;
+    if (overridesHandler(branches.failure)) throw branches.halt!;
     if (!records.isFull(this.#executing)) return;
     throw branches.reject(
       `the step '${name}' cannot start, because the job's checkpoints are full and its value cannot be stored; ` +
@@ -73,58 +78,80 @@ export class Effects {
     );
   }
 
-  async save(name: string, value: unknown): Promise<void> {
-    const { branches, records } = this.context;
+  async save(name: string, value: unknown, options: ValueOptions): Promise<void> {
+    checkOptions("the options of save", options, VALUE_OPTIONS);
+    const { branches, records, values } = this.context;
     const { scope } = branches;
+    const shape = (!options.schema && scope.shapes.get(name)) || new Shape(options);
     const previous = scope.saves.get(name);
     if (!previous) branches.claim(name);
-    const fields = { ...scope.address(name), value: records.encode(name, value), replace: true };
-    const written = Promise.all([previous, this.context.prepare(name)]).then(() => records.write(fields));
+    const encoded = values.encode(name, value, shape);
+    const ready = Promise.all([encoded, previous, this.#checkNoTransaction(name), this.context.prepare(name)]);
+    const written = ready.then(([text]) => {
+      if (branches.failure instanceof Unreadable) throw branches.failure;
+      return records.write({ ...scope.address(name), value: text, replace: true });
+    });
     scope.saves.set(name, written);
     await written;
   }
 
-  async saved(name: string, fallback: unknown): Promise<unknown> {
-    const { branches, records, item } = this.context;
+  async saved(name: string, fallback: unknown, options: ValueOptions): Promise<unknown> {
+    checkOptions("the options of saved", options, VALUE_OPTIONS);
+    const { branches, records, item, values } = this.context;
     const { scope, outside } = branches;
+    const shape = new Shape(options);
+    if (shape.schema) scope.shapes.set(name, shape);
     await Promise.all([scope.saves.get(name), outside.saves.get(name), records.load()]);
     item.signal.throwIfAborted();
     const stored = records.steps.get(scope.storedName(name)) ?? records.steps.get(name);
-    return stored ? records.decode(stored) : fallback;
+    if (!stored) return fallback;
+    // No other worker could help with a value that this attempt has saved, so a misfit rejects the job.
+    if (shape.schema && scope.saves.has(name)) await values.encode(name, records.decode(stored), shape);
+    return values.restore(`the saved value '${name}'`, records.decode(stored), shape);
   }
 
-  async #outcome(call: StepCall, work: Work, attempts: number | undefined): Promise<Outcome> {
-    const { branches, records, caught } = this.context;
+  async #outcome(call: StepCall, work: Work, shape: Shape, attempts: number | undefined): Promise<Outcome> {
+    const { branches, errors, values, awaits, isCurrent } = this.context;
     let value: unknown;
     try {
-      value = await branches.runStep(work);
+      value = await branches.runStep(work, isCurrent ? (step) => awaits.finish(step) : undefined);
     } catch (thrown) {
       if (branches.isHalt(thrown)) throw thrown;
       this.#checkNotInterrupted(call.name);
-      if (thrown instanceof Reject) return { value: shortened(thrown.message), rejected: true };
-      if (attempts !== undefined) return this.#countError(call, thrown, attempts);
-      // The handler can no longer react to this error, and a wait must not hide it.
-      if (branches.halt) throw branches.fail(thrown);
-      if (!branches.insideStep) caught.note(call, thrown);
-      throw thrown;
+      return { value: await errors.stepFailed(call, thrown, attempts), rejected: true };
     }
     this.#checkNotInterrupted(call.name);
-    return { value: records.encode(call.name, value) };
+    return andThen(values.encode(call.name, value, shape), (text) => ({ value: text }));
   }
 
-  /** Ends the attempt, unless this is the step's last error, which becomes its rejection. */
-  async #countError({ scope, name }: StepCall, thrown: unknown, attempts: number): Promise<Outcome> {
-    const { branches, records, item, leased, links } = this.context;
-    if (thrown instanceof GiveBack) throw branches.fail(thrown);
-    const address = scope.address(prefixed(PREFIX.attempts, name));
-    const count = (records.value<{ count: number }>(address.name)?.count ?? 0) + 1;
-    const error = shortened(describe(thrown));
-    if (count >= attempts || leased.last_attempt || item.attempts >= (links.route?.limits?.maxAttempts ?? Infinity)) {
-      const message = `the step '${name}' failed after ${count} attempt${count === 1 ? "" : "s"}: ${error}`;
-      return { value: message, rejected: true };
+  /** A worker can crash between the record of a step's last error and the step's outcome. */
+  #resumeRejection(call: StepCall): Promise<Checkpoint> | undefined {
+    const value = this.#attemptsOf(call)?.rejection;
+    if (value === undefined) return undefined;
+    return this.context.records.write({ ...call.scope.address(call.name), value, rejected: true });
+  }
+
+  /** It is made only of what is stored, so it is the same in the first run and in a replay. */
+  #rejectionOf(call: StepCall, text = ""): Reject {
+    const { failure, rejection } = this.#attemptsOf(call) ?? {};
+    return Object.assign(new Reject(text), failure && rejection === text ? { failure } : {});
+  }
+
+  #attemptsOf(call: StepCall): AttemptsRecord | undefined {
+    return this.context.records.value(attemptsAddress(call).name);
+  }
+
+  async #checkNoTransaction(step: string): Promise<void> {
+    const { branches, links } = this.context;
+    try {
+      if (!(await links.rules.inTransaction?.())) return;
+    } catch (error) {
+      throw branches.fail(error);
     }
-    await records.write({ ...address, value: JSON.stringify({ count, error }), replace: true });
-    throw branches.fail(thrown);
+    throw branches.reject(
+      "a step runs inside a database transaction, whose rollback would undo the work of a stored step; " +
+        `move the transaction into the step '${step}'`,
+    );
   }
 
   /** A step that was aborted may have returned before its work was complete. */
@@ -138,9 +165,4 @@ export class Effects {
     }
     signal.throwIfAborted();
   }
-}
-
-/** A node refuses NUL characters, and halves of surrogate pairs. */
-function shortened(message: string): string {
-  return Buffer.from(message.replaceAll("\0", " ").slice(0, ERROR_BYTES_MAX)).toString();
 }

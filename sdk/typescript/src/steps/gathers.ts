@@ -1,6 +1,7 @@
-import type { GatherOptions } from "../checkpoints.js";
+import type { GatherOptions, ValueOptions } from "../checkpoints.js";
 import { checkOptions } from "../options.js";
 import { Gather, type NextItem } from "../outputs.js";
+import { Shape, VALUE_OPTIONS } from "../values/shape.js";
 import { attempt, Reject } from "../verdicts.js";
 import type { StepContext } from "./context.js";
 import type { Effects } from "./effects.js";
@@ -9,7 +10,7 @@ import { writeStepValue } from "./values.js";
 
 const UNCLAIMED_MAX = 3;
 
-type Options = GatherOptions & { combine?: (results: unknown[]) => unknown };
+type Options = GatherOptions & ValueOptions & { combine?: (results: unknown[]) => unknown };
 
 /** How the parts of a split have ended. */
 type Ending = { results: unknown[] } | { error: string } | { lost: true };
@@ -26,11 +27,17 @@ export class Gathers {
   ) {}
 
   async gather(name: string, parts: Iterable<NextItem>, options: Options): Promise<unknown> {
-    checkOptions("the options of gather", options, { combine: true, timeoutMs: true, requireSuccess: true });
-    const { combine = (results) => results, ...waiting } = options;
+    checkOptions("the options of gather", options, {
+      combine: true,
+      timeoutMs: true,
+      requireSuccess: true,
+      ...VALUE_OPTIONS,
+    });
+    const { combine = (results) => results, schema, retired, ...waiting } = options;
+    const shape = new Shape({ schema, retired });
     const storedName = this.context.branches.scope.storedName(name);
     this.#called.add(prefixed(PREFIX.parts, storedName));
-    return this.effects.step(name, async (call) => {
+    return this.effects.step(name, shape, async (call) => {
       const ending = await this.#ending(storedName);
       if (!ending) {
         this.effects.checkRoom(name);
@@ -44,7 +51,7 @@ export class Gathers {
         );
       }
       const work = () => ("error" in ending ? Promise.reject(new Reject(ending.error)) : combine(ending.results));
-      return this.effects.execute(call, work);
+      return this.effects.execute(call, work, shape);
     });
   }
 

@@ -1,15 +1,25 @@
 import { Buffer } from "node:buffer";
-import { Again } from "../checkpoints.js";
+import { Again, type LoopOptions } from "../checkpoints.js";
 import { checkName } from "../checks.js";
 import type { Checkpoint } from "../messages.js";
+import { checkOptions } from "../options.js";
+import { isPlainObject, type Fields } from "../values/objects.js";
+import { Shape, unknownText, VALUE_OPTIONS } from "../values/shape.js";
+import { absentFields } from "../values/unknown-fields.js";
 import type { StepContext } from "./context.js";
 import { PREFIX, Scope } from "./scope.js";
 
 const NAME_BYTES_MAX = 128;
-/** A replay cannot see whether a finished round had steps or waits, so it counts as both. */
-const FINISHED_ROUND = { followed: true, handled: true, waited: true };
 
 type Body = (state: never) => unknown;
+
+type Shapes = Record<"state" | "result", Shape>;
+
+export function loopShapes(options: LoopOptions): Shapes {
+  checkOptions("the options of loop", options, { ...VALUE_OPTIONS, resultSchema: true });
+  const { resultSchema: schema, retired } = options;
+  return { state: new Shape(options), result: new Shape(schema && { schema, retired }) };
+}
 
 /** Runs loops. A loop's record has its round and state, and each write of it discards the previous round's records. */
 export class Loops {
@@ -19,25 +29,28 @@ export class Loops {
   constructor(private readonly context: StepContext) {}
 
   /** Only its writes count as running calls, because a wait in its body waits for all of those. */
-  async loop(name: string, body: Body, initial: unknown): Promise<unknown> {
-    const { branches, records } = this.context;
-    let stored = await branches.start<Checkpoint>(() => this.#begin(name, body, initial));
+  async loop(name: string, body: Body, initial: unknown, options: LoopOptions): Promise<unknown> {
+    const { branches, records, values, awaits } = this.context;
+    const shapes = loopShapes(options);
+    let stored = await branches.start<Checkpoint>(() => this.#begin(name, body, initial, shapes.state));
     try {
       while (!stored.finished) {
         const scope = new Scope({ loop: name, number: stored.round! });
-        const returned = await branches.runRound(scope, () => body(records.decode(stored) as never));
+        const { state, carried } = await this.#read(name, stored, shapes.state);
+        const returned = await branches.runRound(scope, () => body(state as never));
+        await awaits.finish(scope);
         while (scope.running.size > 0) await Promise.all(scope.running);
         scope.ended = true;
-        stored = await branches.start(() => this.#advance(scope, returned));
+        stored = await branches.start(() => this.#advance(scope, returned, shapes, carried));
       }
-      return records.decode(stored);
+      return await values.restore(`the loop '${name}'`, records.decode(stored), shapes.result);
     } finally {
       this.running = undefined;
     }
   }
 
-  async #begin(name: string, body: Body, initial: unknown): Promise<Checkpoint> {
-    const { branches, records, leased, caught } = this.context;
+  async #begin(name: string, body: Body, initial: unknown, shape: Shape): Promise<Checkpoint> {
+    const { branches, records, leased, errors, values } = this.context;
     if (typeof body !== "function") throw new TypeError(`the loop '${name}' needs a function that runs one round`);
     checkName(name);
     if (Buffer.byteLength(name) > NAME_BYTES_MAX)
@@ -54,20 +67,44 @@ export class Loops {
     await this.context.prepare(name);
     if (!leased.can_loop) throw branches.fail(new Error("item.loop needs Querator 0.5.0 on every node"));
     const stored = records.steps.get(PREFIX.loop + name);
-    if (stored && stored.round! > 1) caught.noteProgress(FINISHED_ROUND);
-    return stored ?? records.write({ name: PREFIX.loop + name, round: 1, value: records.encode(name, initial) });
+    if (stored && stored.round! > 1) errors.tracker?.note("round-finished");
+    return (
+      stored ?? records.write({ name: PREFIX.loop + name, round: 1, value: await values.encode(name, initial, shape) })
+    );
   }
 
-  async #advance(scope: Scope, returned: unknown): Promise<Checkpoint> {
-    const { records, caught } = this.context;
+  /** Newer code may have added fields to the state. Those at its top are carried over to the next round. */
+  async #read(name: string, stored: Checkpoint, shape: Shape): Promise<{ state: unknown; carried?: Fields }> {
+    const { records, values } = this.context;
+    const [subject, json] = [`the loop '${name}'`, records.decode(stored)];
+    const { value, unknown } = await values.read(subject, json, shape);
+    if (unknown.length === 0) return { state: value };
+    const added = isPlainObject(json) ? unknown.filter((field) => Object.hasOwn(json, field)) : [];
+    const carried = Object.fromEntries(added.map((field) => [field, (json as Fields)[field]]));
+    // A field that has appeared while another is absent may have been renamed, and its value must not be reset.
+    const [absent] =
+      this.context.isCurrent && added[0]
+        ? await absentFields(shape.withoutRetired(json) as Fields, shape.validate)
+        : [];
+    if (absent) throw values.unreadable(subject, `${unknownText(added)}, and ${absent} is missing`);
+    for (const field of added) delete (json as Fields)[field];
+    return { state: await values.restore(subject, json, shape), carried };
+  }
+
+  async #advance(scope: Scope, returned: unknown, shapes: Shapes, carried?: Fields): Promise<Checkpoint> {
+    const { records, errors, values } = this.context;
     const { loop, number } = scope.round!;
     const finished = !(returned instanceof Again);
-    const value = records.encode(loop, finished ? returned : returned.state);
-    await caught.forget(scope);
+    let value = await (finished
+      ? values.encode(loop, returned, shapes.result)
+      : values.encode(loop, returned.state, shapes.state));
+    const state = carried && !finished && records.decode({ name: loop, value });
+    if (isPlainObject(state)) value = await values.encode(loop, { ...carried, ...state }, new Shape());
+    await errors.tracker?.afterRound(scope);
     await this.context.prepare(loop);
     const stored = await records.write({ name: PREFIX.loop + loop, round: number + 1, value, finished });
     records.forgetRound(stored.name);
-    caught.noteProgress(FINISHED_ROUND);
+    errors.tracker?.note("round-finished");
     return stored;
   }
 }

@@ -1,13 +1,13 @@
 import { Buffer } from "node:buffer";
 import { listCheckpoints } from "../checkpoints.js";
 import { CHECKPOINT_BYTES_MAX, CHECKPOINTS_MAX } from "../checks.js";
-import type { MakeCall } from "../declaring.js";
 import { QueratorError } from "../errors.js";
 import type { Item } from "../items.js";
 import type { Checkpoint, QueueCheckpointRequest, QueueLeaseItem } from "../messages.js";
 import { describe } from "../verdicts.js";
 import type { Branches } from "./branches.js";
-import { readStepValue, writeStepValue } from "./values.js";
+import type { StepLinks } from "./context.js";
+import { readStepValue } from "./values.js";
 
 /** The checkpoints of a job, as one attempt knows them. A read or write that fails halts the attempt. */
 export class Records {
@@ -20,7 +20,7 @@ export class Records {
   constructor(
     private readonly item: Item,
     private readonly leased: QueueLeaseItem,
-    private readonly call: MakeCall,
+    private readonly links: Pick<StepLinks, "call" | "warn">,
     private readonly branches: Branches,
   ) {}
 
@@ -45,29 +45,31 @@ export class Records {
   }
 
   decode(stored: Checkpoint): unknown {
-    return readStepValue(stored, this.call);
-  }
-
-  encode(name: string, value: unknown): string {
-    try {
-      return writeStepValue(value, Boolean(this.leased.can_loop));
-    } catch (cause) {
-      throw this.#unstorable(name, cause);
-    }
+    return readStepValue(stored, this.links.call);
   }
 
   async write(fields: QueueCheckpointRequest): Promise<Checkpoint> {
-    const { queue: queue_name, id, releases } = this.item;
     try {
-      const stored = await this.call<Checkpoint>("queue.checkpoint", { queue_name, id, releases, ...fields });
-      if (fields.round && stored.round !== fields.round) {
-        throw new Error(`expected round ${fields.round} for '${fields.name}', but the node has ${stored.round}`);
-      }
-      this.#put({ ...stored, signal: fields.timed_out });
-      return stored;
+      return this.#putWritten(fields, await this.#send(fields));
     } catch (error) {
-      throw exceedsLimit(error) ? this.#unstorable(fields.name!, error) : this.branches.fail(error);
+      throw exceedsLimit(error) ? this.unstorable(fields.name!, error) : this.branches.fail(error);
     }
+  }
+
+  /** Writes a record that only explains how the attempt ends, so a failure must not change that ending. */
+  async note(address: QueueCheckpointRequest & { name: string }, value: unknown): Promise<void> {
+    // The last place belongs to the outcome of the step that will run again.
+    if (this.item.signal.aborted || (this.isFull(1) && !this.steps.has(address.name))) return;
+    try {
+      this.#put(await this.#send({ ...address, value: JSON.stringify(value), replace: true }));
+    } catch (error) {
+      this.links.warn("cannot store why the attempt has ended", { checkpoint: address.name, error: describe(error) });
+    }
+  }
+
+  /** Rejects the job, because a retry would run the step again, and fail in the same way. */
+  unstorable(name: string, cause: unknown): Error {
+    return this.branches.reject(`the value of '${name}' cannot be stored: ${describe(cause)}`);
   }
 
   /** Forgets the records that a node has discarded when the loop advanced. */
@@ -79,9 +81,22 @@ export class Records {
     }
   }
 
+  #send(fields: QueueCheckpointRequest): Promise<Checkpoint> {
+    const { queue: queue_name, id, releases } = this.item;
+    return this.links.call("queue.checkpoint", { queue_name, id, releases, ...fields });
+  }
+
+  #putWritten(fields: QueueCheckpointRequest, stored: Checkpoint): Checkpoint {
+    if (fields.round && stored.round !== fields.round) {
+      throw new Error(`expected round ${fields.round} for '${fields.name}', but the node has ${stored.round}`);
+    }
+    this.#put({ ...stored, signal: fields.timed_out });
+    return stored;
+  }
+
   async #list(wanted: (stored: Checkpoint) => boolean): Promise<void> {
     try {
-      const all = await listCheckpoints(this.call, this.item.queue, this.item.id);
+      const all = await listCheckpoints(this.links.call, this.item.queue, this.item.id);
       for (const stored of all.filter(wanted)) this.#put(stored);
     } catch (error) {
       throw this.branches.fail(error);
@@ -100,11 +115,6 @@ export class Records {
     if (!stored || (this.leased.can_loop && stored.signal && !stored.timed_out)) return;
     this.#usage.count += sign;
     this.#usage.bytes += sign * Buffer.byteLength(stored.value ?? "");
-  }
-
-  /** A retry would run the step again, and fail in the same way. */
-  #unstorable(name: string, cause: unknown): Error {
-    return this.branches.reject(`the value of '${name}' cannot be stored: ${describe(cause)}`);
   }
 }
 

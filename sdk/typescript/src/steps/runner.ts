@@ -1,6 +1,7 @@
 import type { Steps } from "../checkpoints.js";
 import type { StepContext } from "./context.js";
-import { Workflow, type Thrown } from "./workflow.js";
+import type { Thrown } from "./error-rules.js";
+import { Workflow } from "./workflow.js";
 
 /** Runs a handler, and gives it a `Workflow` when it calls its first step. Plain jobs do not pay for one. */
 export class StepRunner {
@@ -17,6 +18,11 @@ export class StepRunner {
     return this.#ended;
   }
 
+  /** Absent if the handler has not used its steps. */
+  get context(): StepContext | undefined {
+    return this.#workflow?.context;
+  }
+
   get workflow(): Workflow {
     this.#workflow ??= new Workflow(this.newContext(() => this.#abandon?.(undefined)));
     if (this.#ended) this.#workflow.context.branches.end();
@@ -25,8 +31,8 @@ export class StepRunner {
 
   /** Whether the SDK has ended the attempt with this error, and did not leave it to the handler. */
   hasHaltedWith(thrown: unknown): boolean {
-    const { branches, caught } = this.#workflow?.context ?? {};
-    return Boolean(branches?.isHalt(thrown) && !caught?.includes(thrown));
+    const { branches, errors } = this.#workflow?.context ?? {};
+    return Boolean(branches?.isHalt(thrown) && !errors?.includes(thrown));
   }
 
   /** The methods for the item. They need no `this`, so a handler can destructure them. */
@@ -69,6 +75,7 @@ export class StepRunner {
     let returned: unknown;
     try {
       returned = await handler();
+      if (this.#workflow) await this.#workflow.handlerReturned();
     } catch (error) {
       if (this.#workflow?.counts(error) ?? true) {
         this.#original = { error };

@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { CHECKPOINT_NAME_BYTES_MAX } from "../checks.js";
+import type { Shape } from "../values/shape.js";
 
 /** The prefixes of the records that all SDKs store beside a handler's own steps. */
 export const PREFIX = {
@@ -15,16 +16,14 @@ export const PREFIX = {
   round: "querator:round:",
 };
 
+/** The record of why a worker could not read the job. */
+export const UNREADABLE = "querator:unreadable";
+
 /** A name that would be too long is hashed. */
 export function prefixed(prefix: string, name: string): string {
   const whole = prefix + name;
   if (Buffer.byteLength(whole) <= CHECKPOINT_NAME_BYTES_MAX) return whole;
   return prefix + createHash("sha256").update(whole).digest("hex");
-}
-
-/** Whether a stored name belongs to one of the SDK's own records, and not to a step of the handler. */
-export function isAuxiliary(name: string): boolean {
-  return /^(querator:round:.*?\/\d+\/)?(querator:(?!round:)|deadline:|first:)/.test(name);
 }
 
 /** Where the names of steps are unique: one round of a loop, or the handler outside its loops. */
@@ -34,6 +33,8 @@ export class Scope {
   readonly calls = new Map<string, number>();
   /** The latest write of each name that `save` has used. Writes of one name are sent in order. */
   readonly saves = new Map<string, Promise<unknown>>();
+  /** The schemas that `saved` was given. They also check the later writes of those names. */
+  readonly shapes = new Map<string, Shape>();
   readonly running = new Set<Promise<unknown>>();
   ended = false;
 

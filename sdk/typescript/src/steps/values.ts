@@ -1,20 +1,20 @@
 // The values of steps. They are JSON, and can also contain the handles of jobs.
 import { valueOf } from "../checkpoints.js";
 import type { MakeCall } from "../declaring.js";
-import { writeJson } from "../json.js";
 import type { Checkpoint } from "../messages.js";
 import { checkedSize } from "../outputs.js";
 import { Job, type StoredJob } from "../tasks/job.js";
+import { changesIn, writeKnown } from "../values/changes.js";
 
 const HANDLE = "querator:job";
 const KIB_MAX = 1024;
 const OLD_NODES_KIB_MAX = 64;
 
 /** `allowsLarge` says that all nodes have at least version 0.5.0. */
-export function writeStepValue(value: unknown, allowsLarge: boolean): string {
+export function writeStepValue(value: unknown, allowsLarge: boolean, changes = changesIn(value ?? null)): string {
   // Workers of version 0.4.0 read the handle's own properties.
   const withHandles = (each: unknown) => (each instanceof Job ? { ...each, [HANDLE]: each.stored() } : each);
-  const text = writeJson(value ?? null, "a checkpoint is JSON", withHandles);
+  const text = writeKnown(value ?? null, changes, "a checkpoint is JSON", withHandles);
   return checkedSize("checkpoint", text, allowsLarge ? KIB_MAX : OLD_NODES_KIB_MAX);
 }
 

@@ -82,7 +82,7 @@ export class Waits {
     const { branches, records } = this.context;
     const address = branches.scope.address(name);
     const stored = records.steps.get(address.name);
-    return valueOf(stored ?? (await records.write({ ...address, value: records.encode(name, await decide()) })));
+    return valueOf(stored ?? (await records.write({ ...address, value: JSON.stringify((await decide()) ?? null) })));
   }
 
   async #deadlineOf(name: string, ms: number): Promise<number> {
@@ -135,7 +135,7 @@ export class Waits {
     if (options.schema) return validate(options.schema, value, "its value", refusal);
     if (typeof options.default === "boolean" && typeof value !== "boolean") {
       const problem = `expected true or false, like the default, but got a value of the type ${typeof value}`;
-      if (this.context.links.route?.strict) throw refusal(problem);
+      if (this.context.links.rules.strict) throw refusal(problem);
       warnOnce(`strict mode would refuse a signal: ${problem}; pass a schema to waitFor`);
     }
     return value;

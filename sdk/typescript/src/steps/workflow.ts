@@ -1,19 +1,13 @@
 import type { Steps } from "../checkpoints.js";
 import type { NextItem, Split } from "../outputs.js";
-import { GiveBack, Reject } from "../verdicts.js";
 import { warnOnce } from "../warnings.js";
 import type { StepContext } from "./context.js";
 import { Effects } from "./effects.js";
+import type { Thrown } from "./error-rules.js";
 import { Gathers } from "./gathers.js";
 import { Loops } from "./loops.js";
 import { runOf } from "./scope.js";
-import { mayStayUnhandled } from "./unhandled.js";
 import { Waits } from "./waits.js";
-
-/** What a handler or its middleware has thrown. */
-export interface Thrown {
-  error: unknown;
-}
 
 /** The steps of one attempt, and the decision of how that attempt ends. */
 export class Workflow {
@@ -30,25 +24,36 @@ export class Workflow {
     this.steps = {
       once: (name: string, work: () => unknown, options = {}) => {
         this.#warnIfLate();
-        return this.#start(() => effects.once(name, work, options));
+        return this.#start(name, () => effects.once(name, work, options));
       },
-      save: (name, value) => this.#start(() => effects.save(name, value)),
-      saved: (name, fallback) => this.#start(() => effects.saved(name, fallback)),
+      save: (name, value, options = {}) => this.#start(name, () => effects.save(name, value, options)),
+      saved: (name: string, fallback: unknown, options: object = {}) =>
+        this.#start(name, () => effects.saved(name, fallback, options)),
       pause: (name: string, until: number | Date, options: object = {}) =>
-        this.#wait(() => this.#waits.pause(name, until, options)),
-      waitFor: (name, options = {}) => this.#wait(() => this.#waits.waitFor(name, options)),
-      waitForAny: (names, options = {}) => this.#wait(() => this.#waits.waitForAny(names, options)),
+        this.#wait(name, () => this.#waits.pause(name, until, options)),
+      waitFor: (name, options = {}) => this.#wait(name, () => this.#waits.waitFor(name, options)),
+      waitForAny: (names, options = {}) => this.#wait(names, () => this.#waits.waitForAny(names, options)),
       gather: (name: string, parts: Iterable<NextItem>, options = {}) =>
-        this.#wait(() => this.#gathers.gather(name, parts, options)),
-      loop: (name, round, initial) => this.#observe(this.#loops.loop(name, round, initial)),
+        this.#wait(name, () => this.#gathers.gather(name, parts, options)),
+      loop: (name: string, round: (state: never) => unknown, initial: unknown, options: object = {}) =>
+        context.awaits.watch(name, this.#loops.loop(name, round, initial, options)),
       stepKey: (name) => context.branches.scope.stepKey(runOf(context.item.origin, context.leased.undone_runs), name),
     };
   }
 
   /** Whether an error fails the attempt. After a halt, the handler is only being unwound. */
   counts(thrown: unknown): boolean {
-    const { branches, caught } = this.context;
-    return !branches.halt || (!branches.failure && caught.includes(thrown));
+    return !this.context.branches.halt || this.context.errors.countsAfterHalt(thrown);
+  }
+
+  /** Call it inside the middleware, which then sees the error of a step that the handler did not await. */
+  async handlerReturned(): Promise<void> {
+    const { branches, awaits, isCurrent } = this.context;
+    branches.triedToContinue = true;
+    if (this.#loops.running) return;
+    // The earlier modes only warn, so nothing waits for the check.
+    const checking = awaits.finish();
+    if (isCurrent) await checking;
   }
 
   /**
@@ -56,57 +61,38 @@ export class Workflow {
    * the job waits. `original` is the handler's own error, which middleware may have replaced by `thrown`.
    */
   async end(thrown: Thrown | undefined, original = thrown): Promise<Split | undefined> {
-    const { branches, caught, item } = this.context;
+    const { branches, errors, item } = this.context;
     const loop = this.#loops.running;
     if (loop && !thrown && !branches.halt)
       branches.reject(`the handler ended before its loop '${loop}'; await the loop`);
     branches.end();
     await branches.drain();
-    if (branches.failure && (!thrown || branches.failure instanceof Reject)) throw branches.failure;
+    await errors.end(thrown, original);
+    if (!branches.halt) return undefined;
+    item.signal.throwIfAborted();
     try {
-      if (!thrown) return branches.halt && (await this.#split());
-      if (!item.signal.aborted) await caught.handlerThrew(original!.error, branches.failure !== undefined);
+      return (await this.#gathers.split()) ?? this.#waits.split();
     } catch (error) {
       throw branches.isHalt(error) ? branches.failure! : error;
     }
-    // A batch throws only one of its errors in each replay, so such a replay uses no attempt.
-    // This ends, because the replay stores no failure and withdraws one.
-    if (!item.signal.aborted && !branches.failure && caught.hasOnlyReplayed(thrown.error)) throw new GiveBack();
-    throw thrown.error;
   }
 
-  async #split(): Promise<Split | undefined> {
-    this.context.item.signal.throwIfAborted();
-    await this.context.caught.makeFinal();
-    return (await this.#gathers.split()) ?? this.#waits.split();
+  #start(name: unknown, call: () => Promise<unknown>): Promise<never> {
+    return this.context.awaits.watch(name, this.context.branches.start(call));
   }
 
-  #start(call: () => Promise<unknown>): Promise<never> {
-    return this.#observe(this.context.branches.start(call));
-  }
-
-  #wait(call: () => Promise<unknown>): Promise<never> {
-    return this.#start(async () => {
+  #wait(name: unknown, call: () => Promise<unknown>): Promise<never> {
+    return this.#start(name, async () => {
       const value = await call();
-      this.context.caught.noteProgress({ waited: true });
+      this.context.errors.tracker?.note("waited");
       return value;
     });
   }
 
-  #observe(outcome: Promise<unknown>): Promise<never> {
-    const { caught, item } = this.context;
-    outcome.catch((error: unknown) => {
-      if (error instanceof Reject) caught.noteRejection(error);
-      // A replay throws a stored outcome at once, which can be long before the handler awaits it.
-      if (error instanceof Reject || error === item.signal.reason || caught.isCopy(error)) mayStayUnhandled(error);
-    });
-    return outcome as Promise<never>;
-  }
-
   /** If that step was to request the signal, the job would wait in vain. */
   #warnIfLate(): void {
-    const { branches, item } = this.context;
-    if (!branches.halt || branches.failure) return;
+    const { branches, item, isCurrent } = this.context;
+    if (!branches.halt || branches.failure || (isCurrent && branches.insideStep)) return;
     warnOnce(
       `a handler of '${item.kind || item.queue}' called a step after its job began to wait, so the step does not run now; ` +
         "if the wait depends on that step, call it first, or move the timers and requests before it into steps",

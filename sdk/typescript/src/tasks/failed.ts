@@ -1,14 +1,19 @@
 // What a failure handler knows about the job that has failed.
-import { listCheckpoints } from "../checkpoints.js";
+import { types } from "node:util";
+import { listCheckpoints, valueOf, type ValueOptions } from "../checkpoints.js";
 import type { MakeCall } from "../declaring.js";
 import { QueratorError } from "../errors.js";
 import type { Item } from "../items.js";
 import type { Checkpoint, FailedJob } from "../messages.js";
 import { checkOptions } from "../options.js";
 import { decode } from "../payloads.js";
-import { PREFIX, runOf, Scope } from "../steps/scope.js";
+import type { StepContext } from "../steps/context.js";
+import { PREFIX, runOf, Scope, UNREADABLE } from "../steps/scope.js";
 import { readStepValue } from "../steps/values.js";
+import { Shape, VALUE_OPTIONS } from "../values/shape.js";
 import { describe, Reject } from "../verdicts.js";
+import { warnOnce } from "../warnings.js";
+import { andThen, misfitText } from "./schemas.js";
 
 const BAD_REQUEST = 400;
 
@@ -17,9 +22,12 @@ export const FAILURE = Symbol("failure");
 
 type Steps = Map<string, Checkpoint>;
 
-interface FailureLink {
+/** @internal */
+export interface FailureLink {
   job: FailedJob;
   call: MakeCall;
+  /** The steps of the failure handler's own job. */
+  context: () => StepContext;
 }
 
 /** A job that has died or was cancelled, as the handler of `Task.onFailure` gets it. Its methods make no calls. */
@@ -30,7 +38,10 @@ export interface Failed<P = unknown> {
   readonly reason: "attempts" | "expired" | "rejected" | "cancelled";
   /** The error of the last failed attempt, or the reason for cancelling. It can be empty. */
   readonly error: string;
-  /** The task's arguments. If they do not fit its schema, reading this throws a `Reject`. `item.data` has the raw bytes. */
+  /**
+   * The task's arguments. If they do not fit its schema, reading this throws a `Reject`, or gives the failure handler's job
+   * back if the failed job has steps. `item.data` has the raw bytes.
+   */
   readonly payload: P;
   /** Whether a step has returned, even without a value. A step that was interrupted may be unrecorded. */
   finished(this: void, name: string): boolean;
@@ -40,8 +51,14 @@ export interface Failed<P = unknown> {
    * job's steps no longer exist, this and `finished` throw a `Reject`.
    */
   saved<V = unknown>(this: void, name: string): V | undefined;
+  /** The schema must be synchronous. A value that does not fit gives the failure handler's job back. */
+  saved<V, F = V>(this: void, name: string, fallback: F, options: ValueOptions<V>): V | F;
   /** With a `fallback`, the value has its type. */
   saved<V>(this: void, name: string, fallback: V): V;
+  /** The value of a signal that was sent to the job. It is `fallback` if none has arrived in time. */
+  signal<V = unknown>(this: void, name: string): V | undefined;
+  /** With a `fallback`, the value has its type. */
+  signal<V>(this: void, name: string, fallback: V): V;
   /**
    * The idempotency key that the failed job had for a step. For a step in a loop, name the `loop` to get the key of its
    * unfinished round. If that loop has not started or has ended, no step has used the key. Without `loop`, this throws a
@@ -70,7 +87,9 @@ export async function readFailed<P>(item: Item, check: (payload: unknown) => P |
   const link = (item as { [FAILURE]?: FailureLink })[FAILURE];
   if (!link) throw new Reject(`only the queue can add jobs of the kind '${item.kind}'; this one names no failed job`);
   const { id = "", reason, error = "" } = link.job;
-  const steps = await readSteps(item, link);
+  const all = await readCheckpoints(item, link);
+  const steps = byName(all, (each) => !each.signal && each.name !== UNREADABLE);
+  const signals = byName(all, (each) => Boolean(each.signal) && !each.timed_out);
   const find = (name: string) => findStep(existing(steps), name);
   const [payload] = await Promise.allSettled([(async () => check(decode(item) ?? {}))()]);
   return {
@@ -79,12 +98,23 @@ export async function readFailed<P>(item: Item, check: (payload: unknown) => P |
     error,
     get payload() {
       if (payload.status === "fulfilled") return payload.value;
+      if (steps instanceof Map && steps.size > 0 && link.context().isCurrent) {
+        throw link.context().values.unreadable("the payload", misfitText(payload.reason));
+      }
       throw new Reject(`cannot decode the payload: ${describe(payload.reason)}`, { cause: payload.reason });
     },
     finished: (name) => [find(name)].some((stored) => stored && !isOpenLoop(stored)),
-    saved: (name: string, fallback?: unknown) => {
+    saved: (name: string, fallback?: unknown, options: ValueOptions = {}) => {
+      // `names.map(failed.saved)` passes an array here.
+      if (!Array.isArray(options)) checkOptions("the options of saved", options, VALUE_OPTIONS);
       const stored = find(name);
-      return stored ? readStepValue(stored, link.call) : fallback;
+      if (stored) return restore(name, stored, new Shape(options), link);
+      if (existing(signals).has(name)) warnOnce(`'${name}' is a signal and not a step; read it with failed.signal`);
+      return fallback;
+    },
+    signal: (name: string, fallback?: unknown) => {
+      const stored = existing(signals).get(name);
+      return stored ? valueOf(stored) : fallback;
     },
     stepKey: (name, options = {}) => {
       checkOptions("the options of stepKey", options, { loop: true });
@@ -93,17 +123,29 @@ export async function readFailed<P>(item: Item, check: (payload: unknown) => P |
   };
 }
 
+function restore(name: string, stored: Checkpoint, shape: Shape, { call, context }: FailureLink): unknown {
+  const [json, { values }] = [readStepValue(stored, call), context()];
+  // Newer code may have added fields to the state of a loop.
+  const value = isOpenLoop(stored)
+    ? andThen(values.read(`the loop '${name}'`, json, shape), (reading) => reading.value)
+    : values.restore(`the step '${name}'`, json, shape);
+  if (types.isPromise(value)) throw new TypeError("failed.saved needs a schema that is synchronous");
+  return value;
+}
+
 /** If the steps are gone, only their use fails, because a handler that does not read them can still run. */
-async function readSteps(item: Item, { job, call }: FailureLink): Promise<Steps | Reject> {
-  let all: Checkpoint[];
+async function readCheckpoints(item: Item, { job, call }: FailureLink): Promise<Checkpoint[] | Reject> {
   try {
-    all = job.has_checkpoints ? await listCheckpoints(call, item.queue, item.id, { of_failed_job: true }) : [];
+    return job.has_checkpoints ? await listCheckpoints(call, item.queue, item.id, { of_failed_job: true }) : [];
   } catch (cause) {
     if (!(cause instanceof QueratorError && cause.code === BAD_REQUEST && cause.reason !== "too-old")) throw cause;
     item.signal.throwIfAborted();
     return new Reject(`cannot read the steps of the failed job: ${cause.message}`, { cause });
   }
-  return new Map(all.filter((each) => !each.signal).map((each) => [each.name, each]));
+}
+
+function byName(all: Checkpoint[] | Reject, wanted: (stored: Checkpoint) => boolean): Steps | Reject {
+  return all instanceof Reject ? all : new Map(all.filter(wanted).map((each) => [each.name, each]));
 }
 
 function existing(steps: Steps | Reject): Steps {

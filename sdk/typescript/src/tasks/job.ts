@@ -1,8 +1,10 @@
 import { Client } from "../client.js";
 import type { MakeCall } from "../declaring.js";
-import { writeRef } from "../jobs.js";
+import { find, writeRef } from "../jobs.js";
 import type { CancelOptions, CancelResult, JobPhase, JobRef, JobStatus, SignalResult } from "../jobs.js";
 import type { ResultOptions } from "../results.js";
+import { refuseOrWarn, type Strictness } from "../strictness.js";
+import { firstChange } from "../values/changes.js";
 import { validate, type StandardSchema } from "./schemas.js";
 
 /** A handle in the value of a step. */
@@ -16,7 +18,7 @@ export interface StoredJob {
 
 /** What a restored handle takes from its task. */
 interface Source {
-  tasks: { client: Client };
+  tasks: { client: Client; strict: Strictness };
   schema?: StandardSchema;
 }
 
@@ -27,7 +29,10 @@ export function registerTask(queue: string, kind: string, source: Source): void 
   sources.set(`${queue} ${kind}`, source);
 }
 
-/** The handle of a job. `Task.enqueue` and `Task.job` make one, and a step can return one. */
+/**
+ * The handle of a job. `Task.enqueue` and `Task.job` make one, and a step can return one. If it was made from an alias that
+ * names a job of another task, its methods reject with a `TypeError`.
+ */
 export class Job<R = unknown> {
   readonly queue: string;
   /** Store it to get the handle again with `Task.job`. Empty for a handle that was made from an alias. */
@@ -36,13 +41,14 @@ export class Job<R = unknown> {
   readonly duplicate: boolean;
   readonly #client: Client;
   readonly #kind: string | undefined;
+  readonly #strict: Strictness | undefined;
   readonly #ref: JobRef;
   readonly #schema: StandardSchema<unknown, R> | undefined;
 
   /** @internal */
   constructor(
     client: Client,
-    job: { queue: string; kind?: string; ref: JobRef; duplicate?: boolean },
+    job: { queue: string; kind?: string; ref: JobRef; duplicate?: boolean; strict?: Strictness },
     schema?: StandardSchema<unknown, R>,
   ) {
     this.queue = job.queue;
@@ -50,6 +56,7 @@ export class Job<R = unknown> {
     this.duplicate = job.duplicate ?? false;
     this.#client = client;
     this.#kind = job.kind;
+    this.#strict = job.strict;
     this.#ref = job.ref;
     this.#schema = schema;
   }
@@ -58,7 +65,11 @@ export class Job<R = unknown> {
   static restore({ queue, kind, id, alias, duplicate }: StoredJob, call: MakeCall): Job {
     const source = sources.get(`${queue} ${kind}`);
     const client = source?.tasks.client ?? Object.assign(new Client(), { call });
-    return new Job(client, { queue, kind, ref: alias ? { alias } : id, duplicate }, source?.schema);
+    return new Job(
+      client,
+      { queue, kind, ref: alias ? { alias } : id, duplicate, strict: source?.tasks.strict },
+      source?.schema,
+    );
   }
 
   /** @internal */
@@ -68,33 +79,39 @@ export class Job<R = unknown> {
 
   /** Waits for the result, as `Client.result` does, and checks it with the task's schema. */
   async result(options?: ResultOptions): Promise<R> {
-    const result = await this.#client.result(this.queue, this.#ref, options);
+    const result = await this.#use((ref) => {
+      const waiting = this.#client.result(this.queue, ref, options);
+      // A job that was still in the outbox can be checked only afterwards.
+      return typeof ref === "string" || this.#strict !== "0.6" ? waiting : waiting.finally(() => this.#resolveAlias());
+    });
     return validate(this.#schema, this.#schema ? result : (result ?? null), "the job's result");
   }
 
   /** The job's current state. */
   status(): Promise<JobStatus> {
-    return this.#client.status(this.queue, this.#ref);
+    return this.#use((ref) => this.#client.status(this.queue, ref));
   }
 
   /** Where the job is in its life cycle. Unlike the `state` of `status`, it tells a delay from a back-off. */
   phase(): Promise<JobPhase> {
-    return this.#client.phase(this.queue, this.#ref);
+    return this.#use((ref) => this.#client.phase(this.queue, ref));
   }
 
   /** Cancels the job and its parts. */
   cancel(options?: CancelOptions): Promise<CancelResult> {
-    return this.#client.cancel(this.queue, this.#ref, options);
+    return this.#use((ref) => this.#client.cancel(this.queue, ref, options));
   }
 
   /** Sends a value that the handler receives with `waitFor`. */
-  signal(name: string, value?: unknown): Promise<SignalResult> {
-    return this.#client.signal(this.queue, this.#ref, name, value);
+  async signal(name: string, value?: unknown): Promise<SignalResult> {
+    const problem = firstChange(value);
+    refuseOrWarn(this.#strict, problem && `in a signal, ${problem}`);
+    return this.#use((ref) => this.#client.signal(this.queue, ref, name, value));
   }
 
   /** The names of the signals for which the job is waiting now. */
   awaitedSignals(): Promise<string[]> {
-    return this.#client.awaitedSignals(this.queue, this.#ref);
+    return this.#use((ref) => this.#client.awaitedSignals(this.queue, ref));
   }
 
   /**
@@ -104,5 +121,25 @@ export class Job<R = unknown> {
   async reschedule(time?: { delayMs?: number; at?: Date }): Promise<boolean> {
     const id = this.id || (await this.status()).id;
     return id !== "" && (await this.#client.reschedule(this.queue, [id], time)).skipped.length === 0;
+  }
+
+  async #use<A>(call: (ref: JobRef) => Promise<A>): Promise<A> {
+    if (this.id || !this.#kind) return call(this.#ref);
+    if (this.#strict === "0.6") return call(await this.#resolveAlias());
+    // The earlier modes only warn, so a lookup that fails must not fail the call.
+    const [answer] = await Promise.all([call(this.#ref), Promise.allSettled([this.#resolveAlias()])]);
+    return answer;
+  }
+
+  /** Resolves to the job's id if it exists, because the alias could pass to another job before the next call. */
+  async #resolveAlias(): Promise<JobRef> {
+    const fields = { queue_name: this.queue, ...writeRef(this.#ref) };
+    const { state, item = {} } = await find(this.#client.call.bind(this.#client), fields);
+    if (state === "gone") return this.#ref;
+    if (item.kind !== this.#kind) {
+      const problem = `the alias names a job of the kind '${item.kind ?? ""}', not '${this.#kind}'`;
+      refuseOrWarn(this.#strict, `${problem}; give the jobs of each task their own aliases`);
+    }
+    return item.origin ?? this.#ref;
   }
 }

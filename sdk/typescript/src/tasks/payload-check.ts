@@ -1,49 +1,57 @@
+import type { ValueOptions } from "../checkpoints.js";
+import { readJson } from "../json.js";
+import { refuseOrWarn, type Strictness } from "../strictness.js";
+import { changesIn, checkWritable, firstUnrestored, writeKnown } from "../values/changes.js";
+import { NAMES_MAX, Shape, unknownText } from "../values/shape.js";
+import { missingFields, unreadFields } from "../values/unknown-fields.js";
+import { attempt } from "../verdicts.js";
 import { warnOnce } from "../warnings.js";
-import { convertedArgument, ignoredArguments, missingArguments, UnknownArguments } from "./arguments.js";
-import { andThen, validate, type StandardSchema } from "./schemas.js";
+import { convertedArgument, UnknownArguments } from "./arguments.js";
+import { andThen, orElse, refusedFields } from "./schemas.js";
 
 const EXAMINED_MAX = 100;
 
-/** Checks the payloads of one task. What `strict` refuses causes only a warning without it. */
+/** Checks the payloads of one task. What a stricter mode would refuse causes a warning. */
 export class PayloadCheck<T> {
-  /** Without `strict`, each set of missing arguments is examined once, because that runs the validator again. */
+  /** For a warning, each set of missing arguments is examined once, because that runs the validator again. */
   readonly #examined = new Set<string>();
   readonly #what: string;
+  readonly #shape: Shape<T>;
 
   constructor(
     kind: string,
-    private readonly schema: StandardSchema<unknown, T> | undefined,
-    private readonly strict: boolean,
+    options: ValueOptions<T>,
+    private readonly strict: Strictness,
   ) {
     this.#what = `the payload of '${kind}'`;
+    this.#shape = new Shape(options, this.#what);
   }
 
-  /** `sent` is the JSON form of what the producer has `given`. It is asynchronous only if the schema is. */
+  /** The JSON form of what a producer has given. */
+  toSend(given: unknown): unknown {
+    const changes = changesIn(given);
+    checkWritable(changes, this.strict);
+    return readJson(writeKnown(given, changes, "the payload of a task is JSON"));
+  }
+
+  /** It is asynchronous only if the schema is. */
   inProducer(given: unknown, sent: unknown): void | Promise<void> {
-    return andThen(this.validate(sent), (output) => {
-      const converted = convertedArgument(given, output);
-      if (converted) {
-        const problem = `in ${this.#what}, ${converted}; convert it yourself, or restore it in the task's schema`;
-        if (this.strict) throw new TypeError(problem);
-        warnOnce(`strict mode would refuse this: ${problem}`);
-      }
-      if (!this.strict) return;
-      // No worker with this definition would ever accept such a job.
-      return andThen(this.#ignored(sent, output), (names) => {
-        if (names.length === 0) return;
-        throw new TypeError(
-          `${this.#what} has ${JSON.stringify(names)}; remove them, or add them to the task's schema`,
-        );
-      });
-    });
+    const input = this.#arguments(sent);
+    if (this.strict !== "0.6") return this.#inEarlierProducer(given, input);
+    return andThen(this.#shape.problemOf(input, changesIn(given)), (problem) => this.#report(problem));
   }
 
   /** Returns what the handler gets. */
   inWorker(payload: unknown): T | Promise<T> {
-    return andThen(this.validate(payload), (output) =>
-      andThen(this.#ignored(payload, output), (names) => {
+    const input = this.#arguments(payload);
+    const validated = orElse(
+      () => this.#shape.validate(input),
+      (error) => this.#misfit(input, error),
+    );
+    return andThen(validated, (output) =>
+      andThen(this.#unknown(input, output), (names) => {
         if (names.length === 0) return output;
-        if (this.strict) throw new UnknownArguments(names);
+        if (this.strict) throw new UnknownArguments(names.slice(0, NAMES_MAX));
         warnOnce(
           "the task does not know these arguments; strict mode would give the job back: " +
             `${JSON.stringify(names)} in ${this.#what}`,
@@ -55,16 +63,70 @@ export class PayloadCheck<T> {
 
   /** Unlike `inWorker`, it ignores unknown arguments. */
   validate(payload: unknown): T | Promise<T> {
-    if (Object.prototype.toString.call(payload) !== "[object Object]") {
-      throw new TypeError(`${this.#what} must be an object of named arguments, such as { order: 17 }`);
-    }
-    return validate(this.schema, payload, this.#what);
+    return this.#shape.validate(this.#arguments(payload));
   }
 
-  #ignored(payload: unknown, output: T): string[] | Promise<string[]> {
-    const missing = this.schema && missingArguments(payload, output).join();
-    if (!missing || this.#examined.has(missing) || this.#examined.size >= EXAMINED_MAX) return [];
-    if (!this.strict) this.#examined.add(missing);
-    return ignoredArguments(payload, output, (copy) => this.validate(copy));
+  #arguments(payload: unknown): unknown {
+    if (Object.prototype.toString.call(payload) === "[object Object]") return this.#shape.withoutRetired(payload);
+    throw new TypeError(`${this.#what} must be an object of named arguments, such as { order: 17 }`);
+  }
+
+  /** A payload that also has an unknown argument may fit another deploy, in which that argument has another name. */
+  #misfit(input: unknown, error: unknown): Promise<never> {
+    const refused = this.strict === "0.6" && refusedFields(error);
+    if (!refused) throw error;
+    const isInsideRefused = (name: string) =>
+      refused.some((field) => name.startsWith(`${field}.`) || name.startsWith(`${field}[`));
+    const unread = unreadFields(input, {}, (copy) =>
+      orElse<unknown>(
+        () => this.#shape.validate(copy),
+        () => null,
+      ),
+    );
+    return Promise.resolve(unread).then((names) => {
+      const unknown = names.filter((name) => !isInsideRefused(name)).slice(0, NAMES_MAX);
+      throw unknown.length > 0 ? new UnknownArguments(unknown) : error;
+    });
+  }
+
+  #report(problem: string | undefined): void {
+    refuseOrWarn(this.strict, problem && `in ${this.#what}, ${problem}`);
+  }
+
+  #inEarlierProducer(given: unknown, input: unknown): void | Promise<void> {
+    return andThen(this.#shape.validate(input), (output) => {
+      const converted = convertedArgument(given, output);
+      if (converted) {
+        const problem = `in ${this.#what}, ${converted}; convert it yourself, or restore it in the task's schema`;
+        if (this.strict) throw new TypeError(problem);
+        warnOnce(`strict mode would refuse this: ${problem}`);
+      } else {
+        this.#report(attempt(() => firstUnrestored(changesIn(given), output)));
+      }
+      if (!this.strict) return;
+      // No worker with this definition would ever accept such a job.
+      return andThen(this.#unknown(input, output), (names) => {
+        if (names.length === 0) return;
+        throw new TypeError(
+          `${this.#what} has ${JSON.stringify(names)}; remove them, or add them to the task's schema`,
+        );
+      });
+    });
+  }
+
+  /** The earlier modes count only the arguments that the schema does not even read. */
+  #unknown(input: unknown, output: T): string[] | Promise<string[]> {
+    if (this.strict === "0.6") return this.#shape.unknownFields(input, output);
+    const missing = missingFields(input, output).slice(0, NAMES_MAX).join();
+    const isNew = !this.#examined.has(missing) && this.#examined.size < EXAMINED_MAX;
+    if (!missing || !(isNew || this.strict)) return [];
+    if (isNew) this.#examined.add(missing);
+    return andThen(unreadFields(input, output, this.#shape.validate), (unread) => {
+      if (unread.length > 0 || !isNew) return unread.slice(0, NAMES_MAX);
+      return andThen(this.#shape.unknownFields(input, output), (names) => {
+        if (names.length > 0) this.#report(`${unknownText(names)}; extend the task's schema, or use retired`);
+        return unread;
+      });
+    });
   }
 }

@@ -1,4 +1,5 @@
 import { types } from "node:util";
+import { describe } from "../verdicts.js";
 
 const ISSUES_MAX = 10;
 
@@ -29,7 +30,9 @@ export function validate<T>(
   if (!schema) return value as T;
   const read = (outcome: Validated<T>): T => {
     if (!outcome.issues) return outcome.value;
-    throw refusal(`${what} is invalid; ${Array.from(outcome.issues, issueText).slice(0, ISSUES_MAX).join("; ")}`);
+    const issues = Array.from(outcome.issues).slice(0, ISSUES_MAX);
+    const error = refusal(`${what} is invalid; ${issues.map(issueText).join("; ")}`);
+    throw Object.defineProperty(error, "issues", { value: issues });
   };
   const outcome = schema["~standard"].validate(value);
   return "then" in outcome ? outcome.then(read) : read(outcome);
@@ -40,7 +43,42 @@ export function andThen<A, B>(value: A | Promise<A>, next: (value: A) => B | Pro
   return types.isPromise(value) ? value.then(next) : next(value);
 }
 
-function issueText({ message, path = [] }: Issue): string {
-  const place = Array.from(path, (segment) => String(typeof segment === "object" ? segment.key : segment)).join(".");
-  return place ? `${place}: ${message}` : message;
+/** Like `catch`, but synchronous if `work` is. */
+export function orElse<A>(work: () => A | Promise<A>, recover: (error: unknown) => A | Promise<A>): A | Promise<A> {
+  try {
+    const value = work();
+    return types.isPromise(value) ? value.catch(recover) : value;
+  } catch (error) {
+    return recover(error);
+  }
+}
+
+/** Names the fields that a validator has refused. Its own messages can quote their values. */
+export function misfitText(error: unknown): string {
+  const issues = issuesOf(error);
+  if (!issues) return describe(error);
+  const text = (issue: Issue) =>
+    placeOf(issue)
+      ? `${placeOf(issue)} is missing or invalid`
+      : String(issue.message).replace(/(,| but) received .*/s, "");
+  return issues.slice(0, ISSUES_MAX).map(text).join(", ");
+}
+
+/** The places that a validator has refused, in the form `rows[].id`. Returns nothing if its own code has thrown. */
+export function refusedFields(error: unknown): string[] | undefined {
+  return issuesOf(error)?.map((issue) => placeOf(issue).replace(/\.\d+\b/g, "[]"));
+}
+
+function issuesOf(error: unknown): Issue[] | undefined {
+  const { issues } = Object(error) as { issues?: Issue[] };
+  return Array.isArray(issues) ? issues : undefined;
+}
+
+function issueText(issue: Issue): string {
+  const place = placeOf(issue);
+  return place ? `${place}: ${issue.message}` : issue.message;
+}
+
+function placeOf({ path = [] }: Issue): string {
+  return Array.from(path, (segment) => String(typeof segment === "object" ? segment.key : segment)).join(".");
 }

@@ -1,6 +1,7 @@
 import type { Limits } from "../limits.js";
 import { checkOptions, type OptionNames } from "../options.js";
 import type { QueueOptions } from "../queues.js";
+import { checkRules } from "../strictness.js";
 import { checkedMs, TIMER_MS_MAX } from "../time.js";
 import { describe } from "../verdicts.js";
 import { warnOnce } from "../warnings.js";
@@ -8,8 +9,12 @@ import type { StandardSchema } from "./schemas.js";
 
 /** The settings of a task. Its schemas see values as JSON delivers them, so a `Date` is a string. */
 export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
-  /** Checks the payload in the producer and in the worker. The worker rejects a job that does not fit. */
+  /** Checks the payload in the producer and in the worker. A job that does not fit is rejected, or given back if it has steps. */
   payload?: StandardSchema<P, PO>;
+  /** The arguments that the task no longer has, and that are ignored. `lines.discount` names a nested field. */
+  retired?: readonly string[];
+  /** Stores the body of a failed HTTP response in `Reject.failure`. */
+  failureBody?: boolean;
   /** Checks what the handler returns, and what `Job.result` receives. */
   result?: StandardSchema<R, RO>;
   /** The worker rejects the job after so many attempts. It cannot be above the queue's limit, which is the default. */
@@ -40,6 +45,8 @@ export interface TaskOptions<P = unknown, R = unknown, PO = P, RO = R> {
 
 const TASK_OPTIONS: OptionNames<TaskOptions> = {
   payload: true,
+  retired: true,
+  failureBody: true,
   result: true,
   maxAttempts: true,
   maxRuntimeMs: true,
@@ -59,6 +66,7 @@ export function checkDefinition(kind: string, options: TaskOptions): void {
   if (typeof kind !== "string" || ["", "*"].includes(kind))
     throw new TypeError("a task needs a kind, such as 'invoice'");
   checkOptions("the options of a task", options, TASK_OPTIONS);
+  checkRules(options);
   const { payload, result, maxAttempts = 1 } = options;
   if ([payload, result].some((schema) => schema && typeof schema["~standard"]?.validate !== "function")) {
     throw new TypeError("payload and result must be Standard Schema validators, such as those of Zod or Valibot");

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "../client.js";
 import { backoffMs } from "../connection.js";
 import { QueratorError } from "../errors.js";
+import { UNKNOWN_KIND_DELAY_MS } from "../steps/endings.js";
 import type { WorkerOptions } from "../worker-options.js";
 import { INTERNALS, Worker } from "../worker.js";
-import { UNKNOWN_KIND_DELAY_MS } from "./arguments.js";
 import { Declaration } from "./declaration.js";
 import type { TaskHandler } from "./task.js";
 

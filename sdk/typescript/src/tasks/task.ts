@@ -6,20 +6,19 @@ import { checkHandler, Route } from "../handlers.js";
 import { ITEM_OPTIONS, writeItem } from "../items.js";
 import type { Item, ItemOptions, JobItem, NewItem } from "../items.js";
 import type { JobRef } from "../jobs.js";
-import { readJson, writeJson } from "../json.js";
 import type { FailureHandler } from "../messages.js";
 import { checkOptions } from "../options.js";
 import { outboxRow, type OutboxRow } from "../outbox.js";
-import { Done, Split, writeValue, type NextItem } from "../outputs.js";
-import { readValue } from "../parts.js";
+import { Done, Split, type NextItem } from "../outputs.js";
 import { decode } from "../payloads.js";
 import type { Schedule } from "../schedules.js";
 import { decodeIfPossible, readFailed, type Failed, type FailureOptions } from "./failed.js";
 import { PayloadCheck } from "./payload-check.js";
 import { HANDLER_SUFFIX } from "./registration.js";
-import { validate } from "./schemas.js";
 import { checkDefinition, isPeriodic, isRetried, taskLimits, type TaskOptions } from "./task-options.js";
-import { attempt, Reject } from "../verdicts.js";
+import { checkResult } from "../values/outputs.js";
+import { Shape } from "../values/shape.js";
+import { Reject } from "../verdicts.js";
 import { Job, registerTask } from "./job.js";
 import type { Tasks } from "./tasks.js";
 
@@ -51,6 +50,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   readonly #tasks: Tasks;
   readonly #options: TaskOptions<P, R, PO, RO>;
   readonly #check: PayloadCheck<PO>;
+  readonly #result: Shape<RO> | undefined;
 
   /** @internal */
   constructor(tasks: Tasks, kind: string, options: TaskOptions<P, R, PO, RO>) {
@@ -59,7 +59,12 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     this.kind = kind;
     this.#tasks = tasks;
     this.#options = options;
-    this.#check = new PayloadCheck(kind, options.payload, tasks.strict);
+    this.#check = new PayloadCheck(
+      kind,
+      { schema: options.payload || undefined, retired: options.retired },
+      tasks.strict,
+    );
+    this.#result = options.result && new Shape({ schema: options.result }, `the result of '${kind}'`);
     registerTask(this.queue, kind, { tasks, schema: options.result });
     if (tasks.settings.keepMs) noteUseOfResults();
   }
@@ -84,7 +89,11 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
 
   /** The handle of a job that was added earlier, or that is still in the outbox. */
   job(ref: JobRef): Job<RO> {
-    return new Job(this.#tasks.client, { queue: this.queue, kind: this.kind, ref }, this.#options.result);
+    return new Job(
+      this.#tasks.client,
+      { queue: this.queue, kind: this.kind, ref, strict: this.#tasks.strict },
+      this.#options.result,
+    );
   }
 
   /** Returns a follow-up or a part. If the schema is asynchronous, only the worker checks the payload. */
@@ -114,8 +123,8 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     };
     return Object.assign(new Route((item) => this.#check.inWorker(decode(item) ?? {}), run), {
       kind,
-      tasks: this.#tasks,
-      strict: this.#tasks.strict,
+      ...this.#routeSettings(),
+      checksResult: Boolean(this.#result),
       limits: taskLimits(this.#options, this.#tasks.settings),
       retries: (thrown: unknown) => isRetried(this.#options, thrown),
       schedule: this.#schedule(),
@@ -137,8 +146,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     this.#tasks.kindsWithFailureHandler.add(this.kind);
     return Object.assign(new Route(decodeIfPossible, run), {
       kind: this.kind + HANDLER_SUFFIX,
-      tasks: this.#tasks,
-      strict: this.#tasks.strict,
+      ...this.#routeSettings(),
       registration: { kind: this.kind, final },
     });
   }
@@ -146,6 +154,11 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   /** Return it from the handler to add follow-ups. Unlike `new Done`, it checks the type of the result. */
   done(result: R, options: { then: Iterable<NextItem> }): Done & { readonly result: R } {
     return new Done(result, options) as Done & { readonly result: R };
+  }
+
+  #routeSettings() {
+    const tasks = this.#tasks;
+    return { tasks, strict: tasks.strict, queueOptions: tasks.settings, failureBody: this.#options.failureBody };
   }
 
   async #add(items: NewItem[], given: P[], options: ProduceOptions): Promise<Job<RO>[]> {
@@ -159,10 +172,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
   async #output(returned: unknown): Promise<Done | Split | undefined> {
     if (returned instanceof Split) return returned;
     const done = returned instanceof Done ? returned : new Done(returned);
-    const { result: schema } = this.#options;
-    // A result that cannot be stored is dropped or rejected later.
-    const written = schema && attempt(() => ({ text: writeValue("result", done.result) }));
-    if (written) await validate(schema, readValue(written.text), `the result of '${this.kind}'`);
+    if (this.#result) await checkResult(done.result, this.#result, this.#tasks.strict);
     return returned === undefined ? undefined : done;
   }
 
@@ -186,7 +196,7 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
     const { kind } = this;
     const item = Object.assign({}, options, {
       kind,
-      payload: readJson(writeJson(payload, "the payload of a task is JSON")),
+      payload: this.#check.toSend(payload),
     });
     if (!options.uniqueKey && options.unique === undefined && !options.replace) return item;
     const uniqueKey = options.uniqueKey ? `${kind}:${options.uniqueKey}` : kind;
@@ -195,9 +205,13 @@ export class Task<P, R = unknown, PO = Stored<P>, RO = Stored<R>> {
 
   /** For a duplicate, a node returns the current id of the existing job, which changes with that job's next retry. */
   async #existing(id: string): Promise<Job<RO>> {
-    const { client, queue } = this.#tasks;
+    const { client, queue, strict } = this.#tasks;
     // The job is stored, so a lookup that fails must not fail the enqueue.
     const status = await client.status(queue, id).catch(() => undefined);
-    return new Job(client, { queue, kind: this.kind, ref: status?.id || id, duplicate: true }, this.#options.result);
+    return new Job(
+      client,
+      { queue, kind: this.kind, ref: status?.id || id, duplicate: true, strict },
+      this.#options.result,
+    );
   }
 }

@@ -5,6 +5,7 @@ import { QueratorError } from "../errors.js";
 import type { NewItem, Produced } from "../items.js";
 import { checkOptions } from "../options.js";
 import { QUEUE_OPTIONS, writeQueue, type QueueOptions } from "../queues.js";
+import { checkRules, type Strictness } from "../strictness.js";
 import { isPeriodic, type TaskOptions } from "./task-options.js";
 import { Task } from "./task.js";
 
@@ -14,7 +15,7 @@ export class Tasks {
   /** @internal */
   readonly settings: QueueOptions;
   /** @internal */
-  readonly strict: boolean;
+  readonly strict: Strictness;
   /** @internal Another worker may have the handlers of these tasks. */
   readonly periodicKinds = new Set<string>();
   /** @internal The tasks whose `onFailure` this program has called. */
@@ -28,15 +29,15 @@ export class Tasks {
    * A `TaskWorker` applies the settings when it starts. A producer uses them only to create a missing queue. Results,
    * aliases and checkpoints need `keepMs`.
    *
-   * With `strict`, a producer refuses a payload that would not arrive as it was passed, and a worker gives back a job with
-   * arguments that the task's schema would drop. Without it, these cause one warning each. Unique jobs of strict tasks also
-   * have `protectStarted`, so that a duplicate never displaces a workflow that has begun.
+   * With `strict: "0.6"`, a step's error ends the attempt, a value that would not arrive as it was sent is refused, and a
+   * worker gives back a job that its schemas cannot read. Unique jobs of strict tasks also have `protectStarted`, so that a
+   * duplicate never displaces a workflow that has begun.
    */
-  constructor(queue: string, options: QueueOptions & { client?: Client; strict?: boolean } = {}) {
+  constructor(queue: string, options: QueueOptions & { client?: Client; strict?: Strictness } = {}) {
     checkQueueName(queue);
     checkOptions("the options of Tasks", options, { ...QUEUE_OPTIONS, client: true, strict: true });
     const { client, strict = false, ...settings } = options;
-    if (typeof strict !== "boolean") throw new TypeError(`strict must be true or false, not ${typeof strict}`);
+    checkRules({ strict });
     this.strict = strict;
     this.queue = queue;
     this.settings = settings;

@@ -1,7 +1,9 @@
 // Stores what a step has thrown, so that a replay can throw a copy.
 import { Buffer } from "node:buffer";
-import { attempt, describe, isError } from "../verdicts.js";
-import { chainOf, hasOriginalClass, noteClass, restoreClass } from "./error-classes.js";
+import { chainOf, valueAt } from "../../values/objects.js";
+import { attempt, describe, isError } from "../../verdicts.js";
+import { CODE_PATHS, codeOf, STATUS_PATHS } from "../failures.js";
+import { hasOriginalClass, noteClass, restoreClass } from "./error-classes.js";
 
 const MESSAGE_CHARACTERS_MAX = 2000;
 const RECORD_BYTES_MAX = 32_000;
@@ -27,14 +29,14 @@ export interface StoredError {
 /** Never throws, whatever the step threw. */
 export function storeError(thrown: unknown): StoredError {
   const message = describe(thrown).slice(0, MESSAGE_CHARACTERS_MAX);
-  const least = { type: typeof thrown, message, attributes: {}, complete: false };
+  const least = { type: typeof thrown, message, attributes: statusAndCode(thrown), complete: false };
   const json = jsonCopy(() => thrown);
   if (json?.value !== undefined) return { ...least, complete: true, thrown: json.value };
   const whole = attempt(() => (isError(thrown) ? fieldsOf(thrown, CAUSES_MAX) : undefined));
   if (!whole) return least;
   const alone = { ...whole, cause: undefined };
   const fits = (stored: StoredError) => Buffer.byteLength(JSON.stringify(stored)) <= RECORD_BYTES_MAX;
-  return [whole, alone, { ...alone, attributes: {}, complete: false }].find(fits) ?? least;
+  return [whole, alone, { ...alone, attributes: least.attributes, complete: false }].find(fits) ?? least;
 }
 
 function fieldsOf(error: Error, causes: number): StoredError {
@@ -48,15 +50,27 @@ function fieldsOf(error: Error, causes: number): StoredError {
     .map((name) => [name, jsonCopy(() => Reflect.get(error, name))] as const);
   const hidesState = hasMethods && subclasses.some(({ constructor }) => String(constructor).includes("this.#"));
   const message = String(error.message);
+  const essential = statusAndCode(error);
   return {
     type: error.constructor.name,
     message: message.slice(0, MESSAGE_CHARACTERS_MAX),
-    attributes: Object.fromEntries(copies.map(([name, copy]) => [name, copy?.value])),
+    attributes: Object.fromEntries(copies.map(([name, copy]) => [name, copy ? copy.value : essential[name]])),
     complete: message.length <= MESSAGE_CHARACTERS_MAX && !hidesState && copies.every(([, copy]) => copy),
     lineage: noteClass(error),
     bare: !hasMethods && Object.prototype.isPrototypeOf.call(Error, error.constructor),
     cause: causes > 0 && isError(error.cause) ? fieldsOf(error.cause, causes - 1) : undefined,
   };
+}
+
+/** The attributes on which handlers branch, such as `response.status`, without the objects that hold them. */
+function statusAndCode(error: unknown): Record<string, unknown> {
+  const attributes: Record<string, unknown> = {};
+  for (const path of [...STATUS_PATHS, ...CODE_PATHS]) {
+    const [[name = "", inner], found] = [path, attempt(() => valueAt(error, path))];
+    const value = typeof found === "number" ? found : codeOf(found);
+    if (value !== undefined) attributes[name] = inner ? { ...(attributes[name] as object), [inner]: value } : value;
+  }
+  return attributes;
 }
 
 /** Returns nothing if the value is large, or if JSON would change it. Properties that are `undefined` do not count. */

@@ -3,6 +3,7 @@
 // JavaScript cannot look up a class by its name. A process knows the built-in classes, and those whose errors it has
 // stored. It learns any other class when the handler asks for it, as in `error instanceof CardError`.
 import { createHash } from "node:crypto";
+import { chainOf } from "../../values/objects.js";
 
 const KNOWN_MAX = 1000;
 const MINIFIED_NAME_MAX = 3;
@@ -14,12 +15,6 @@ const builtIn = new Set(known.keys());
 /** The lineage of the error that each copy stands for. */
 const originals = new WeakMap<object, string>();
 let hasExtendedInstanceOf = false;
-
-/** A prototype and those of its base classes, without `Object`. */
-export function chainOf(prototype: object | null): object[] {
-  const base = prototype && (Object.getPrototypeOf(prototype) as object | null);
-  return base ? [prototype, ...chainOf(base)] : [];
-}
 
 /** Names a class with its base classes, such as `Error/PaymentError/CardError/`. */
 function lineageOf(prototype: object | null): string {

@@ -1,14 +1,9 @@
-import { describe, Reject, withCauses } from "../verdicts.js";
+import { describe, Reject, withCauses } from "../../verdicts.js";
+import type { StepCall } from "../error-rules.js";
+import type { Records } from "../records.js";
+import { PREFIX, prefixed, type Scope } from "../scope.js";
+import { mayStayUnhandled } from "../unhandled.js";
 import { copyError, isCompleteCopy, storeError, type StoredError } from "./error-copies.js";
-import type { Records } from "./records.js";
-import { isAuxiliary, PREFIX, prefixed, type Scope } from "./scope.js";
-
-/** One call of a step. `number` counts the calls of that name in an attempt, from 1. */
-export interface StepCall {
-  scope: Scope;
-  name: string;
-  number: number;
-}
 
 /** `final` means that the job has waited since. `next` is the name of the call that came after the error. */
 type FailureRecord = StoredError & { final?: boolean; next?: string };
@@ -40,11 +35,11 @@ export class CaughtErrors {
   #failures: Failure[] = [];
   #count = 0;
   #hasRunStep = false;
-  readonly #rejections = new WeakSet<object>();
 
   constructor(
     private readonly records: Records,
     private readonly outside: Scope,
+    private readonly rejections: WeakSet<object>,
     private readonly warn: (message: string, values: { step: string }) => void,
   ) {}
 
@@ -62,10 +57,6 @@ export class CaughtErrors {
     return this.#failures.some((failure) => failure.error === thrown);
   }
 
-  isCopy(thrown: unknown): boolean {
-    return this.#failures.some((failure) => failure.isCopy && failure.error === thrown);
-  }
-
   /** Whether no step has failed in this attempt, and `thrown` is the copy of an error since the last wait. */
   hasOnlyReplayed(thrown: unknown): boolean {
     const isOpen = this.#failures.some(({ error, record }) => error === thrown && !record.final);
@@ -78,16 +69,11 @@ export class CaughtErrors {
     if (!record) return;
     const error = copyError(structuredClone(record));
     this.#failures.push({ call, position: this.#count++, error, record, isCopy: true, stored: Promise.resolve() });
-    throw error;
+    throw mayStayUnhandled(error);
   }
 
   note(call: StepCall, error: unknown): void {
     this.#failures.push({ call, position: this.#count++, error, record: { ...storeError(error), final: false } });
-  }
-
-  /** Notes a `Reject` that a step or wait has thrown. */
-  noteRejection(rejection: Reject): void {
-    this.#rejections.add(rejection);
   }
 
   noteProgress(progress: Pick<Failure, "followed" | "handled" | "waited">): void {
@@ -129,7 +115,7 @@ export class CaughtErrors {
   async handlerThrew(thrown: unknown, hasHalted: boolean): Promise<void> {
     const errors = new Set(thrown instanceof AggregateError ? [thrown, ...(thrown.errors as unknown[])] : [thrown]);
     const rethrown = this.#failures.filter((failure) => errors.has(failure.error));
-    if (rethrown.some(({ error, stored }) => error === thrown && !stored) || this.#rejections.has(thrown as object))
+    if (rethrown.some(({ error, stored }) => error === thrown && !stored) || this.rejections.has(thrown as object))
       return;
     if (!(thrown instanceof Reject)) this.#checkRetry(thrown, rethrown);
     // After a halt, a fallback may have run without being stored.
@@ -153,7 +139,7 @@ export class CaughtErrors {
   #doubted(chain: unknown[]): Failure[] {
     const open = this.#failures.filter((each) => !each.record.final && !each.waited);
     const cause = chain.map((error) => open.findLast((each) => each.error === error)).find(Boolean);
-    if (!chain.some((error) => this.includes(error) || this.#rejections.has(error as object))) return open;
+    if (!chain.some((error) => this.includes(error) || this.rejections.has(error as object))) return open;
     // A replay can end before it reaches the fallback of a copy.
     return open.filter((each) => each === cause || !(each.isCopy || each.followed));
   }
@@ -196,6 +182,11 @@ export class CaughtErrors {
   }
 }
 
-function addressOf({ scope, name, number }: StepCall) {
+export function addressOf({ scope, name, number }: StepCall) {
   return scope.address(prefixed(`${PREFIX.failed}${number}:`, name));
+}
+
+/** Whether a stored name belongs to one of the SDK's own records, and not to a step of the handler. */
+function isAuxiliary(name: string): boolean {
+  return /^(querator:round:.*?\/\d+\/)?(querator:(?!round:)|deadline:|first:)/.test(name);
 }

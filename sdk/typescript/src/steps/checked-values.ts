@@ -1,0 +1,67 @@
+import { Again } from "../checkpoints.js";
+import { refuseOrWarn } from "../strictness.js";
+import { Job } from "../tasks/job.js";
+import { andThen, misfitText, orElse } from "../tasks/schemas.js";
+import { changesIn, checkWritable, firstUnrestored } from "../values/changes.js";
+import { unknownText, type Reading, type Shape } from "../values/shape.js";
+import type { StepContext } from "./context.js";
+import { Unreadable } from "./endings.js";
+import { writeStepValue } from "./values.js";
+
+/**
+ * Writes and reads the values of a handler's steps and loops. A new value that would change rejects the job, and a stored
+ * value that does not fit gives it back. A method is asynchronous only if the schema is.
+ */
+export class CheckedValues {
+  constructor(private readonly context: StepContext) {}
+
+  encode(name: string, value: unknown, shape: Shape): string | Promise<string> {
+    return orElse(
+      () => this.#encode(name, value, shape),
+      (cause) => {
+        throw this.context.records.unstorable(name, cause);
+      },
+    );
+  }
+
+  /** Returns what the handler gets. `subject` names the value in the reason for giving the job back. */
+  restore(subject: string, json: unknown, shape: Shape): unknown {
+    if (!shape.schema) return shape.withoutRetired(json);
+    return andThen(this.read(subject, json, shape), ({ value, unknown }) => {
+      if (unknown.length > 0) throw this.unreadable(subject, unknownText(unknown));
+      return value;
+    });
+  }
+
+  /** Like `restore`, but it leaves unknown fields to the caller. */
+  read(subject: string, json: unknown, shape: Shape): Reading<unknown> | Promise<Reading<unknown>> {
+    return orElse(
+      () => shape.read(json),
+      (error) => {
+        throw this.unreadable(subject, misfitText(error));
+      },
+    );
+  }
+
+  unreadable(subject: string, problem: string): Error {
+    return this.context.branches.failAfterRunningSteps(new Unreadable(subject, problem));
+  }
+
+  #encode(name: string, value: unknown, shape: Shape): string | Promise<string> {
+    const { records, leased, links } = this.context;
+    // Steps had no schemas before 0.6, so no earlier program can rely on less strict checks for them.
+    const strict = shape.schema ? "0.6" : links.rules.strict;
+    const all = changesIn(value ?? null);
+    // A handle is restored without a schema, and a misplaced `Again` has a message of its own.
+    const changes = all.filter((each) => !(each.value instanceof Job || each.value instanceof Again));
+    checkWritable(changes, strict);
+    const text = writeStepValue(value, Boolean(leased.can_loop), all);
+    const found = shape.schema
+      ? shape.problemOf(records.decode({ name, value: text }), changes)
+      : firstUnrestored(changes);
+    return andThen(found, (problem) => {
+      refuseOrWarn(strict, problem);
+      return text;
+    });
+  }
+}

@@ -1,0 +1,118 @@
+import { backOffMs } from "../limits.js";
+import { causeOf, describe, GiveBack, Reject, RetryLater, type StepFailure } from "../verdicts.js";
+import type { StepContext } from "./context.js";
+import { StoredCopies } from "./earlier-modes/stored-copies.js";
+import { overridesHandler, StepRetry } from "./endings.js";
+import { attemptsAddress, exhaustedText } from "./error-rules.js";
+import type { AttemptsRecord, ErrorRules, StepCall, Thrown } from "./error-rules.js";
+import { failureOf, shortened } from "./failures.js";
+import { mayStayUnhandled } from "./unhandled.js";
+
+/**
+ * The rule of 0.6: a step's error ends the attempt, whatever the handler catches. The handler can recover only from a stored
+ * `Reject`, which the step has thrown itself, or which follows the last of its `attempts`.
+ */
+export class StepErrors implements ErrorRules {
+  /** The errors of the steps without `attempts`. */
+  readonly #failed: (Thrown & { call: StepCall })[] = [];
+  /** The one that ends the attempt, with the `Error` that stands for it in `Branches`. */
+  #ending?: Thrown & { halt: Error };
+  readonly #copies: StoredCopies;
+
+  constructor(private readonly context: StepContext) {
+    this.#copies = new StoredCopies(context.records);
+  }
+
+  replay(call: StepCall): void {
+    this.#copies.replay(call);
+  }
+
+  async stepFailed(call: StepCall, thrown: unknown, attempts: number | undefined): Promise<string> {
+    const { branches } = this.context;
+    if (thrown instanceof Reject) return this.#rejected(call, thrown);
+    if (attempts !== undefined && !(thrown instanceof GiveBack)) return this.#count(call, thrown, attempts);
+    if (!branches.failEnclosingStep(thrown)) {
+      const before = branches.failure;
+      const halt = branches.failAfterRunningSteps(thrown);
+      if (branches.failure !== before) this.#ending = { error: thrown, halt };
+      this.#failed.push({ call, error: thrown });
+    }
+    throw mayStayUnhandled(thrown);
+  }
+
+  includes(thrown: unknown): boolean {
+    return this.#failed.some(({ error }) => error === thrown);
+  }
+
+  /** The rejection of another step does not count, because the handler could not run the steps that compensate for it. */
+  countsAfterHalt(thrown: unknown): boolean {
+    const { branches, rejections } = this.context;
+    if (branches.halt !== this.#ending?.halt || rejections.has(thrown as object)) return false;
+    return this.includes(thrown) || !branches.isHalt(thrown);
+  }
+
+  async end(thrown: Thrown | undefined, original: Thrown | undefined): Promise<void> {
+    const { failure } = this.context.branches;
+    if (overridesHandler(failure)) throw failure;
+    if (this.#failed.length > 0) await this.#explain();
+    if (thrown && !failure) this.#copies.checkNotEscaped(original!.error);
+    if (thrown) throw thrown.error;
+    if (failure) throw failure === this.#ending?.halt ? this.#ending.error : failure;
+  }
+
+  async #rejected(call: StepCall, thrown: Reject): Promise<string> {
+    const [rejection, failure] = [shortened(thrown.message), this.#failureBehind(thrown)];
+    if (failure) await this.#write(call, { ...this.#recordOf(call, thrown), failure, rejection });
+    return rejection;
+  }
+
+  #failureBehind(thrown: Reject): StepFailure | undefined {
+    const { rejections, links } = this.context;
+    const cause = rejections.has(thrown) ? thrown : causeOf(thrown);
+    if (rejections.has(cause as object)) return (cause as Reject).failure;
+    return cause === undefined || cause === null ? undefined : failureOf(cause, links.rules.failureBody);
+  }
+
+  /** Gives the job back, unless this is the step's last error, which becomes its rejection. */
+  async #count(call: StepCall, thrown: unknown, attempts: number): Promise<string> {
+    const { branches, links } = this.context;
+    const record = this.#recordOf(call, thrown);
+    if (++record.count >= attempts) record.rejection = exhaustedText(call.name, record);
+    await this.#write(call, record);
+    links.logStepError?.({ step: call.name, stepAttempt: record.count, stepAttempts: attempts, error: thrown });
+    if (record.rejection !== undefined) return record.rejection;
+    const delayMs =
+      thrown instanceof RetryLater ? thrown.delayMs : backOffMs(await links.queue.backOff(), record.count);
+    throw branches.failAfterRunningSteps(new StepRetry(call.name, delayMs));
+  }
+
+  /** Tells the log and the dashboard which steps have failed. */
+  async #explain(): Promise<void> {
+    const { branches, records, links } = this.context;
+    const failed = this.#failed.filter(({ error }) => !(error instanceof GiveBack || error instanceof RetryLater));
+    const continued = branches.triedToContinue || undefined;
+    if (continued && failed[0]) {
+      const step = failed[0].call.name;
+      links.warn(
+        `the handler tried to continue after the step '${step}' failed, but a step's error ends the attempt; ` +
+          "to recover, give the step attempts and catch Reject",
+        { step },
+      );
+    }
+    await Promise.all(
+      failed.map(({ call, error }) =>
+        records.note(attemptsAddress(call), { ...this.#recordOf(call, error), continued }),
+      ),
+    );
+  }
+
+  #recordOf(call: StepCall, thrown: unknown): AttemptsRecord {
+    const { records, links } = this.context;
+    const count = records.value<AttemptsRecord>(attemptsAddress(call).name)?.count ?? 0;
+    return { count, error: shortened(describe(thrown)), failure: failureOf(thrown, links.rules.failureBody) };
+  }
+
+  #write(call: StepCall, record: AttemptsRecord): Promise<unknown> {
+    return this.context.records.write({ ...attemptsAddress(call), value: JSON.stringify(record), replace: true });
+  }
+}
