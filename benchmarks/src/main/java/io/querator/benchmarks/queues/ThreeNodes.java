@@ -7,6 +7,7 @@ import io.querator.benchmarks.harness.MetricsPage;
 import io.querator.benchmarks.harness.Site;
 import io.querator.benchmarks.sides.Programs;
 import io.querator.cli.process.ChildNode;
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -79,7 +80,7 @@ final class ThreeNodes implements AutoCloseable {
               // A JVM does not start with two collectors, and JAVA_TOOL_OPTIONS may select one.
               List.of("-Xmx" + setup.heapMebibytes() + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC"),
               variables(node),
-              _ -> {});
+              ServerLogs.lines("node n" + node));
       running.put(node, child);
       site.cleanUp().watch(child.pid());
     }

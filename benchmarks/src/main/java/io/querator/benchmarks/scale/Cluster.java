@@ -8,6 +8,7 @@ import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueInfo;
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -113,7 +114,7 @@ record Cluster(List<ChildNode> nodes, Haproxy balancer, CleanUp cleanUp) impleme
             List.of("-jar", host.setup().jar().toString()),
             jvm,
             variables,
-            _ -> {});
+            ServerLogs.lines("node in " + directory));
     host.cleanUp().watch(node.pid());
     return node;
   }

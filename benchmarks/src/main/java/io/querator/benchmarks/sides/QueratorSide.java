@@ -13,6 +13,7 @@ import io.querator.cli.process.CleanUp;
 import io.querator.cli.shell.Format;
 import io.querator.cli.shell.Output;
 import io.querator.cli.shell.Shell;
+import io.querator.logs.ServerLogs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,7 +118,7 @@ public final class QueratorSide implements Side {
             List.of("-jar", jar.toString()),
             List.of(HEAP),
             settings,
-            _ -> {});
+            ServerLogs.lines("node in " + directory));
     cleanUp.watch(node.pid());
     node.awaitReady(START);
     return node;

@@ -1,5 +1,6 @@
 package io.querator.chaos.cluster;
 
+import io.querator.logs.ServerLogs;
 import io.querator.storage.TestServerCopy;
 import io.querator.storage.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -20,6 +21,7 @@ final class PostgresDatabase implements Database {
   /// @param directory that [io.querator.cli.process.CleanUp] looks into
   PostgresDatabase(Path directory) {
     this.directory = directory;
+    ServerLogs.file("PostgreSQL", directory.resolve("log"));
     server = EmbeddedPostgres.start(directory, _ -> {});
   }
 
@@ -64,5 +66,6 @@ final class PostgresDatabase implements Database {
   @Override
   public void close() {
     server.stop();
+    ServerLogs.keep("PostgreSQL", directory.resolve("log"));
   }
 }

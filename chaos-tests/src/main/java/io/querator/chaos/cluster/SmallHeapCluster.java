@@ -2,6 +2,7 @@ package io.querator.chaos.cluster;
 
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ public final class SmallHeapCluster implements AutoCloseable {
     for (int i = 1; i <= size; i++) {
       Path log = Files.createDirectories(logDirectory).resolve("n" + i + ".log");
       Files.deleteIfExists(log);
+      ServerLogs.file("node n" + i, log);
       members.add(
           new Member(
               "n" + i, addresses.next(), addresses.next(), new NodeLog(log, NodeLog.LENGTH_MAX)));

@@ -2,6 +2,7 @@ package io.querator.chaos.process;
 
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Real processes on this machine. No node outlives this object or this JVM.
 public final class LocalProcesses implements Processes {
@@ -41,8 +43,9 @@ public final class LocalProcesses implements Processes {
     List<String> jvm = new ArrayList<>(JVM);
     jvm.addAll(List.of("-Xmx256m", "-Dquerator.clock-offset-file=" + clock));
     List<String> program = List.of("-jar", launch.jar().toString());
+    Consumer<String> output = ServerLogs.lines("node " + launch.name()).andThen(launch.output());
     ChildNode node =
-        ChildNode.start(home, launch.prefix(), program, jvm, launch.settings(), launch.output());
+        ChildNode.start(home, launch.prefix(), program, jvm, launch.settings(), output);
     cleanUp.watch(node.pid());
     return new LocalNode(node, cleanUp);
   }

@@ -11,6 +11,7 @@ import io.querator.client.QueratorClient;
 import io.querator.client.message.Push;
 import io.querator.client.message.QueueInfo;
 import io.querator.client.message.QueuesInfoRequest;
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -51,7 +52,7 @@ final class SetUpIT {
                 ChildNode.variable("listen"), "127.0.0.1:0",
                 ChildNode.variable("push.allow"), "127.0.0.1",
                 ChildNode.variable("storages.0.url"), "memory"),
-            _ -> {});
+            ServerLogs.lines("node"));
     node.awaitReady(PATIENCE);
     direct = client(node.uri());
   }

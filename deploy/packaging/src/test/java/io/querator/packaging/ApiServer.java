@@ -9,6 +9,8 @@ final class ApiServer {
   /// Starts the server, and points `helm`, `kubectl` and the shell function `api` at it.
   static void start(Shell shell) {
     shell.assumeInstalled("helm", "kubectl", "etcd", "kube-apiserver", "openssl", "curl");
+    shell.registerLog("etcd", "etcd.log");
+    shell.registerLog("kube-apiserver", "server.log");
     shell.run(
         "set -- %d %d %d".formatted(TestPorts.reserve(), TestPorts.reserve(), TestPorts.reserve()),
         ". \"$ROOT/deploy/packaging/src/test/resources/api-server.sh\"");
@@ -19,6 +21,7 @@ final class ApiServer {
   /// Starts the controller that creates and replaces the pods of StatefulSets.
   static void startStatefulSetController(Shell shell) {
     shell.assumeInstalled("kube-controller-manager");
+    shell.registerLog("kube-controller-manager", "controller.log");
     shell.run(
         """
         kube-controller-manager --kubeconfig "$KUBECONFIG" --controllers statefulset-controller \

@@ -39,6 +39,7 @@ final class MonitoringIT {
   static void startNode() throws IOException {
     shell = new Shell(directory);
     shell.assumeInstalled("curl", "openssl");
+    shell.registerLog("node", "node.log");
     shell.run(
         "export QUERATOR_API_KEY=" + Release.ADMIN_KEY,
         // An outbox has metrics even while its database is down.

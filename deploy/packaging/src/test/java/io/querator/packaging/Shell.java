@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ final class Shell implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern ENDED = Pattern.compile("<ended with (\\d+)>\n");
 
+  private final Path directory;
   private final Process process;
   private final Path screen = Files.createTempFile("querator-shell-", "");
   private int commandStart;
@@ -39,6 +41,7 @@ final class Shell implements AutoCloseable {
 
   /// @param command starts the shell
   Shell(Path directory, List<String> command) throws IOException {
+    this.directory = directory;
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     Map<String, String> environment = builder.environment();
     environment.keySet().removeIf(name -> name.matches("(QUERATOR|HELM|KUBERNETES)_.*"));
@@ -48,6 +51,11 @@ final class Shell implements AutoCloseable {
     environment.put("XDG_CONFIG_HOME", directory.resolve("config").toString());
     environment.put("QUERATOR_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
     process = builder.redirectErrorStream(true).redirectOutput(screen.toFile()).start();
+  }
+
+  /// Has a failed test show the end of a log in the directory in which the session started.
+  void registerLog(String server, String file) {
+    ServerLogs.file(server, directory.resolve(file));
   }
 
   /// Skips the test unless all of them are installed.

@@ -13,6 +13,7 @@ final class TranscriptIT {
   @Test
   void getsEveryItemDone(@TempDir Path directory) throws IOException {
     try (Shell shell = new Shell(directory)) {
+      shell.registerLog("node", "node.log");
       shell.run(
           "\"$ROOT/deploy/packaging/assemble\" 'my programs'",
           "mkdir bin && ln -s '../my programs/bin/querator' bin",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
+import io.querator.logs.ServerLogs;
 import io.querator.storage.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,7 @@ final class Walkthrough implements AutoCloseable {
     Files.writeString(directory.resolve("querator"), ManualIT.LAUNCHER);
     Files.writeString(directory.resolve(".curlrc"), "fail-with-body\n");
     shell = new Shell(directory);
+    shell.registerLog("PostgreSQL", "data/postgres/log");
     shell.run(
         "chmod +x querator",
         "export PATH=\"$PWD:$JAVA_HOME/bin:$PATH\"",
@@ -184,6 +186,7 @@ final class Walkthrough implements AutoCloseable {
 
   private Job start(String command) {
     Path log = directory.resolve("job-" + jobCount++ + ".log");
+    ServerLogs.file(command.lines().findFirst().orElseThrow(), log);
     String pid = shell.run("(" + command + "\n) >'" + log + "' 2>&1 & echo $!");
     return new Job(ProcessHandle.of(Long.parseLong(pid)).orElseThrow(), log);
   }

@@ -54,7 +54,7 @@ final class ChecksIT {
 
   @Test
   void theJavaClientStartsALocalNodeOrSaysWhyNot(@TempDir Path directory) throws Exception {
-    try (LocalNode node = LocalNode.start(Nodes.command(directory));
+    try (LocalNode node = LocalNode.start(Nodes.server(directory));
         QueratorClient client = QueratorClient.to(node.uri())) {
       TestQueue queue = new TestQueue(client, List.of(node.uri()), Duration.ofMinutes(1), 1);
       queue.produce(Job.of("a", "return"));

@@ -35,7 +35,7 @@ final class InstalledIT {
 
   @BeforeAll
   static void startNode() throws Exception {
-    node = LocalNode.start(Nodes.command(directory));
+    node = LocalNode.start(Nodes.server(directory));
   }
 
   @Test

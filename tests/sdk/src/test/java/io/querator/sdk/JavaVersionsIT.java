@@ -36,7 +36,7 @@ final class JavaVersionsIT {
 
   @BeforeAll
   static void startNode() throws Exception {
-    node = LocalNode.start(Nodes.command(directory));
+    node = LocalNode.start(Nodes.server(directory));
     client = QueratorClient.to(node.uri());
   }
 

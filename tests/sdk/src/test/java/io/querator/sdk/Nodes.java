@@ -9,6 +9,7 @@ import io.querator.chaos.network.Host;
 import io.querator.chaos.process.LocalProcesses;
 import io.querator.cli.process.ChildNode;
 import io.querator.client.QueratorClient;
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -79,12 +80,26 @@ final class Nodes implements AutoCloseable {
 
   /// Writes a program that starts a node, as an installed `querator` does.
   static String command(Path directory) throws IOException {
+    return program(directory.resolve("querator"), "");
+  }
+
+  /// Like [#command], for a `LocalNode`, which would delete its log before a failure can show it.
+  static String server(Path directory) throws IOException {
+    Path log = ServerLogs.file("node", Files.createTempFile(logs(), "node-", ".log"));
+    return program(directory.resolve("querator-server"), " >>" + quoted(log.toString()) + " 2>&1");
+  }
+
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  private static String program(Path file, String redirection) throws IOException {
     String server =
         Stream.of(java(), ChildNode.cache(JAR), List.of("-jar", JAR.toString()))
             .flatMap(List::stream)
-            .map(word -> "'" + word.replace("'", "'\\''") + "'")
-            .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", " \"$@\"\n"));
-    Path command = Files.writeString(directory.resolve("querator"), server);
+            .map(Nodes::quoted)
+            .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", " \"$@\"" + redirection + "\n"));
+    Path command = Files.writeString(file, server);
     assertThat(command.toFile().setExecutable(true)).isTrue();
     return command.toString();
   }

@@ -8,6 +8,7 @@ import io.querator.client.QueratorClient;
 import io.querator.client.message.StorageItem;
 import io.querator.client.message.StorageItemsListRequest;
 import io.querator.client.work.LocalNode;
+import io.querator.logs.ServerLogs;
 import io.querator.storage.embedded.EmbeddedPostgres;
 import io.querator.storage.embedded.TestPrograms;
 import io.querator.storage.outbox.OutboxDdl;
@@ -81,6 +82,7 @@ final class OutboxExamplesIT {
   @BeforeAll
   static void start() throws Exception {
     TestPrograms.provide();
+    ServerLogs.file("PostgreSQL", directory.resolve("postgres/log"));
     postgres = EmbeddedPostgres.start(directory.resolve("postgres"), _ -> {});
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
@@ -97,7 +99,7 @@ final class OutboxExamplesIT {
             directory.resolve("with-outbox"),
             "#!/bin/sh\nexec '%s' \"$@\" --outbox '%s' --outboxes-0-user '%s' --outboxes-0-password '%s'\n"
                 .formatted(
-                    Nodes.command(directory),
+                    Nodes.server(directory),
                     postgres.jdbcUrl(),
                     postgres.user(),
                     postgres.password()));

@@ -15,7 +15,7 @@ final class PythonHostsIT {
   void theInstalledPackageWorksInApplicationServers(@TempDir Path directory) throws Exception {
     Toolchain.assumePythonForDjango();
 
-    try (LocalNode node = LocalNode.start(Nodes.command(directory))) {
+    try (LocalNode node = LocalNode.start(Nodes.server(directory))) {
       Toolchain.PYTHON.check("hosts", Map.of("QUERATOR_TEST_URL", node.uri().toString()));
     }
   }

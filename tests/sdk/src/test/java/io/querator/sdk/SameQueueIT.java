@@ -44,7 +44,7 @@ final class SameQueueIT {
   @BeforeAll
   static void declareOverHttp() throws Exception {
     command = Nodes.command(directory);
-    node = LocalNode.start(command);
+    node = LocalNode.start(Nodes.server(directory));
     HttpRequest put =
         HttpRequest.newBuilder(node.uri().resolve("/v1/queues.put"))
             .POST(HttpRequest.BodyPublishers.ofString("{\"queue_name\": \"http\"}"))

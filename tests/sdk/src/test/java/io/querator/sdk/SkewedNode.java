@@ -3,6 +3,7 @@ package io.querator.sdk;
 import io.querator.cli.process.ChildNode;
 import io.querator.cli.process.CleanUp;
 import io.querator.client.QueratorClient;
+import io.querator.logs.ServerLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,12 @@ final class SkewedNode implements AutoCloseable {
             "127.0.0.1:0");
     node =
         ChildNode.start(
-            directory, List.of(), List.of("-jar", Nodes.JAR.toString()), jvm, settings, _ -> {});
+            directory,
+            List.of(),
+            List.of("-jar", Nodes.JAR.toString()),
+            jvm,
+            settings,
+            ServerLogs.lines("skewed node"));
     cleanUp.watch(node.pid());
     node.awaitReady(Patience.LIMIT);
     client = QueratorClient.to(node.uri());

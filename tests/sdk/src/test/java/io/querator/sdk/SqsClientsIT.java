@@ -40,7 +40,7 @@ final class SqsClientsIT {
         Files.writeString(
             home.resolve("with-keys"),
             "#!/bin/sh\nQUERATOR_ACCESS_ADMIN_KEY=%s exec '%s' \"$@\"\n"
-                .formatted(SqsGuide.ADMIN_KEY, Nodes.command(home)));
+                .formatted(SqsGuide.ADMIN_KEY, Nodes.server(home)));
     assertThat(command.toFile().setExecutable(true)).isTrue();
     node = LocalNode.start(command.toString());
     queues = new SqsQueues(node.uri());
@@ -152,7 +152,8 @@ final class SqsClientsIT {
   @Test
   @Tag("long")
   void theFirstExamplesWorkOnANodeWithoutKeys() throws Exception {
-    try (LocalNode open = LocalNode.start(Nodes.command(directory))) {
+    Nodes.command(directory);
+    try (LocalNode open = LocalNode.start(Nodes.server(directory))) {
       SqsGuide guide = new SqsGuide("open", directory, open.uri(), SqsGuide.DUMMY_CREDENTIALS);
       guide.install(Recipe.of("AWS CLI").setup());
 

@@ -13,7 +13,7 @@ final class TypeScriptProcessesIT {
   @Test
   void workersSurviveTheirJobs(@TempDir Path directory) throws Exception {
     String sdk = Toolchain.TYPESCRIPT.file(".");
-    try (LocalNode node = LocalNode.start(Nodes.command(directory))) {
+    try (LocalNode node = LocalNode.start(Nodes.server(directory))) {
       Script.run(
           "typescript-processes",
           Map.of("QUERATOR_TEST_URL", node.uri().toString()),

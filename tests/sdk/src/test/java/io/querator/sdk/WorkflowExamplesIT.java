@@ -21,7 +21,7 @@ final class WorkflowExamplesIT {
       })
   void printsTheResult(String file, String printed, @TempDir Path folder) throws Exception {
     Path output = folder.resolve("output");
-    try (LocalNode server = LocalNode.start(Nodes.command(folder))) {
+    try (LocalNode server = LocalNode.start(Nodes.server(folder))) {
       ProcessBuilder builder =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -3,6 +3,7 @@ package io.querator.node;
 import static org.awaitility.Awaitility.await;
 
 import io.querator.cli.process.ChildNode;
+import io.querator.logs.ServerLogs;
 import io.querator.storage.TestDirectories;
 import io.querator.storage.embedded.TestPrograms;
 import io.querator.storage.embedded.TestServerData;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -60,7 +62,7 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  private NodeProcess(Process process) throws IOException {
+  private NodeProcess(Process process, Path directory) throws IOException {
     this.process = process;
     watcher =
         new ProcessBuilder(
@@ -69,7 +71,9 @@ public final class NodeProcess implements AutoCloseable {
                 "trap '' INT TERM HUP; cat >/dev/null; kill -9 \"$0\" 2>/dev/null",
                 Long.toString(process.pid()))
             .start();
-    reader = Thread.ofPlatform().daemon().start(this::read);
+    ServerLogs.file("PostgreSQL", directory.resolve("data/postgres/log"));
+    Consumer<String> log = ServerLogs.lines("node in " + directory + ", pid " + process.pid());
+    reader = Thread.ofPlatform().daemon().start(() -> read(log));
   }
 
   /// A new working directory, in which a node finds its embedded database created already.
@@ -143,12 +147,12 @@ public final class NodeProcess implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("QUERATOR_"));
     builder.environment().putAll(environment);
-    return new NodeProcess(builder.redirectErrorStream(true).start());
+    return new NodeProcess(builder.redirectErrorStream(true).start(), directory);
   }
 
-  private void read() {
+  private void read(Consumer<String> log) {
     try (BufferedReader lines = process.inputReader()) {
-      lines.lines().forEach(output::add);
+      lines.lines().forEach(log.andThen(output::add));
     } catch (IOException e) {
       output.add("reading failed: " + e);
     }

@@ -2,6 +2,7 @@ package io.querator.node.contract;
 
 import static org.awaitility.Awaitility.await;
 
+import io.querator.logs.ServerLogs;
 import io.querator.storage.InstalledPrograms;
 import io.querator.storage.TestDirectories;
 import io.querator.storage.TestPorts;
@@ -30,7 +31,7 @@ final class Balancer implements AutoCloseable {
       throws IOException {
     this.port = port;
     this.statisticsPort = statisticsPort;
-    Path output = folder.resolve("output");
+    Path output = ServerLogs.file("load balancer", folder.resolve("output"));
     process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

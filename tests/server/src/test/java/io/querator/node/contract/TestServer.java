@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.message.QueueInfo;
+import io.querator.logs.ServerLogs;
 import io.querator.node.Node;
 import io.querator.node.config.CommandLine;
 import io.querator.node.config.NodeSettings;
@@ -56,6 +57,7 @@ public final class TestServer implements AutoCloseable {
     this.database = database;
     this.data = data;
     this.flags = flags;
+    ServerLogs.file("PostgreSQL", data.resolve("postgres/log"));
     node = started();
     firstKey = readFirstKey();
     api = new ApiClient(this::uri, this::authorization);
