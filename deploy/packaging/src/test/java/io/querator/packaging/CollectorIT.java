@@ -20,7 +20,7 @@ final class CollectorIT {
   })
   void isG1UnlessTheUserNamesAnother(String variable, String collector, @TempDir Path directory)
       throws IOException {
-    Files.writeString(directory.resolve("querator"), ManualIT.LAUNCHER);
+    Files.writeString(directory.resolve("querator"), Walkthrough.LAUNCHER);
     Files.writeString(directory.resolve("options"), "-XX:+UseParallelGC");
 
     try (Shell shell = new Shell(directory)) {

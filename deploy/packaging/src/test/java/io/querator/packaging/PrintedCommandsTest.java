@@ -67,6 +67,7 @@ final class PrintedCommandsTest {
             .containsAnyOf(
                 Path.of(claim.place()).getFileName().toString(),
                 "Claim.pages(",
+                "extends ManualPages",
                 "Transcript.type(",
                 "Transcript.installation(",
                 claim.start().isEmpty() ? claim.place() : claim.start());

@@ -151,7 +151,7 @@ final class RolloutIT {
 
   private static void startNode() throws IOException {
     String address = "127.0.0.1:" + TestPorts.reserve();
-    Files.writeString(directory.resolve("querator"), ManualIT.LAUNCHER);
+    Files.writeString(directory.resolve("querator"), Walkthrough.LAUNCHER);
     shell.run(
         "chmod +x querator",
         "./querator --storage memory --listen %s --access-admin-key %s >node.log 2>&1 &"

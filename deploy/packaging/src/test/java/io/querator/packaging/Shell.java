@@ -117,7 +117,8 @@ final class Shell implements AutoCloseable {
       throw new UncheckedIOException(screen(), e);
     }
     await(command)
-        .pollInterval(Duration.ofMillis(50))
+        .pollDelay(Duration.ZERO)
+        .pollInterval((polls, _) -> Duration.ofMillis(Math.min(2L * polls, 50)))
         .atMost(COMMAND_TIMEOUT)
         .until(() -> ENDED.matcher(screen()).find(commandStart) || !process.isAlive());
     Matcher ended = ENDED.matcher(screen());

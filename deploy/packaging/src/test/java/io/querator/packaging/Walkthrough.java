@@ -27,6 +27,13 @@ import java.util.stream.Stream;
 /// A test changes only what belongs to the reader's machine: ports, hosts, paths and names of
 /// containers. Used by one thread.
 final class Walkthrough implements AutoCloseable {
+  static final String LAUNCHER =
+      """
+      #!/bin/sh
+      . "$ROOT/bin/run-java"
+      run_java "$JAVA_HOME" "$ROOT/node/target/querator.jar" querator "$@"
+      """;
+
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
 
   private static final String READY = "Node: ready";
@@ -61,7 +68,7 @@ final class Walkthrough implements AutoCloseable {
     this.directory = directory;
     remaining = new ArrayDeque<>(Claim.commands(test, page));
     assertThat(remaining).as("the commands of %s on %s", test.getSimpleName(), page).isNotEmpty();
-    Files.writeString(directory.resolve("querator"), ManualIT.LAUNCHER);
+    Files.writeString(directory.resolve("querator"), LAUNCHER);
     Files.writeString(directory.resolve(".curlrc"), "fail-with-body\n");
     shell = new Shell(directory);
     shell.registerLog("PostgreSQL", "data/postgres/log");
@@ -90,6 +97,14 @@ final class Walkthrough implements AutoCloseable {
   /// Changes into a fresh clone of the last commit, for commands that build or change the checkout.
   Walkthrough enterClone() {
     shell.run("git clone -q \"file://$ROOT\" clone && cd clone", "unset QUERATOR_JAVA_OPTS");
+    return this;
+  }
+
+  /// Makes the nodes that start from now on require an API key, and gives the reader that key.
+  Walkthrough requireAKey() {
+    shell.run(
+        "echo " + Release.ADMIN_KEY + " >prod.key",
+        "export QUERATOR_API_KEY=$(cat prod.key) QUERATOR_ACCESS_ADMIN_KEY=$(cat prod.key)");
     return this;
   }
 

@@ -1,0 +1,4 @@
+package io.querator.packaging;
+
+/// The guides that no other class runs.
+final class ManualGuidesIT extends ManualPages {}
