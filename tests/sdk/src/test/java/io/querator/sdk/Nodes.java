@@ -10,6 +10,7 @@ import io.querator.chaos.process.LocalProcesses;
 import io.querator.cli.process.ChildNode;
 import io.querator.client.QueratorClient;
 import io.querator.logs.ServerLogs;
+import io.querator.storage.embedded.TestPrograms;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ final class Nodes implements AutoCloseable {
   }
 
   Nodes() throws IOException, InterruptedException {
+    TestPrograms.provide();
     Path directory = Files.createTempDirectory("querator-sdk-");
     for (String name : NAMES) {
       // with the usual lease, a busy machine would cause failovers that no scenario has asked for

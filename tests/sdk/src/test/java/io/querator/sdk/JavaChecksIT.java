@@ -12,46 +12,18 @@ import io.querator.client.work.Producer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// The linters, type checkers and own tests of the SDKs that Maven does not build, and what the
-/// Java client cannot test before there is a node.
+/// What the Java client cannot test before there is a node.
 @Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 @ExtendWith(Nodes.Shared.class)
-final class ChecksIT {
-  /// Needs no nodes, so the tools are installed while those start.
-  @ParameterizedTest(name = "{0}")
-  @EnumSource
-  void passesItsLinters(Toolchain toolchain) throws Exception {
-    toolchain.check("lint", Map.of());
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @EnumSource
-  void passesItsOwnTests(Toolchain toolchain, Nodes nodes, @TempDir Path directory)
-      throws Exception {
-    toolchain.check(
-        "test",
-        Map.of(
-            "QUERATOR_TEST_URL",
-            nodes.uri("n1").toString(),
-            "QUERATOR_COMMAND",
-            Nodes.command(directory)));
-  }
-
-  @Test
-  void theDjangoBackendPassesItsTypeCheckAndTests(@TempDir Path directory) throws Exception {
-    Toolchain.assumePythonForDjango();
-
-    Toolchain.PYTHON.check("django", Map.of("QUERATOR_COMMAND", Nodes.command(directory)));
-  }
-
+final class JavaChecksIT {
   @Test
   void theJavaClientStartsALocalNodeOrSaysWhyNot(@TempDir Path directory) throws Exception {
     try (LocalNode node = LocalNode.start(Nodes.server(directory));

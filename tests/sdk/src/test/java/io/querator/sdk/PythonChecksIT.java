@@ -1,0 +1,7 @@
+package io.querator.sdk;
+
+final class PythonChecksIT extends SdkChecks {
+  PythonChecksIT() {
+    super(Toolchain.PYTHON);
+  }
+}

@@ -1,0 +1,21 @@
+package io.querator.sdk;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/// Runs the tests in `sdk/python/tests/django_tasks`.
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
+final class PythonDjangoIT {
+  @Test
+  void theDjangoBackendPassesItsTypeCheckAndTests(@TempDir Path directory) throws Exception {
+    Toolchain.assumePythonForDjango();
+
+    Toolchain.PYTHON.check("django", Map.of("QUERATOR_COMMAND", Nodes.command(directory)));
+  }
+}

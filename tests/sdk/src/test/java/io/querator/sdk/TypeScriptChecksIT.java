@@ -1,0 +1,7 @@
+package io.querator.sdk;
+
+final class TypeScriptChecksIT extends SdkChecks {
+  TypeScriptChecksIT() {
+    super(Toolchain.TYPESCRIPT);
+  }
+}
