@@ -12,14 +12,16 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Users have these keys in files, variables and flags: they keep their names, types and defaults.
-/// The list has all settings of version 0.4.0. A new setting need not be here.
+/// The list has all settings of version 0.5.0. A new setting need not be here.
 class RecordedSettingsTest {
   private static final String RECORDED =
       """
+      expand-variables boolean false
       name String -
       listen HostPort localhost:2319
       data Path ./data
       apply Path -
+      hold boolean false
       start-timeout Duration 5m0s
       shutdown-timeout Duration 30s
       access.mode AccessMode -
@@ -82,6 +84,7 @@ class RecordedSettingsTest {
       push.deny String -
       push.proxy Secret -
       push.proxy-resolves boolean false
+      push.no-proxy String -
       push.tls-authority Path -
       push.requests-max int 2000
       push.memory ByteSize -
@@ -102,6 +105,8 @@ class RecordedSettingsTest {
       cluster.api-address HostPort -
       cluster.secret Secret -
       cluster.secret-file Path -
+      cluster.accepted-secret Secret -
+      cluster.accepted-secret-file Path -
       cluster.tls-certificate Path -
       cluster.tls-key Path -
       cluster.tls-authority Path -

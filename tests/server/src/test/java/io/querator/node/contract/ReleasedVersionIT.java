@@ -18,6 +18,7 @@ import io.querator.node.recorded.ConnectorQueues;
 import io.querator.node.recorded.FeatureQueues;
 import io.querator.node.recorded.JobQueues;
 import io.querator.node.recorded.Release;
+import io.querator.node.recorded.WorkflowQueues;
 import io.querator.storage.Epoch;
 import io.querator.storage.OpenResult.Opened;
 import io.querator.storage.PartitionKey;
@@ -37,7 +38,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Real nodes of the released versions before, beside and after those of this build.
+/// Real nodes of the released versions before, beside and after those of this build. The tests that
+/// must build a release before the last one are `long`.
 final class ReleasedVersionIT {
   private static final int PARTITIONS = 3;
   private static final int MANY = 100;
@@ -136,6 +138,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version040IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
     try (TestCluster cluster =
         cluster(Release.V0_4_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
@@ -167,6 +170,47 @@ final class ReleasedVersionIT {
       chains.finish();
       connectors.finish();
       jobs.finish();
+    }
+  }
+
+  @Test
+  void version050IsUpgradedNodeByNodeUnderLoad() throws IOException, InterruptedException {
+    try (TestCluster cluster =
+        cluster(Release.V0_5_0.jar(), TestCluster.LONG_LEASE, TestReceiver.ALLOW)) {
+      TestQueue queue = cluster.queue(PARTITIONS);
+      FeatureQueues features = new FeatureQueues(cluster.api("a"));
+      ChainQueues chains = new ChainQueues(cluster.api("a"));
+      ConnectorQueues connectors = new ConnectorQueues(cluster.api("a"));
+      JobQueues jobs = new JobQueues(cluster.api("a"));
+      WorkflowQueues workflows = new WorkflowQueues(cluster.api("a"));
+      features.fill();
+      chains.fill();
+      connectors.fill();
+      jobs.fill();
+      workflows.fill(Release.V0_5_0, cluster.node("a").uri());
+
+      upgradeUnderLoad(
+          cluster,
+          queue,
+          name -> {
+            assertThat(cluster.api(name).get("/metrics").text())
+                .containsPattern("queue_build_info.version=\"(?!0\\.5\\.0)");
+            for (String asked : cluster.names()) {
+              // A lookup gets 454 while a partition changes its owner.
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .untilAsserted(() -> {
+                    new JobQueues(cluster.api(asked)).checkStatuses();
+                    new WorkflowQueues(cluster.api(asked)).checkStatuses();
+                  });
+            }
+          });
+
+      features.finish();
+      chains.finish();
+      connectors.finish();
+      jobs.finish();
+      workflows.finish(cluster.node("a").uri());
     }
   }
 
@@ -265,6 +309,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void opensItsDatabaseAgainUntilKeysProtectIt() throws IOException, InterruptedException {
     Path released = Release.V0_1_0.jar();
     TestPostgres.Database database = TestPostgres.database();
@@ -292,6 +337,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version020OpensTheNewSchemaUntilItHasState() throws IOException, InterruptedException {
     Path released = Release.V0_2_0.jar();
     TestPostgres.Database database = TestPostgres.database();
@@ -359,6 +405,7 @@ final class ReleasedVersionIT {
   }
 
   @Test
+  @Tag("long")
   void version040ContinuesTheJobsOfThisBuild() throws IOException, InterruptedException {
     Path released = Release.V0_4_0.jar();
     TestPostgres.Database database = TestPostgres.database();
@@ -402,6 +449,26 @@ final class ReleasedVersionIT {
     try (NodeProcess node = alone(released, database)) {
       assertThat(node.awaitEnd()).isNotZero();
       assertThat(node.output()).contains("needs at least version 6 of this program; it has 5");
+    }
+  }
+
+  @Test
+  void version050ContinuesTheJobsOfThisBuild() throws IOException, InterruptedException {
+    Path released = Release.V0_5_0.jar();
+    TestPostgres.Database database = TestPostgres.database();
+    try (TestServer server = TestServer.on(database)) {
+      new JobQueues(server.api()).fill();
+      new WorkflowQueues(server.api()).fill(Release.V0_5_0, server.uri());
+    }
+
+    try (NodeProcess node = alone(released, database).awaitReady();
+        ApiClient api = new ApiClient(node::uri)) {
+      JobQueues jobs = new JobQueues(api);
+      jobs.checkStatuses();
+      jobs.finish();
+      WorkflowQueues workflows = new WorkflowQueues(api);
+      workflows.checkStatuses();
+      workflows.finish(node.uri());
     }
   }
 

@@ -45,6 +45,9 @@ final class DatabaseRecorder {
       if (release.hasJobs()) {
         new JobQueues(api).fill();
       }
+      if (release.hasLoopsAndMarkers()) {
+        new WorkflowQueues(api).fill(release, node.uri());
+      }
       exchanges = EarlierQueues.fill(api);
     } finally {
       node.stop(PATIENCE);

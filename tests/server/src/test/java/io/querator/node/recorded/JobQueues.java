@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.querator.node.contract.ApiClient;
 import java.time.Duration;
 import java.util.List;
@@ -12,9 +11,7 @@ import java.util.stream.Stream;
 
 /// Queues with the jobs of version 0.4.0: checkpoints, signals, waiting and cancelled jobs, and a
 /// blocked join. A released node stores them with [#fill], and this build continues with [#finish].
-/// Each job's alias is the same as its payload.
-public final class JobQueues extends QueueCalls {
-  private static final String KEEP = ",'keep':'720h'";
+public final class JobQueues extends JobCalls {
   private static final String LONG_WAIT = ",'timeout':'8000h'";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -51,19 +48,22 @@ public final class JobQueues extends QueueCalls {
   private void fillCheckpoints() {
     createWithDeadQueue("sagas");
     start("sagas", "running", "");
-    checkpoint("running", "'name':'reserve','value':'größer 😀'");
-    checkpoint("running", "'name':'cursor','value':'1'");
-    checkpoint("running", "'name':'cursor','value':'2','replace':true");
+    checkpoint("sagas", "running", "'name':'reserve','value':'größer 😀'");
+    checkpoint("sagas", "running", "'name':'cursor','value':'1'");
+    checkpoint("sagas", "running", "'name':'cursor','value':'2','replace':true");
     call("queue.signal", "sagas", ",'alias':'running','name':'paid','value':'early'");
     start("sagas", "died", "");
-    checkpoint("died", "'name':'charge','value':'17'");
+    checkpoint("sagas", "died", "'name':'charge','value':'17'");
     deadLetter("sagas", "died");
   }
 
   private void finishCheckpoints() {
-    assertThat(checkpoint("running", "'name':'reserve','value':'again'").path("value").asText())
+    assertThat(
+            checkpoint("sagas", "running", "'name':'reserve','value':'again'")
+                .path("value")
+                .asText())
         .isEqualTo("größer 😀");
-    checkpoint("running", "'name':'ship','value':'new'");
+    checkpoint("sagas", "running", "'name':'ship','value':'new'");
     assertThat(checkpoints("sagas", "running"))
         .containsExactly("reserve=größer 😀", "cursor=2", "paid=early", "ship=new");
     split("sagas", "running", ",'until':['paid']");
@@ -89,7 +89,7 @@ public final class JobQueues extends QueueCalls {
 
     call("queue.signal", "refunds", ",'alias':'approving','name':'approval','value':'yes'");
 
-    assertThat(leaseOne("refunds")).isEqualTo("approving");
+    assertThat(leaseOne("refunds").path("alias").asText()).isEqualTo("approving");
     assertThat(checkpoints("refunds", "approving")).containsExactly("approval=yes");
     complete("refunds", "approving");
     assertThat(lease("refunds")).containsExactly("behind");
@@ -154,62 +154,11 @@ public final class JobQueues extends QueueCalls {
                 .contains("join_blocked"));
   }
 
-  private void createWithDeadQueue(String queue) {
-    create(queue + "-dead", 1, "");
-    create(queue, 1, KEEP + ",'dead_queue':'%s-dead'".formatted(queue));
-  }
-
-  private void deadLetter(String queue, String payload) {
-    reject(queue, payload);
-    awaitPayloads(queue + "-dead", payload);
-  }
-
   private void redrive(String queue) {
     Exchange _ = Exchange.of(api, "/v1/queue.redrive", "{'dead_queue':'%s-dead'}".formatted(queue));
   }
 
-  private static String job(String alias, String more) {
-    return "{'utf8':'%1$s','alias':'%1$s'%2$s}".formatted(alias, more);
-  }
-
-  /// Produces and leases a job, and checks that no other job was available.
-  private void start(String queue, String alias, String more) {
-    produce(queue, job(alias, more));
-    assertThat(lease(queue)).containsExactly(alias);
-  }
-
-  private String leaseOne(String queue) {
-    return call("queue.lease", queue, ",'batch_size':1,'client_id':'worker','request_timeout':'1m'")
-        .at("/items/0/alias")
-        .asText();
-  }
-
   private void split(String queue, String alias, String more) {
     call("queue.split", queue, ",'id':'%s'%s%s".formatted(id(queue, alias), LONG_WAIT, more));
-  }
-
-  private JsonNode checkpoint(String alias, String fields) {
-    return call("queue.checkpoint", "sagas", ",'id':'%s',%s".formatted(id("sagas", alias), fields));
-  }
-
-  private Stream<String> checkpoints(String queue, String alias) {
-    return call("queue.checkpoints", queue, ",'id':'%s'".formatted(id(queue, alias)))
-        .path("items")
-        .valueStream()
-        .map(checkpoint -> String.join("=", texts(checkpoint, "/name", "/value")));
-  }
-
-  private String cancel(String queue, String alias) {
-    return call("queue.cancel", queue, ",'alias':'%s','reason':'not needed'".formatted(alias))
-        .at("/items/0/state")
-        .asText();
-  }
-
-  private Stream<String> statuses(String queue, String... aliases) {
-    return Stream.of(aliases).map(alias -> find(queue, alias).path("status").asText());
-  }
-
-  private JsonNode find(String queue, String alias) {
-    return call("storage/items.find", queue, ",'alias':'%s'".formatted(alias));
   }
 }

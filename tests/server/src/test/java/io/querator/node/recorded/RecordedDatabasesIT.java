@@ -90,6 +90,12 @@ final class RecordedDatabasesIT {
         jobs.checkStatuses();
         jobs.finish();
       }
+      if (release.hasLoopsAndMarkers()) {
+        WorkflowQueues workflows = new WorkflowQueues(server.api());
+        workflows.checkStatuses();
+        workflows.finish(server.uri());
+        RecordedMarker.assertFound(recording, database);
+      }
     }
   }
 

@@ -17,7 +17,8 @@ public enum Release {
   V0_1_0,
   V0_2_0,
   V0_3_0,
-  V0_4_0;
+  V0_4_0,
+  V0_5_0;
 
   /// The exit status of `bin/released-jar` in a clone without history.
   private static final int NO_HISTORY = 3;
@@ -42,12 +43,20 @@ public enum Release {
     return compareTo(V0_4_0) >= 0;
   }
 
+  /// Whether it has the features that [WorkflowQueues] uses, and writes a [RecordedMarker].
+  boolean hasLoopsAndMarkers() {
+    return compareTo(V0_5_0) >= 0;
+  }
+
   /// The flags of the node that writes this release's recording, and of the node that reads it.
   List<String> flags(TextDatabase database) {
     List<String> flags = new ArrayList<>(database.flags());
     if (hasChainsAndConnectors()) {
       flags.addAll(OpenOutboxBatch.flags(database));
       flags.add(TestReceiver.ALLOW);
+    }
+    if (hasLoopsAndMarkers()) {
+      flags.addAll(RecordedMarker.flags());
     }
     return flags;
   }
