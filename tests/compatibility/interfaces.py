@@ -6,7 +6,7 @@ from pathlib import Path
 
 import griffe
 
-from workspace import CURRENT_JAR, HERE, JAVA, ROOT, TSC, Release, libraries, require_none, run
+from workspace import CURRENT_JAR, HERE, JAVA, ROOT, Release, libraries, require_none, run
 
 BUF = "@bufbuild/buf@1.76.0"
 
@@ -41,7 +41,6 @@ def python_api(release: Release) -> str:
 
 def typescript_api(release: Release) -> str:
     package = release.typescript_package()
-    run(TSC, "--emitDeclarationOnly", "--noCheck", "--outDir", "released", cwd=package)
     old, new = (
         json.loads((package / name).read_text())["exports"]
         for name in ("released-package.json", "package.json")

@@ -1,9 +1,10 @@
 """Runs the checks of bin/check-compatibility, and prints one line for each."""
 
+import os
 import sys
 import time
 import traceback
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 
 import interfaces
@@ -26,19 +27,24 @@ CHECKS = {
     "protobuf": interfaces.protobuf,
     "commands": interfaces.commands,
 }
-PARALLEL_CHECKS = 3
+PARALLEL_CHECKS = 4
+
+
+def processor_seconds() -> float:
+    """The time of this process, which runs one check at a time, and of its children that have ended."""
+    times = os.times()
+    return times.user + times.system + times.children_user + times.children_system
 
 
 def passes(release: Release, name: str) -> bool:
-    started = time.monotonic()
+    started, used = time.monotonic(), processor_seconds()
     try:
-        summary = CHECKS[name](release)
+        passed, outcome = True, CHECKS[name](release)
     except Exception as error:
-        details = error if isinstance(error, CheckFailed) else traceback.format_exc()
-        print(f"FAILED {name}\n{details}\n", flush=True)
-        return False
-    print(f"ok     {name}: {summary} ({time.monotonic() - started:.0f} s)", flush=True)
-    return True
+        passed, outcome = False, str(error) if isinstance(error, CheckFailed) else traceback.format_exc()
+    cost = f"({time.monotonic() - started:.0f} s, {processor_seconds() - used:.0f} processor seconds)"
+    print(f"ok     {name}: {outcome} {cost}" if passed else f"FAILED {name} {cost}\n{outcome}\n", flush=True)
+    return passed
 
 
 def main(commit: str, *names: str) -> None:
@@ -48,7 +54,7 @@ def main(commit: str, *names: str) -> None:
         release = Release(commit)
     except CheckFailed as error:
         sys.exit(str(error))
-    with ThreadPoolExecutor(PARALLEL_CHECKS) as pool:
+    with ProcessPoolExecutor(PARALLEL_CHECKS) as pool:
         results = list(pool.map(partial(passes, release), names or CHECKS))
     if not all(results):
         sys.exit(f"{results.count(False)} of {len(results)} compatibility checks failed")

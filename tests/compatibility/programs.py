@@ -8,7 +8,9 @@ import sys
 import tempfile
 import tomllib
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -31,10 +33,16 @@ from workspace import (
 EXCLUDED: dict[str, dict[str, str]] = tomllib.loads((HERE / "excluded-tests.toml").read_text("utf-8"))
 JAVA_WORKFLOWS = {"Report.java": "/reports/2026.pdf", "Video.java": "holiday: 1000 segments, 0.ts to 999.ts"}
 
+# The SDKs' tests mostly wait. The tests of one file can share a queue's name, so they run in order.
+PARALLEL_FILES = 3
+
 
 def python_tests(release: Release) -> str:
     """This interpreter has today's SDK installed, and the release's sources are not on its path."""
-    return _pytest(release, sys.executable, "tests")
+    plugins = {"PYTHONPATH": str(ROOT / "sdk/python/tests/plugins")}
+    parallel = ["-p", "parallel", f"--numprocesses={PARALLEL_FILES}", "--dist=loadfile"]
+    with _node() as env:
+        return _pytest(release, sys.executable, env | plugins, "tests", *parallel)
 
 
 def python_workflows(release: Release) -> str:
@@ -59,7 +67,9 @@ def python_hosts(release: Release) -> str:
     for example in ("django-signup", "fastapi-mail"):
         shutil.copytree(release.sources / "examples" / example, release.sources / "sdk/python" / example)
     folders = ("tests/hosts", "tests/django_tasks")
-    return ", ".join(f"{_pytest(release, venv / 'bin/python', tests)} in {tests}" for tests in folders)
+    with _node() as env, ThreadPoolExecutor() as pool:
+        summaries = pool.map(partial(_pytest, release, venv / "bin/python", env), folders)
+        return ", ".join(f"{summary} in {tests}" for summary, tests in zip(summaries, folders, strict=True))
 
 
 def typescript_tests(release: Release) -> str:
@@ -71,17 +81,17 @@ def typescript_tests(release: Release) -> str:
         file, _, title = name.partition("::")
         # Node.js 20 has no option to leave out a test, so the call that registers it is disabled.
         _exclude(package / file, title and rf'\w+\(\s*"{re.escape(title)}"', r"false && \g<0>")
-    # released-workers.js runs workers of the released SDK and of today's SDK on one queue.
-    run(TSC, "--noCheck", "--declaration", "false", "--outDir", "released-build", cwd=package)
     with _node() as env:
         run(
-            *("node", "--test", "--test-reporter=spec", "--test-reporter-destination=stdout"),
+            *("node", "--test", f"--test-concurrency={PARALLEL_FILES}"),
+            *("--test-reporter=spec", "--test-reporter-destination=stdout"),
             *("--test-reporter=junit", f"--test-reporter-destination={report}"),
             *package.glob("test/*.test.js"),
             "test/commonjs-example.js",
-            ROOT / "sdk/typescript/test/released-workers.js",
+            # These run workers of the released SDK and of today's SDK on one queue.
+            *ROOT.glob("sdk/typescript/test/released-*.js"),
             cwd=package,
-            env=env | {"QUERATOR_RELEASED_SDK": str(package / "released-build")},
+            env=env | {"QUERATOR_RELEASED_SDK": str(package / "released")},
         )
     return _summary(report)
 
@@ -169,12 +179,11 @@ def _compile(release: Release, module: str, sources: str) -> str:
     return class_path
 
 
-def _pytest(release: Release, python: str | Path, tests: str) -> str:
+def _pytest(release: Release, python: str | Path, env: dict[str, str], tests: str, *flags: str) -> str:
     report = WORK / f"python-{Path(tests).name}.xml"
     options = [f"--deselect={name}" if "::" in name else f"--ignore={name}" for name in EXCLUDED["python"]]
-    with _node() as env:
-        pytest = ["-m", "pytest", "--quiet", "--tb=short", f"--junitxml={report}"]
-        run(python, *pytest, *options, tests, cwd=release.sources / "sdk/python", env=env)
+    pytest = ["-m", "pytest", "--quiet", "--tb=short", f"--junitxml={report}", *flags]
+    run(python, *pytest, *options, tests, cwd=release.sources / "sdk/python", env=env)
     return _summary(report)
 
 

@@ -1,5 +1,6 @@
 """Unpacks the release into target/compatibility, and runs programs there."""
 
+import fcntl
 import json
 import os
 import re
@@ -10,7 +11,6 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from threading import Lock
 from zipfile import ZipFile
 
 HERE = Path(__file__).resolve().parent
@@ -94,24 +94,48 @@ def running_node(jar: Path, *flags: str) -> Iterator[str]:
             node.terminate()
 
 
+@contextmanager
+def _locked(name: str) -> Iterator[None]:
+    with (WORK / f"{name}.lock").open("w") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield
+
+
+def _is_built(package: Path) -> bool:
+    """Whether the last file that the TypeScript build writes is newer than all that it reads."""
+    last = package / "dist/cjs/package.json"
+    inputs = [*package.glob("src/**/*"), *package.glob("tools/*"), *package.glob("*.json")]
+    return (
+        (package / "node_modules").exists()
+        and last.exists()
+        and all(file.stat().st_mtime < last.stat().st_mtime for file in inputs)
+    )
+
+
 class Release:
-    """The release's node and sources. Slow preparations happen on first use, from any thread."""
+    """The release's node and sources. Slow preparations happen on first use, from any process."""
 
     def __init__(self, commit: str) -> None:
         if WORK.exists():
             shutil.rmtree(WORK)
         self.sources = WORK / "release"
         self.sources.mkdir(parents=True)
-        self.jar = Path(run(ROOT / "bin/released-jar", commit).strip())
+        self._commit = commit
+        if run("git", "rev-parse", "--revs-only", f"{commit}^{{commit}}", cwd=ROOT) == "":
+            raise CheckFailed(f"this clone has no commit {commit}; run git fetch --unshallow")
         run("git", "archive", "--output", WORK / "release.tar", commit, cwd=ROOT)
         run("tar", "-xf", WORK / "release.tar", cwd=self.sources)
-        self._maven_lock = Lock()
-        self._typescript_lock = Lock()
+
+    @property
+    def jar(self) -> Path:
+        # Two Maven processes cannot safely fill the same repository.
+        with _locked("maven"):
+            return Path(run(ROOT / "bin/released-jar", self._commit).strip())
 
     def dependencies(self, module: str) -> str:
         """The test class path of a module in tools.xml, without Querator. The tools are the module `.`."""
         file = self.sources / module / "dependencies.txt"
-        with self._maven_lock:
+        with _locked("maven"):
             if not file.exists():
                 for example in SPRING_EXAMPLES:
                     pom = self.sources / example / "pom.xml"
@@ -136,15 +160,17 @@ class Release:
         return libraries(jar, "(?:querator-client|protobuf-java)") + os.pathsep + self.dependencies("client")
 
     def typescript_package(self) -> Path:
-        """The release's package folder, in which today's build has replaced the release's own."""
+        """The release's package folder, with today's build in `dist` and the release's own in `released`."""
         current, package = ROOT / "sdk/typescript", self.sources / "sdk/typescript"
-        with self._typescript_lock:
+        with _locked("typescript"):
             if not (package / "dist").exists():
-                run(current / "check", "install")
+                if not _is_built(current):
+                    run(current / "check", "install")
                 shutil.copytree(current / "dist", package / "dist")
                 (package / "node_modules").symlink_to(current / "node_modules")
                 (package / "package.json").rename(package / "released-package.json")
                 # Without scripts, npm cannot build the release's sources when it packs this folder.
                 manifest = json.loads((current / "package.json").read_text()) | {"scripts": {}}
                 (package / "package.json").write_text(json.dumps(manifest))
+                run(TSC, "--noCheck", "--outDir", "released", cwd=package)
         return package
