@@ -38,7 +38,7 @@ class ArchitectureTest {
           .that()
           .resideInAnyPackage("io.querator.client.work", "io.querator.client.task")
           .and()
-          .haveNameNotMatching(".*\\.Json(\\$.*)?")
+          .haveNameNotMatching(".*\\.Json(Fields)?(\\$.*)?")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
@@ -50,6 +50,15 @@ class ArchitectureTest {
               "java..",
               "com.sun.net.httpserver",
               "sun.misc");
+
+  @ArchTest
+  static final ArchRule ONE_CLASS_REACHES_THE_LEGACY_PACKAGE =
+      classes()
+          .that()
+          .resideInAPackage("..work.legacy")
+          .should()
+          .onlyHaveDependentClassesThat()
+          .haveNameMatching(".*[.]work[.](legacy[.]|LegacyErrors).*");
 
   @ArchTest
   static final ArchRule ITS_MESSAGES_KNOW_NOTHING_ELSE =

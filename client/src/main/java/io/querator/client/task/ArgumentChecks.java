@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Finds arguments that would reach their handler as something else, because their type is not
-/// declared. An `Instant` in a component of type `Object`, for example, arrives as a string.
-/// Thread-safe.
+/// declared. An `Instant` in a component of type `Object`, for example, arrives as a string. Only
+/// the modes before 0.6 use this check. Thread-safe.
 final class ArgumentChecks {
   private static final System.Logger LOG = System.getLogger(Worker.class.getPackageName());
 

@@ -23,6 +23,7 @@ import io.querator.client.work.Codec;
 import io.querator.client.work.JobHandle;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.Results;
+import io.querator.client.work.TaskRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -40,6 +41,8 @@ public final class Job<R> implements JobHandle {
   private final QueratorClient client;
   private final String queue;
   private final Name name;
+  private final String expectedKind;
+  private final TaskRules rules;
 
   /// Null if a step has stored the handle, and the class could not be restored.
   private final @Nullable Class<R> type;
@@ -71,32 +74,44 @@ public final class Job<R> implements JobHandle {
     }
   }
 
-  private Job(QueratorClient client, String queue, Name name, @Nullable Class<R> type) {
+  /// Also restores a handle that a step has stored. See [JobHandle].
+  private Job(
+      QueratorClient client,
+      Address address,
+      @Nullable Class<R> type,
+      String expectedKind,
+      TaskRules rules) {
     this.client = client;
-    this.queue = queue;
-    this.name = name;
+    this.queue = address.queue();
+    this.name = new Name(address.id(), address.alias());
     this.type = type;
+    this.expectedKind = expectedKind;
+    this.rules = rules;
   }
 
-  /// Restores a handle that a step has stored. See [JobHandle].
-  Job(QueratorClient client, Address address, @Nullable Class<R> type) {
-    this(client, address.queue(), new Name(address.id(), address.alias()), type);
+  Job<R> with(String kind, TaskRules taskRules) {
+    return new Job<>(client, address(), type, kind, taskRules);
   }
 
   /// Returns a handle for any item, by the id that its produce has returned.
   public static <R> Job<R> withId(QueratorClient client, String queue, String id, Class<R> result) {
-    return new Job<>(client, queue, new Name(id, ""), result);
+    return new Job<>(client, new Address(queue, id, "", ""), result, "", TaskRules.NONE);
   }
 
   /// Returns a handle for the latest item with an [alias][NewItem#alias].
   public static <R> Job<R> withAlias(
       QueratorClient client, String queue, String alias, Class<R> result) {
-    return new Job<>(client, queue, new Name("", alias), result);
+    return new Job<>(client, new Address(queue, "", alias, ""), result, "", TaskRules.NONE);
   }
 
   @Override
   public Address address() {
     return new Address(queue, name.id(), name.alias(), type == null ? "" : type.getName());
+  }
+
+  @Override
+  public String expectedKind() {
+    return expectedKind;
   }
 
   public String queue() {
@@ -136,9 +151,29 @@ public final class Job<R> implements JobHandle {
     }
     Results results = new Results(client, queue);
     return decode(
-        (name.alias().isEmpty() ? results : results.byAlias())
+        (name.alias().isEmpty() ? results : results.byAlias(this::checkKind))
             .awaitText(name.text(), timeout, onProgress),
         type);
+  }
+
+  private void checkKind(QueueItem found) {
+    String kind = found.getItem().getKind();
+    if (!expectedKind.isEmpty() && !found.getState().equals("gone") && !kind.equals(expectedKind)) {
+      rules.refuse(
+          "the alias belongs to a job of the kind '%s', not '%s'; give each task its own aliases"
+              .formatted(kind, expectedKind),
+          queue);
+    }
+  }
+
+  /// Names the job for a call that changes it. Once its kind is checked, that is its id, because
+  /// another job can take the alias at any time.
+  private Name target() {
+    if (expectedKind.isEmpty() || !rules.since06()) {
+      return name;
+    }
+    Status status = status();
+    return status.state() == JobState.GONE ? name : new Name(status.item().getOrigin(), "");
   }
 
   static <R> R decode(String result, Class<R> type) {
@@ -165,12 +200,15 @@ public final class Job<R> implements JobHandle {
 
   private QueueItem lookUp() {
     try {
-      return client.waitFor(
-          QueueWaitRequest.newBuilder()
-              .setQueueName(queue)
-              .setId(name.id())
-              .setAlias(name.alias())
-              .build());
+      QueueItem found =
+          client.waitFor(
+              QueueWaitRequest.newBuilder()
+                  .setQueueName(queue)
+                  .setId(name.id())
+                  .setAlias(name.alias())
+                  .build());
+      checkKind(found);
+      return found;
     } catch (QueratorException e) {
       if (!isInvalid(e) || !name.alias().isEmpty()) {
         throw e;
@@ -202,13 +240,14 @@ public final class Job<R> implements JobHandle {
 
   /// @param reason is passed to a running handler, and to those who wait for the result
   public CancelOutcome cancel(String reason) {
+    Name target = target();
     QueueCancelRequest.Builder request =
         QueueCancelRequest.newBuilder()
             .setQueueName(queue)
-            .setAlias(name.alias())
+            .setAlias(target.alias())
             .setReason(reason);
-    if (name.alias().isEmpty()) {
-      request.addIds(name.id());
+    if (target.alias().isEmpty()) {
+      request.addIds(target.id());
     }
     QueueCancelResponse response = client.cancel(request.build());
     return new CancelOutcome(
@@ -226,13 +265,15 @@ public final class Job<R> implements JobHandle {
 
   /// Like [#signal], and also reports whether the job is dead.
   public SignalOutcome sendSignal(String signal, Object value) {
-    String json = NewItem.json(value).message().getBytes().toStringUtf8();
+    String json =
+        rules.check(rules.item("signal", value), queue).message().getBytes().toStringUtf8();
+    Name target = target();
     Checkpoint stored =
         client.signal(
             QueueSignalRequest.newBuilder()
                 .setQueueName(queue)
-                .setId(name.id())
-                .setAlias(name.alias())
+                .setId(target.id())
+                .setAlias(target.alias())
                 .setName(signal)
                 .setValue(json)
                 .build());

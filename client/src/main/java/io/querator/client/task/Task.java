@@ -5,6 +5,7 @@ import io.querator.client.message.Schedule;
 import io.querator.client.work.NewItem;
 import io.querator.client.work.OutboxRow;
 import io.querator.client.work.Parts;
+import io.querator.client.work.TaskRules;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,8 @@ public final class Task<P extends Record, R> {
   private final UnaryOperator<NewItem> options;
   private final @Nullable Scheduling<P> cron;
 
-  record Signature<P, R>(TaskQueue queue, String kind, Class<P> payload, Class<R> result) {}
+  record Signature<P, R>(
+      TaskQueue queue, String kind, Class<P> payload, Class<R> result, TaskRules rules) {}
 
   sealed interface Scheduling<P> {}
 
@@ -82,6 +84,31 @@ public final class Task<P extends Record, R> {
         signature, options, new Retries(retries.maxAttempts(), List.copyOf(types)), cron);
   }
 
+  /// Stores the response's body in the [failure][io.querator.client.work.Reject#failure()] of a
+  /// step. Anyone who may read the job's checkpoints can see it.
+  public Task<P, R> failureBody() {
+    return with(TaskRules.FAILURE_BODY);
+  }
+
+  /// Writes each `ZonedDateTime` of this task with the name of its zone, as in
+  /// `2027-01-01T00:30:00+01:00[Europe/Berlin]`, which parsers of RFC 3339 cannot read.
+  public Task<P, R> namedZones() {
+    return with(TaskRules.NAMED_ZONES);
+  }
+
+  private Task<P, R> with(TaskRules more) {
+    return new Task<>(
+        new Signature<>(
+            signature.queue(),
+            kind(),
+            signature.payload(),
+            signature.result(),
+            signature.rules().plus(more)),
+        options,
+        retries,
+        cron);
+  }
+
   /// Makes the worker declare a schedule in UTC, whose name is the task's kind.
   public Task<P, R> cron(String expression, P payload) {
     return new Task<>(signature, options, retries, new Cron<>(expression, "UTC", payload));
@@ -106,7 +133,8 @@ public final class Task<P extends Record, R> {
 
   /// @param strict the default of [NewItem#protectStarted]
   private NewItem item(P payload, boolean strict) {
-    NewItem given = options.apply(NewItem.json(payload).protectStarted(strict));
+    NewItem given =
+        options.apply(signature.rules().item("payload", payload).protectStarted(strict));
     QueueProduceItem fields = given.message();
     // Older nodes refuse the field, so it is sent only where it has an effect.
     boolean uniqueWhileWaiting =
@@ -125,11 +153,22 @@ public final class Task<P extends Record, R> {
     return fields.getReplace() || !fields.getUnique().isEmpty() ? item.uniqueKey(kind()) : item;
   }
 
-  /// Returns a job of this task as a row for the outbox table.
+  /// Returns a job of this task as a row for the outbox table. [Tasks#outboxRow] also applies the
+  /// checks of its strictness.
   ///
   /// @throws IllegalArgumentException if a node with the default limits would refuse the row
   public OutboxRow outboxRow(P payload) {
-    return OutboxRow.strict(queue(), item(payload));
+    return outboxRow(payload, false, TaskRules.NONE);
+  }
+
+  OutboxRow outboxRow(P payload, boolean strict, TaskRules rules) {
+    return OutboxRow.strict(queue(), rules.check(item(payload, strict), queue()));
+  }
+
+  void checkScheduledPayload(TaskRules rules) {
+    if (cron instanceof Cron<P> given) {
+      rules.check(signature.rules().item("payload", given.payload()), queue());
+    }
   }
 
   /// Reads the results of parts that are jobs of this task, in the order of the split.

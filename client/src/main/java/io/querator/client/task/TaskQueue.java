@@ -2,6 +2,7 @@ package io.querator.client.task;
 
 import io.querator.client.GoDuration;
 import io.querator.client.message.QueuesPutRequest;
+import io.querator.client.work.TaskRules;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -40,7 +41,10 @@ public final class TaskQueue {
       throw new IllegalArgumentException("a task needs a kind, such as 'invoice'");
     }
     return new Task<>(
-        new Task.Signature<>(this, kind, payload, result), item -> item, Retries.DEFAULT, null);
+        new Task.Signature<>(this, kind, payload, result, TaskRules.NONE),
+        item -> item,
+        Retries.DEFAULT,
+        null);
   }
 
   /// Defines a task without a result.

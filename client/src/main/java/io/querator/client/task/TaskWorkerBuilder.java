@@ -7,6 +7,7 @@ import io.querator.client.message.QueuesPutRequest;
 import io.querator.client.work.Failed;
 import io.querator.client.work.Handler;
 import io.querator.client.work.Item;
+import io.querator.client.work.TaskRules;
 import io.querator.client.work.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ public final class TaskWorkerBuilder {
   private static final Duration UNKNOWN_KIND_DELAY = Duration.ofSeconds(30);
 
   private final QueratorClient client;
+  private final TaskRules rules;
   private final List<Task<?, ?>> tasks = new ArrayList<>();
   private final Map<String, QueuesPutRequest> queues = new LinkedHashMap<>();
   private final Map<String, Registration> registrations = new LinkedHashMap<>();
@@ -33,7 +35,8 @@ public final class TaskWorkerBuilder {
     @Nullable R handle(Item<P> item) throws Exception;
   }
 
-  TaskWorkerBuilder(QueratorClient client) {
+  TaskWorkerBuilder(QueratorClient client, TaskRules rules) {
+    this.rules = rules;
     this.client = client;
   }
 
@@ -63,9 +66,11 @@ public final class TaskWorkerBuilder {
             other -> other.queue().equals(task.queue()) && other.kind().equals(task.kind()))) {
       throw new IllegalArgumentException(task + " is defined twice; give each task its own kind");
     }
+    task.checkScheduledPayload(rules);
     addQueueOf(task).addTask(task.kind());
     tasks.add(task);
-    Handler<P> limited = task.retries.applyTo(handler);
+    Handler<P> limited =
+        task.retries.applyTo(task.signature.rules().applyTo(handler, task.signature.result()));
     return configure(
         worker -> worker.handleTask(task.queue(), task.kind(), task.signature.payload(), limited));
   }
@@ -89,9 +94,15 @@ public final class TaskWorkerBuilder {
 
   private <P extends Record> TaskWorkerBuilder addFailureHandler(
       Task<P, ?> task, Failed.Handler<P> handler, boolean isFinal) {
+    requireNonNull(handler, "handler");
+    Failed.Handler<P> withRules =
+        (failed, item) -> {
+          task.signature.rules().applyTo(item);
+          handler.handle(failed, item);
+        };
     String kind = addQueueOf(task).addHandler(task, isFinal);
     return configure(
-        worker -> worker.handleFailures(task.queue(), kind, task.signature.payload(), handler));
+        worker -> worker.handleFailures(task.queue(), kind, task.signature.payload(), withRules));
   }
 
   private Registration addQueueOf(Task<?, ?> task) {
@@ -124,6 +135,7 @@ public final class TaskWorkerBuilder {
             .giveBackUnknownKinds(UNKNOWN_KIND_DELAY)
             .afterMissingQueue(
                 queue -> declarations.registerAgain(requireNonNull(registrations.get(queue))));
+    queues.values().forEach(queue -> TaskRules.assume(worker, queue));
     settings.forEach(change -> change.accept(worker));
     // The health probes must already answer while the declarations wait for a node.
     Worker built = worker.build();

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.querator.client.message.QueueLeaseItem;
 import io.querator.client.message.QueueSplitRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +34,18 @@ final class Attempt {
 
   volatile @Nullable String cancelMessage;
   volatile boolean strict;
+  volatile TaskRules rules = TaskRules.NONE;
+  volatile BooleanSupplier inTransaction = Handlers.NO_TRANSACTION;
+
+  /// The result type of the task, if it has one.
+  volatile @Nullable Class<?> resultType;
 
   /// The handler's own limit of attempts.
   volatile int attemptsMax = Integer.MAX_VALUE;
 
-  /// Whether the job was given back because the handler does not know its arguments.
-  volatile boolean declined;
+  /// Set if the job was given back because this worker cannot read it: the time until which it
+  /// would do so again.
+  volatile @Nullable Instant declinedUntil;
 
   /// Why the result was refused. The job is rejected unless the handler catches this exception.
   volatile @Nullable RuntimeException unstorableResult;
@@ -51,6 +59,7 @@ final class Attempt {
   private volatile @Nullable Outputs waiting;
 
   private volatile @Nullable Exception failure;
+  private volatile boolean halted;
   private volatile boolean closed;
   private final List<RunningStep> running = new ArrayList<>();
 
@@ -86,34 +95,63 @@ final class Attempt {
   /// the outputs, if the job has to wait.
   void supervise(Middleware.Next handler) throws Exception {
     Attempt outer = CURRENT.get();
+    Throwable thrown = null;
     try {
       CURRENT.set(this);
       handler.proceed();
     } catch (Exception | Error e) {
-      if (!finish(e)) {
-        throw e;
-      }
-      return;
+      thrown = e;
     } finally {
       CURRENT.set(outer);
     }
-    finish(null);
+    finish(thrown);
   }
 
-  /// @return whether the job has to wait
-  private boolean finish(@Nullable Throwable thrown) throws Exception {
+  /// Runs a handler for a wrapper that judges its errors. Since 0.6, those include a step's error
+  /// that the handler has caught.
+  void revealErrors(Middleware.Next handler) throws Exception {
+    if (!rules.since06()) {
+      handler.proceed();
+      return;
+    }
+    supervise(handler);
+    if (isWaiting()) {
+      throw unwind();
+    }
+  }
+
+  private void finish(@Nullable Throwable thrown) throws Exception {
     conclude(thrown);
     if (failure != null) {
       throw failure;
     }
-    if (waiting != null) {
+    if (waiting != null && !halted) {
       outputs.replaceWith(waiting);
-      return true;
+      return;
     }
-    if (thrown != null && thrown.equals(unstorableResult)) {
-      throw new Reject("the result cannot be stored: " + thrown.getMessage());
+    Throwable outcome = halted ? workflow().errors().outcome(thrown) : thrown;
+    if (outcome == null) {
+      return;
     }
-    return false;
+    if (outcome.equals(unstorableResult)) {
+      throw new Reject("the result cannot be stored: " + outcome.getMessage());
+    }
+    throw Throwables.rethrow(unwrapVerdict(outcome));
+  }
+
+  /// Returns the [Verdict] that a lambda has wrapped in another exception, or else `thrown`. The
+  /// modes before 0.6 only warn.
+  Throwable unwrapVerdict(Throwable thrown) {
+    Throwable inner = Throwables.verdictIn(thrown).orElse(thrown);
+    if (rules.since06()) {
+      return inner;
+    }
+    if (inner instanceof Reject && !(Throwables.unwrap(thrown) instanceof Reject)) {
+      Log.warnOnce(
+          "a Reject that is wrapped in another exception is retried; use Strictness.V0_6, or onceUnchecked",
+          queue);
+    }
+    return thrown;
   }
 
   /// Waits for the running steps, and stores what the next attempt has to know.
@@ -126,9 +164,9 @@ final class Attempt {
       return;
     }
     awaitSteps(step -> true);
-    if (!isBroken()) {
+    if (!closed && !cancelled.isDone()) {
       try {
-        used.conclude(thrown, waiting);
+        used.conclude(thrown, halted ? null : waiting);
       } catch (Unwind e) {
         // The reason has been recorded as the attempt's failure.
       }
@@ -139,6 +177,10 @@ final class Attempt {
     while (running.stream().anyMatch(selected) && !cancelled.isDone()) {
       wait();
     }
+  }
+
+  synchronized Optional<RunningStep> findStep(Predicate<RunningStep> selected) {
+    return running.isEmpty() ? Optional.empty() : running.stream().filter(selected).findFirst();
   }
 
   /// Registers a step that is about to run, and returns the number of other running steps.
@@ -164,6 +206,7 @@ final class Attempt {
   ///
   /// @param what describes the wait, as in `the pause 'cooling-off'`
   void suspend(String what, List<NewItem> parts, QueueSplitRequest.Builder request) {
+    checkItems(parts);
     Outputs split = new Outputs();
     split.split(parts, request);
     probe.before(what);
@@ -174,6 +217,11 @@ final class Attempt {
     if (!probe.waitInPlace(split)) {
       throw unwind();
     }
+  }
+
+  /// Checks the payloads of parts or follow-ups.
+  void checkItems(List<NewItem> items) {
+    items.forEach(item -> rules.check(item, queue));
   }
 
   /// Continues after a wait that has not left the handler.
@@ -196,6 +244,24 @@ final class Attempt {
     return fail(new Reject(reason));
   }
 
+  /// Lets the running steps finish with their inner steps, but starts nothing else. [StrictErrors]
+  /// or [Unreadable] then decides how the attempt ends.
+  synchronized void halt() {
+    halted = true;
+    markCreator();
+  }
+
+  private synchronized void markCreator() {
+    RunningStep creator = RunningStep.creatorOfThread();
+    if (creator != null && running.contains(creator)) {
+      creator.incomplete = true;
+    }
+  }
+
+  boolean isHalted() {
+    return halted;
+  }
+
   boolean isWaiting() {
     return waiting != null;
   }
@@ -211,9 +277,13 @@ final class Attempt {
 
   void checkNotEnded() {
     checkNotClosed();
-    // A step that was running when the wait began finishes, together with the steps inside it.
+    // A step that was running at a wait or a halt finishes, together with the steps inside it.
     RunningStep enclosing = RunningStep.current();
-    if (failure != null || (waiting != null && (enclosing == null || enclosing.unwound))) {
+    if (failure != null
+        || ((waiting != null || halted) && (enclosing == null || enclosing.unwound))) {
+      if (halted) {
+        markCreator();
+      }
       throw unwind();
     }
   }

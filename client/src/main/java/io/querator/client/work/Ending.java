@@ -33,7 +33,7 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
 
   public Ending {
     requireNonNull(kind, "kind");
-    error = error.isEmpty() ? error : storable(error);
+    error = error.isEmpty() ? error : storable(error, Limits.ITEM_ERROR_BYTES_MAX);
     if (delay != null) {
       Ranges.check("delay", delay, Duration.ZERO, Limits.DELAY_MAX);
     }
@@ -64,9 +64,10 @@ public record Ending(Kind kind, String error, @Nullable Duration delay) {
     return delay == null ? "" : GoDuration.format(delay);
   }
 
-  private static String storable(String error) {
+  /// Cuts a text, and replaces the characters that a node refuses.
+  static String storable(String error, int bytesMax) {
     byte[] bytes = error.replace('\0', ' ').getBytes(UTF_8);
-    int end = Math.min(bytes.length, Limits.ITEM_ERROR_BYTES_MAX);
+    int end = Math.min(bytes.length, bytesMax);
     // Do not cut inside a character. Bytes of the form 10xxxxxx are UTF-8 continuation bytes.
     while (end < bytes.length && (bytes[end] & 0xC0) == 0x80) {
       end--;

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class Failed<P> {
   private final FailedJob job;
   private final Json.Reader<P> arguments;
   private final Map<String, Checkpoint> steps = new HashMap<>();
+  private final Map<String, Checkpoint> signals = new HashMap<>();
   private final List<Scope> openRounds;
 
   /// Why the steps cannot be read. A handler that does not use them can still run.
@@ -68,9 +70,9 @@ public final class Failed<P> {
 
   private @Nullable String readSteps() {
     try {
-      item.attempt().store.failedCheckpoints().stream()
-          .filter(stored -> !stored.getSignal())
-          .forEach(stored -> steps.put(stored.getName(), stored));
+      for (Checkpoint stored : item.attempt().store.failedCheckpoints()) {
+        (stored.getSignal() ? signals : steps).put(stored.getName(), stored);
+      }
       return null;
     } catch (JobStore.GoneException e) {
       return "cannot read the steps of the failed job: " + e.getMessage();
@@ -91,11 +93,20 @@ public final class Failed<P> {
     return job.getError();
   }
 
-  /// Returns the task's arguments, without those that this worker does not know.
+  /// Returns the task's arguments, without those that this worker does not know. With
+  /// [Strictness#V0_6], arguments that do not fit give this job back if the failed job has steps.
   ///
   /// @throws Reject if they do not fit the task, which may be why the job has failed
   public P payload() {
-    return Handlers.decode(stored -> arguments.read(stored.payload(), unknown -> {}), item);
+    boolean started = steps.values().stream().anyMatch(Unreadable::isProgress);
+    Consumer<String> onUnknown =
+        field -> {
+          if (started) {
+            item.attempt().workflow().unreadable().reportUnknown("the payload", field);
+          }
+        };
+    return Handlers.decode(
+        stored -> arguments.read(stored.payload(), onUnknown), item, () -> started);
   }
 
   /// Returns whether a step has returned, even without a value. A step that was interrupted may be
@@ -112,9 +123,28 @@ public final class Failed<P> {
   ///
   /// @throws Reject if the job's steps no longer exist
   public <V> Optional<V> saved(String name, Class<V> type) {
+    if (signals.containsKey(name) && find(name).isEmpty()) {
+      Log.warnOnce(
+          "failed.saved was given the name of a signal, which it does not read; use failed.signal",
+          item.queue());
+    }
     return find(name)
         .map(stored -> Json.quoteUnlessValid(stored.getValue()))
-        .map(json -> StoredValues.decode(item.attempt(), "the step '" + name + "'", json, type));
+        .map(json ->
+            StoredValues.decodeEarlier(item.attempt(), "the step '" + name + "'", json, type));
+  }
+
+  /// Returns the value of a signal. It is empty if the signal was not sent before its wait timed
+  /// out.
+  ///
+  /// @throws Reject if the job's signals no longer exist
+  public <V> Optional<V> signal(String name, Class<V> type) {
+    requireSteps();
+    return Optional.ofNullable(signals.get(name))
+        .filter(Records::isSent)
+        .map(sent ->
+            StoredValues.signal(
+                item.attempt(), new Item.Signal(name, sent.getValue()), type, null));
   }
 
   /// Returns the idempotency key that the failed job had for a step outside its loops.

@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.querator.client.QueratorClient;
 import io.querator.client.QueratorException;
 import io.querator.client.message.Checkpoint;
@@ -10,10 +12,12 @@ import io.querator.client.message.QueuePart;
 import io.querator.client.message.StorageItem;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -71,8 +75,8 @@ final class FakeJob implements JobStore {
   /// The run whose handler is blocked in the job's current wait.
   volatile @Nullable StraightRun blocked;
 
-  /// The handlers that have given the job back because they do not know its arguments.
-  final Set<Handlers> declinedBy = new HashSet<>();
+  /// The handlers that cannot read the job, each with the time at which it would reject the job.
+  final Map<Handlers, Instant> declinedBy = new HashMap<>();
 
   @Nullable FakeJob parent;
 
@@ -268,6 +272,14 @@ final class FakeJob implements JobStore {
   public Instant now() {
     synchronized (jobs) {
       return jobs.now;
+    }
+  }
+
+  @Override
+  public QueueTimes times() {
+    synchronized (jobs) {
+      return new QueueTimes(
+          requireNonNullElse(jobs.queue(queue).settings, QueueTimes.ASSUMED), true);
     }
   }
 

@@ -85,9 +85,14 @@ final class FakeJobs {
         comparesReplays
             ? StraightRun.attempt(handlers, job, item)
             : settle(job, item, item.outputs(), attempt(handlers, item));
-    if (item.attempt().declined) {
+    Instant declinedUntil = item.attempt().declinedUntil;
+    if (declinedUntil != null) {
       synchronized (this) {
-        job.declinedBy.add(handlers);
+        job.declinedBy.put(handlers, declinedUntil);
+        if (declinedUntil.isBefore(Instant.MAX)) {
+          // On a node, the releases that the fake skips would keep renewing the expiry.
+          job.expiryStart = Instant.MAX;
+        }
       }
     }
     return ending;
@@ -246,8 +251,8 @@ final class FakeJobs {
     requeue(job, item, "");
   }
 
-  /// Moves the clock, and returns whether jobs have expired.
-  synchronized boolean advanceTo(Instant time) {
+  /// Moves the clock, and ends the jobs that expire.
+  synchronized void advanceTo(Instant time) {
     now = time;
     List<FakeJob> expired =
         queues.values().stream()
@@ -256,7 +261,6 @@ final class FakeJobs {
             .filter(job -> queue(job.queue).expiresBetween(job.expiryStart, time))
             .toList();
     expired.forEach(job -> end(job, State.DEAD, "expired"));
-    return !expired.isEmpty();
   }
 
   private synchronized void end(FakeJob job, State state, String reason) {

@@ -24,8 +24,9 @@ import java.util.List;
 /// ```
 ///
 /// It only [records][#requests] schedules, subscriptions and push settings. It has no rate limits
-/// or back-off, and does not deliver dead letters. Use a [LocalNode] to test those. Jobs expire
-/// only if you have changed the queue's `expire_timeout` from its default.
+/// or back-off between the attempts of a job, and does not deliver dead letters. Use a [LocalNode]
+/// to test those. Jobs expire only if you have changed the queue's `expire_timeout` from its
+/// default.
 public final class FakeNode implements AutoCloseable {
   /// Leaves room for a loop of 100,000 rounds, each of which sleeps and wakes.
   private static final int ROUNDS_MAX = 250_000;
@@ -95,10 +96,9 @@ public final class FakeNode implements AutoCloseable {
   public List<Ending> runFor(Duration time, Worker... workers) {
     Instant end = jobs.after("").plus(Ranges.check("time", time, Duration.ZERO, Limits.KEEP_MAX));
     List<Ending> endings = runUntil(end, workers);
-    // A part that has expired can end a join.
-    if (jobs.advanceTo(end)) {
-      endings.addAll(runUntil(end, workers));
-    }
+    // A part that has expired can end a join, and a job that nobody can read may be overdue.
+    jobs.advanceTo(end);
+    endings.addAll(runUntil(end, workers));
     return endings;
   }
 
@@ -120,11 +120,10 @@ public final class FakeNode implements AutoCloseable {
             + endings.subList(Math.max(0, endings.size() - 1), endings.size()));
   }
 
-  /// A worker gives back a job with an unknown kind or argument only once, or the run would never
-  /// end.
+  /// A worker gives back a job that it cannot handle or read only once, or the run would never end.
   private boolean isDue(FakeJob job, Worker worker) {
     return !job.dueAt.isAfter(jobs.now)
-        && !job.declinedBy.contains(worker.handlers())
+        && !job.declinedBy.getOrDefault(worker.handlers(), Instant.MIN).isAfter(jobs.now)
         && (job.item.getReleases() == 0
             || worker.handlers().find(job.queue, job.item.getKind()) != null);
   }

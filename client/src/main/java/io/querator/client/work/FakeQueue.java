@@ -1,5 +1,7 @@
 package io.querator.client.work;
 
+import static io.querator.client.work.SteppedNode.items;
+
 import io.querator.client.QueratorException;
 import io.querator.client.message.QueueProduceItem;
 import io.querator.client.message.QueueSignalRequest;
@@ -71,10 +73,23 @@ public final class FakeQueue implements Producer {
 
   /// Runs a handler once, and returns what a worker would do with the item.
   public static <T> Ending runItem(Handler<T> handler, T payload) {
+    return FakeJobs.attempt(handler, newItem().with(payload));
+  }
+
+  /// Like [#runItem(Handler, Object)], with the rules of a
+  /// [strict][Worker.Builder#strict(Strictness)] worker.
+  public static <T> Ending runItem(Handler<T> handler, T payload, Strictness strictness) {
+    Item<T> item = newItem().with(payload);
+    item.attempt().strict = true;
+    TaskRules.of(strictness).applyTo(item);
+    return FakeJobs.attempt(handler, item);
+  }
+
+  private static Item<byte[]> newItem() {
     FakeJob job =
         new FakeJob(
             new FakeJobs(), NAME, FakeQueueState.leased(QueueProduceItem.getDefaultInstance(), 1));
-    return FakeJobs.attempt(handler, job.leaseAs(NAME).with(payload));
+    return job.leaseAs(NAME);
   }
 
   /// Runs each waiting item through the middleware, decoding and handlers of a worker, which need

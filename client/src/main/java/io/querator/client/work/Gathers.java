@@ -26,7 +26,7 @@ final class Gathers {
 
   private final Attempt attempt;
   private final Records records;
-  private final CaughtErrors errors;
+  private final StepErrors errors;
   private final Steps steps;
   private final Set<String> called = ConcurrentHashMap.newKeySet();
 
@@ -38,7 +38,7 @@ final class Gathers {
   private record Kept(
       @Nullable List<String> results, @Nullable List<String> origins, @Nullable String error) {}
 
-  Gathers(Attempt attempt, Records records, CaughtErrors errors, Steps steps) {
+  Gathers(Attempt attempt, Records records, StepErrors errors, Steps steps) {
     this.attempt = attempt;
     this.records = records;
     this.errors = errors;

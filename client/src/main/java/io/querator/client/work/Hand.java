@@ -124,7 +124,12 @@ final class Hand {
               queue,
               answer.getPartition(),
               leased,
-              new RemoteJobStore(queues.of(queue).client(), queue, id, leased.getReleases()));
+              new RemoteJobStore(
+                  queues.of(queue).client(),
+                  queue,
+                  id,
+                  leased.getReleases(),
+                  queues.of(queue).times()));
       item.outputs().onProgress(() -> mailbox.post(() -> {}));
       Held held = new Held(item, delivery);
       held.leased(mailbox.now(), leased.getLeaseLeft());

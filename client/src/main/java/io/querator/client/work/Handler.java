@@ -35,7 +35,7 @@ public interface Handler<T> {
       }
       item.attempt().attemptsMax = attempts;
       try {
-        handler.handle(item);
+        item.attempt().revealErrors(() -> handler.handle(item));
       } catch (Exception | Error e) {
         if (item.attempts() < attempts || e instanceof Attempt.Unwind) {
           throw e;
@@ -60,7 +60,7 @@ public interface Handler<T> {
     List<Class<? extends Throwable>> retried = List.copyOf(types);
     return item -> {
       try {
-        handler.handle(item);
+        item.attempt().revealErrors(() -> handler.handle(item));
       } catch (Exception | Error e) {
         Throwable thrown = Throwables.normalize(e);
         if (thrown instanceof Verdict

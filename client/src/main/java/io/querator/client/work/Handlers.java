@@ -1,10 +1,12 @@
 package io.querator.client.work;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Passes an item through the middleware to the handler for its queue and kind.
@@ -16,8 +18,12 @@ record Handlers(
     Map<Route, Handler<byte[]>> byRoute,
     List<Middleware> middleware,
     @Nullable Duration unknownKindDelay,
-    boolean strict)
+    boolean strict,
+    TaskRules rules,
+    BooleanSupplier inTransaction)
     implements Handler<byte[]> {
+  static final BooleanSupplier NO_TRANSACTION = () -> false;
+
   Handlers {
     byRoute = Map.copyOf(byRoute);
     middleware = List.copyOf(middleware);
@@ -49,15 +55,32 @@ record Handlers(
 
   static <T> Handler<byte[]> decoding(Payloads.Decoder<T> decoder, Handler<T> handler) {
     requireNonNull(handler, "handler");
-    return item -> handler.handle(item.with(decode(decoder, item)));
+    return item -> handler.handle(item.with(decode(decoder, item, () -> hasStarted(item))));
   }
 
-  static <T> T decode(Payloads.Decoder<T> decoder, Item<byte[]> item) {
+  private static boolean hasStarted(Item<?> item) {
+    Attempt attempt = item.attempt();
+    // The modes before 0.6 only warn, which is not worth a call to a node.
+    return item.step() > 0
+        || (attempt.leased.getHasCheckpoints()
+            && (!attempt.rules.since06() || attempt.workflow().unreadable().hasProgress()));
+  }
+
+  /// @param started whether other code has already worked on the payload, which therefore is valid
+  static <T> T decode(Payloads.Decoder<T> decoder, Item<byte[]> item, BooleanSupplier started) {
     try {
       return requireNonNull(decoder.decode(item), "the payload is null");
     } catch (Verdict | UnusableTypeException e) {
       throw e;
     } catch (Exception e) {
+      if (started.getAsBoolean()) {
+        // A program with its own codec may not have Jackson.
+        String problem =
+            e.getClass().getName().startsWith("tools.jackson.")
+                ? JsonFields.problem(e, new String(item.payload(), UTF_8))
+                : "its codec throws " + e.getClass().getName();
+        item.attempt().workflow().unreadable().report("the payload", problem);
+      }
       throw new Reject("cannot decode the payload: " + Throwables.describe(e));
     }
   }
@@ -65,6 +88,8 @@ record Handlers(
   @Override
   public void handle(Item<byte[]> item) throws Exception {
     item.attempt().strict = strict;
+    item.attempt().rules = rules;
+    item.attempt().inTransaction = inTransaction;
     try {
       item.attempt().supervise(() -> proceed(0, item));
     } finally {

@@ -2,12 +2,14 @@ package io.querator.client.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.querator.client.Limits;
 import io.querator.client.http.Threads;
 import io.querator.client.message.ItemAttribute;
 import io.querator.client.message.QueueAttempt;
 import io.querator.client.message.QueueLeaseItem;
+import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,27 @@ public final class Item<T> {
   @FunctionalInterface
   public interface Action {
     void run() throws Exception;
+  }
+
+  /// A step that is given as a method reference. Do not implement this interface.
+  ///
+  /// A reference to an overloaded method fits both [Action] and [Callable], and this common subtype
+  /// keeps such a call from being ambiguous. Lambdas cannot implement its generic method.
+  @FunctionalInterface
+  public interface ActionReference extends Action, Callable<@Nullable Object>, Serializable {
+    <X> void invoke() throws Exception;
+
+    @Override
+    default void run() throws Exception {
+      invoke();
+    }
+
+    @SuppressWarnings("FunctionalInterfaceMethodChanged") // It only adds the null result.
+    @Override
+    default @Nullable Object call() throws Exception {
+      invoke();
+      return null;
+    }
   }
 
   /// Computes one value from the results of parts.
@@ -230,7 +254,10 @@ public final class Item<T> {
   public void setResult(Object value) {
     outputs().checkNoSplit();
     try {
-      outputs().result(new String(Json.encode(value), UTF_8));
+      byte[] json = Json.encode(value, attempt.rules.namedZones());
+      Class<?> type = requireNonNullElse(attempt.resultType, ValueChange.typeOf(value));
+      attempt.rules.refuse(ValueChange.inJson("result", value, json, type), queue());
+      outputs().result(new String(json, UTF_8));
     } catch (RuntimeException e) {
       if (attempt.leased.hasHasCheckpoints() || attempt.leased.hasPart()) {
         attempt.unstorableResult = e;
@@ -257,6 +284,7 @@ public final class Item<T> {
 
   /// @param followUps at most 10,000 for one item
   public void then(List<NewItem> followUps) {
+    attempt.checkItems(followUps);
     outputs().then(followUps);
   }
 
@@ -268,6 +296,7 @@ public final class Item<T> {
 
   /// Like [#split(List)], with options such as [SplitOptions#requireSuccess()].
   public void split(List<NewItem> parts, SplitOptions options) {
+    attempt.checkItems(parts);
     outputs().split(parts, options.request());
   }
 
@@ -288,12 +317,11 @@ public final class Item<T> {
   /// checkpoints, this needs a queue with `keep`.
   ///
   /// A step that is running during a crash runs again, so give external services its [#stepKey]. A
-  /// [Reject] from the step is stored, and thrown again in later attempts. After any other
-  /// exception, the step runs again in the next attempt, unless the handler has caught the
-  /// exception and continued. It then gets a copy of that exception.
+  /// [Reject] from the step is stored, and thrown again in later attempts. With [Strictness#V0_6],
+  /// any other exception ends the attempt, whatever the handler catches, and the step runs again in
+  /// the next attempt.
   ///
-  /// @param name using it twice in an attempt rejects the job, unless the step has thrown. See
-  ///   [#loop]
+  /// @param name using it twice in an attempt rejects the job. See [#loop]
   /// @param type for a list, use an array or a record. A result that is not JSON of up to 1 MiB, or
   ///   that cannot be read back as this type, rejects the job
   public <R> R once(String name, Class<R> type, Callable<? extends R> step) throws Exception {
@@ -303,9 +331,7 @@ public final class Item<T> {
   /// Like [#once(String, Class, Callable)], with options such as [StepOptions#attempts(int)].
   public <R> R once(String name, StepOptions options, Class<R> type, Callable<? extends R> step)
       throws Exception {
-    return workflow()
-        .steps()
-        .once(new Step<>(scope(), name, type, options.attempts, step.getClass()), step);
+    return run(name, options, type, step, step);
   }
 
   /// Like [#once(String, Class, Callable)], for a step without a result.
@@ -315,14 +341,103 @@ public final class Item<T> {
 
   /// Like [#once(String, Action)], with options such as [StepOptions#attempts(int)].
   public void once(String name, StepOptions options, Action step) throws Exception {
-    workflow()
+    run(
+        name,
+        options,
+        Void.class,
+        step,
+        () -> {
+          step.run();
+          return null;
+        });
+  }
+
+  /// Like [#once(String, Action)], for a lambda whose value is not stored. With [Strictness#V0_6],
+  /// the step waits for that value if it is a future.
+  public <V> void once(String name, Callable<V> step) throws Exception {
+    once(name, StepOptions.NONE, step);
+  }
+
+  /// Like the form without options, with options such as [StepOptions#attempts(int)].
+  public <V> void once(String name, StepOptions options, Callable<V> step) throws Exception {
+    run(name, options, Void.class, step, () -> StepFutures.discard(attempt, step.call()));
+  }
+
+  /// Like [#once(String, Action)], for a method reference. With [Strictness#V0_6], a method that
+  /// returns a future rejects the job; call it in a lambda instead.
+  public void once(String name, ActionReference step) throws Exception {
+    once(name, StepOptions.NONE, step);
+  }
+
+  /// Like the form without options, with options such as [StepOptions#attempts(int)].
+  public void once(String name, StepOptions options, ActionReference step) throws Exception {
+    run(name, options, Void.class, step, () -> StepFutures.invoke(attempt, step));
+  }
+
+  /// Runs a step that starts asynchronous work, and waits for that work. The value or exception of
+  /// the future is that of the step.
+  public <R> R onceFuture(String name, Class<R> type, Callable<? extends Future<? extends R>> step)
+      throws Exception {
+    return onceFuture(name, StepOptions.NONE, type, step);
+  }
+
+  /// Like the form without options, with options such as [StepOptions#attempts(int)].
+  public <R> R onceFuture(
+      String name, StepOptions options, Class<R> type, Callable<? extends Future<? extends R>> step)
+      throws Exception {
+    return run(name, options, type, step, () -> StepFutures.await(step.call()));
+  }
+
+  /// Like [#once(String, Class, Callable)], for use in a lambda that may not throw checked
+  /// exceptions. It throws the step's exception unchanged, without declaring it.
+  public <R> R onceUnchecked(String name, Class<R> type, Callable<? extends R> step) {
+    return onceUnchecked(name, StepOptions.NONE, type, step);
+  }
+
+  /// Like the form without options, with options such as [StepOptions#attempts(int)].
+  public <R> R onceUnchecked(
+      String name, StepOptions options, Class<R> type, Callable<? extends R> step) {
+    try {
+      return once(name, options, type, step);
+    } catch (Exception e) {
+      throw Throwables.rethrow(e);
+    }
+  }
+
+  /// Like [#once(String, Action)], without declaring the step's exception.
+  public void onceUnchecked(String name, Action step) {
+    onceUnchecked(name, StepOptions.NONE, step);
+  }
+
+  /// Like the form without options, with options such as [StepOptions#attempts(int)].
+  public void onceUnchecked(String name, StepOptions options, Action step) {
+    try {
+      once(name, options, step);
+    } catch (Exception e) {
+      throw Throwables.rethrow(e);
+    }
+  }
+
+  /// Like [#once(String, Callable)], without declaring the step's exception.
+  public <V> void onceUnchecked(String name, Callable<V> step) {
+    onceUnchecked(name, StepOptions.NONE, step);
+  }
+
+  /// Like the form without options, with options such as [StepOptions#attempts(int)].
+  public <V> void onceUnchecked(String name, StepOptions options, Callable<V> step) {
+    try {
+      once(name, options, step);
+    } catch (Exception e) {
+      throw Throwables.rethrow(e);
+    }
+  }
+
+  /// @param given the application's lambda, which `code` calls
+  private <R> R run(String name, StepOptions options, Class<R> type, Object given, Callable<?> code)
+      throws Exception {
+    return workflow()
         .steps()
-        .once(
-            new Step<>(scope(), name, Void.class, options.attempts, step.getClass()),
-            () -> {
-              step.run();
-              return null;
-            });
+        .once(new Step<>(scope(), name, type, options.attempts, given.getClass()), code);
   }
 
   /// Returns an idempotency key for a step. It is the same in all attempts, and differs between

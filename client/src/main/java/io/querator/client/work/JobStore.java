@@ -39,4 +39,6 @@ interface JobStore {
 
   /// Returns the client for the job handles that steps have stored.
   QueratorClient client();
+
+  QueueTimes times();
 }

@@ -2,20 +2,17 @@ package io.querator.client.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,33 +30,42 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleDeserializers;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /// Reads and writes JSON, and refuses the cases in which Jackson would silently lose data.
 ///
-/// It is the only class that needs Jackson, so programs without JSON payloads may exclude that.
+/// Only it and [JsonFields] need Jackson, so programs without JSON payloads may exclude that.
 final class Json {
-  private static final JsonMapper MAPPER =
+  static final JsonMapper MAPPER =
       JsonMapper.builder()
-          .addModule(new SimpleModule().setSerializerModifier(new RefuseOpaqueObjects()))
-          .addMixIn(StoredError.class, StoredErrorNames.class)
+          .addModule(
+              new SimpleModule()
+                  .setSerializerModifier(new RefuseOpaqueObjects())
+                  .setDeserializerModifier(new JsonFields.DefaultPrimitives()))
+          .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+          .addMixIn(FailedSteps.Tally.class, WithoutNulls.class)
+          .addMixIn(StepFailure.class, WithoutNulls.class)
           .build();
 
   private Json() {}
 
-  interface StoredErrorNames {
-    @JsonProperty("final")
-    boolean permanent();
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private interface WithoutNulls {}
+
+  private static ObjectWriter withZones(JsonMapper mapper) {
+    return mapper.writer().with(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID);
   }
 
   /// The values of checkpoints, which may contain job handles.
@@ -67,6 +73,7 @@ final class Json {
     private static final JsonMapper WITH_HANDLES =
         MAPPER
             .rebuild()
+            .annotationIntrospector(new JsonFields.NoticeUnknown())
             .addModule(
                 new SimpleModule()
                     .addSerializer(JobHandle.class, new HandleWriter())
@@ -88,12 +95,26 @@ final class Json {
 
     private Stored() {}
 
-    static String text(@Nullable Object value) {
-      return WITH_HANDLES.writeValueAsString(value);
+    static String text(@Nullable Object value, boolean namedZones) {
+      return namedZones
+          ? withZones(WITH_HANDLES).writeValueAsString(value)
+          : WITH_HANDLES.writeValueAsString(value);
     }
 
-    static <T> T parse(String text, Class<T> type, JobStore store) {
-      return WITH_HANDLES.readerFor(type).withAttribute(JobStore.class, store).readValue(text);
+    static <T> T parse(String text, Class<T> type, Attempt attempt) {
+      return parse(text, WITH_HANDLES.readerFor(type), attempt);
+    }
+
+    /// Reads a value, and finds the fields that its type does not have.
+    static <T> JsonFields.Read<T> read(String text, Class<T> type, Attempt attempt) {
+      JsonFields.Unknown unknown = new JsonFields.Unknown();
+      T value = parse(text, WITH_HANDLES.readerFor(type).withHandler(unknown), attempt);
+      return new JsonFields.Read<>(value, unknown.paths(() -> text, value));
+    }
+
+    private static <T> T parse(String text, ObjectReader plain, Attempt attempt) {
+      ObjectReader reader = plain.withAttribute(Attempt.class, attempt);
+      return attempt.rules.since06() ? readWithoutRounding(reader, text) : reader.readValue(text);
     }
 
     /// Returns false for a type that Jackson cannot create, such as an interface.
@@ -105,7 +126,11 @@ final class Json {
   private static final class HandleWriter extends ValueSerializer<JobHandle> {
     @Override
     public void serialize(JobHandle job, JsonGenerator json, SerializationContext context) {
-      json.writePOJO(Map.of(StoredHandles.KEY, job.address()));
+      ObjectNode fields = MAPPER.valueToTree(job.address());
+      if (!job.expectedKind().isEmpty()) {
+        fields.put("kind", job.expectedKind());
+      }
+      json.writePOJO(Map.of(StoredHandles.KEY, fields));
     }
   }
 
@@ -125,12 +150,13 @@ final class Json {
           Function<String, String> field = name -> stored.path(name).stringValue("");
           return StoredHandles.restore(
               type.getRawClass(),
-              ((JobStore) context.getAttribute(JobStore.class)).client(),
+              (Attempt) context.getAttribute(Attempt.class),
               new JobHandle.Address(
                   field.apply("queue"),
                   field.apply("id"),
                   field.apply("alias"),
                   field.apply("result")),
+              field.apply("kind"),
               type.containedTypeOrUnknown(0).getRawClass());
         }
       };
@@ -161,6 +187,21 @@ final class Json {
 
   static byte[] encode(Object value) {
     return MAPPER.writeValueAsBytes(value);
+  }
+
+  static byte[] encode(Object value, boolean namedZones) {
+    return namedZones ? withZones(MAPPER).writeValueAsBytes(value) : encode(value);
+  }
+
+  /// Like [#parse], but refuses a fraction where the type has an integer.
+  static <T> T parseWithoutRounding(String text, Class<T> type) {
+    return readWithoutRounding(MAPPER.readerFor(type), text);
+  }
+
+  private static <T> T readWithoutRounding(ObjectReader reader, String text) {
+    try (JsonParser parser = new ExactIntegers(reader.createParser(text))) {
+      return reader.readValue(parser);
+    }
   }
 
   static <T> T decode(byte[] payload, Class<T> type) {
@@ -222,26 +263,11 @@ final class Json {
     T read(byte[] payload, @Nullable Consumer<String> onUnknownField) throws Exception;
   }
 
-  private static final class UnknownFields extends DeserializationProblemHandler {
-    final List<String> names = new ArrayList<>();
-
-    @Override
-    public boolean handleUnknownProperty(
-        DeserializationContext context,
-        JsonParser parser,
-        ValueDeserializer<?> deserializer,
-        Object bean,
-        String name) {
-      names.add(name);
-      return false;
-    }
-  }
-
   static <T> Reader<T> reader(Class<T> type) {
     ObjectReader plain = MAPPER.readerFor(type);
     List<Method> required = requiredComponents(type);
     return (payload, onUnknownField) -> {
-      UnknownFields unknown = new UnknownFields();
+      JsonFields.Unknown unknown = new JsonFields.Unknown();
       ObjectReader reader = onUnknownField == null ? plain : plain.withHandler(unknown);
       T value;
       try (JsonParser parser = new ExactIntegers(reader.createParser(payload))) {
@@ -251,9 +277,11 @@ final class Json {
         throw new Handlers.UnusableTypeException(type, e);
       }
       if (onUnknownField != null) {
-        unknown.names.forEach(onUnknownField);
+        unknown
+            .paths(() -> new String(payload, UTF_8), value)
+            .forEach(path -> onUnknownField.accept(String.join(".", path)));
       }
-      if (value != null && areAllUnset(required, value)) {
+      if (value != null && !unknown.sawRetired && areAllUnset(required, value)) {
         checkIsAbout(payload, value);
       }
       return value;
@@ -350,7 +378,7 @@ final class Json {
     public List<BeanPropertyWriter> changeProperties(
         SerializationConfig config, BeanDescription.Supplier bean, List<BeanPropertyWriter> found) {
       Class<?> type = bean.getBeanClass();
-      if (Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type)) {
+      if (StepFutures.isFuture(type)) {
         throw new IllegalArgumentException(
             "a " + type.getName() + " cannot be written as JSON; wait for its result first");
       }

@@ -27,6 +27,23 @@ final class Log {
     warnOnce("strict mode would refuse this: " + problem, queue);
   }
 
+  /// Logs what only the modes before 0.6 accept.
+  static void outdated(String problem, String queue) {
+    warnOnce("Strictness.V0_6 would not accept this: " + quote(problem), queue);
+  }
+
+  static void stepFailed(Attempt attempt, Step<?> step, int count, Throwable error) {
+    withCause(
+        Level.WARNING,
+        "step failed: %s step=%s errors=%s/%s"
+            .formatted(attempt, quote(step.name()), count, step.attempts()),
+        error);
+  }
+
+  static void aboutAttempt(String message, Attempt attempt, String problem) {
+    LOGGER.log(Level.WARNING, message + ": " + attempt + error(problem));
+  }
+
   static void aboutStep(String message, Attempt attempt, Step<?> step) {
     LOGGER.log(Level.WARNING, message + ": " + attempt + " step=" + quote(step.name()));
   }
@@ -76,7 +93,7 @@ final class Log {
   static void failed(String message, Item<?> item, Ending ending, @Nullable Throwable thrown) {
     String text =
         message + ": " + describe(item) + error(ending.error().lines().findFirst().orElse(""));
-    Throwable cause = thrown instanceof Reject reject ? reject.failure() : thrown;
+    Throwable cause = thrown instanceof Reject reject ? reject.loggedError() : thrown;
     if (cause == null) {
       LOGGER.log(Level.ERROR, text);
     } else {

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.querator.client.Text;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.work.Records.Key;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,7 @@ final class Loops {
 
   private final Attempt attempt;
   private final Records records;
-  private final CaughtErrors errors;
+  private final StepErrors errors;
   private final Steps steps;
   private final Scope outside = Scope.outside();
   private final AtomicReference<@Nullable Active> active = new AtomicReference<>();
@@ -27,7 +29,7 @@ final class Loops {
 
   record Definition<S, R>(String name, Class<S> state, S initial, Class<R> result) {}
 
-  Loops(Attempt attempt, Records records, CaughtErrors errors, Steps steps) {
+  Loops(Attempt attempt, Records records, StepErrors errors, Steps steps) {
     this.attempt = attempt;
     this.records = records;
     this.errors = errors;
@@ -38,7 +40,7 @@ final class Loops {
   Scope currentScope() {
     RunningStep enclosing = RunningStep.current();
     if (enclosing != null) {
-      return enclosing.scope;
+      return enclosing.step.scope();
     }
     Active loop = active.get();
     if (loop == null) {
@@ -68,17 +70,62 @@ final class Loops {
         }
         Scope round = Scope.currentRoundOf(stored);
         active.set(new Active(name, Thread.currentThread(), round));
-        S state = StoredValues.decode(attempt, what, stored.getValue(), loop.state());
-        Loop.Next<S, R> next = body.run(item.in(round), state);
-        stored =
-            advance(
-                stored, round, requireNonNull(next, "a round must return Loop.again or Loop.done"));
+        JsonFields.Read<S> state = read(what, stored, loop.state());
+        String carried = carriedFields(what, stored, state);
+        Loop.Next<S, R> next =
+            requireNonNull(
+                body.run(item.in(round), state.value()),
+                "a round must return Loop.again or Loop.done");
+        endRound(round);
+        Class<?> type = next.finished ? loop.result() : loop.state();
+        String json = encode(loop, next.value, type, type == loop.state() ? carried : "");
+        stored = advance(stored, next.finished, json);
       }
       roundReturned();
-      return StoredValues.decode(attempt, what, stored.getValue(), loop.result());
+      JsonFields.Read<R> result = read(what, stored, loop.result());
+      return records.isFresh(stored)
+          ? result.value()
+          : StoredValues.withoutUnknown(attempt, what, result);
     } finally {
       active.set(null);
     }
+  }
+
+  private <V> JsonFields.Read<V> read(String what, Checkpoint stored, Class<V> type) {
+    return StoredValues.read(attempt, what, stored.getValue(), type, records.isFresh(stored));
+  }
+
+  /// Returns the fields that newer code has added at the top of the state, which must survive this
+  /// round. If the state also lacks a field, one was probably renamed, and would be read as null.
+  private String carriedFields(String what, Checkpoint stored, JsonFields.Read<?> state) {
+    Unreadable unreadable = attempt.workflow().unreadable();
+    List<String> names = new ArrayList<>();
+    for (List<String> path : state.unknown()) {
+      if (path.size() == 1) {
+        names.add(path.get(0));
+      } else {
+        unreadable.reportUnknown(what, String.join(".", path));
+      }
+    }
+    if (names.isEmpty()) {
+      return "";
+    }
+    JsonFields.firstMissing(stored.getValue(), state.value())
+        .ifPresent(missing ->
+            unreadable.report(
+                what,
+                "the field '%s' is unknown, and '%s' is missing".formatted(names.get(0), missing)));
+    return JsonFields.select(stored.getValue(), names);
+  }
+
+  private String encode(
+      Definition<?, ?> loop, @Nullable Object value, Class<?> type, String carried) {
+    String json = records.encode(Scope.LOOP_PREFIX + loop.name(), value, carried);
+    StoredValues.check(
+        attempt,
+        "the value of " + outside.describe("loop", loop.name()),
+        ValueChange.inCheckpoint(attempt, value, json, type));
+    return json;
   }
 
   /// A replay skips a finished round, which may have contained steps and waits.
@@ -109,27 +156,35 @@ final class Loops {
     StoredValues.checkType(attempt, what, loop.state());
     StoredValues.checkType(attempt, what, loop.result());
     return records.write(
-        outside.request(Scope.LOOP_PREFIX + loop.name()).setRound(1), loop.initial());
+        outside
+            .request(Scope.LOOP_PREFIX + loop.name())
+            .setRound(1)
+            .setValue(encode(loop, loop.initial(), loop.state(), "")));
   }
 
-  private Checkpoint advance(Checkpoint loop, Scope round, Loop.Next<?, ?> next)
-      throws InterruptedException {
+  private void endRound(Scope round) throws InterruptedException {
     // The attempt's lock keeps another step from starting in between.
     synchronized (attempt) {
-      attempt.awaitSteps(step -> step.scope.equals(round));
-      if (attempt.isBroken() || attempt.isWaiting()) {
+      attempt.awaitSteps(running -> running.step.scope().equals(round));
+      if (attempt.isHalted()) {
+        errors.beforeAction();
+      }
+      if (attempt.isBroken() || attempt.isHalted() || attempt.isWaiting()) {
         throw Attempt.unwind();
       }
       round.ended = true;
     }
-    errors.forget(round);
+    errors.roundEnded(round);
+  }
+
+  private Checkpoint advance(Checkpoint loop, boolean finished, String json) {
     Checkpoint advanced =
         records.write(
             outside
                 .request(loop.getName())
                 .setRound(loop.getRound() + 1)
-                .setFinished(next.finished),
-            next.value);
+                .setFinished(finished)
+                .setValue(json));
     records.dropRound(loop.getName());
     return advanced;
   }

@@ -25,9 +25,17 @@ public final class NewItem {
   private final QueueProduceItem message;
   private final String key;
 
-  private NewItem(QueueProduceItem.Builder message, String key) {
+  /// How a task's payload would change. Only the item's sender knows whether to refuse that.
+  final @Nullable ValueChange change;
+
+  private NewItem(QueueProduceItem.Builder message, String key, @Nullable ValueChange change) {
     this.message = message.build();
     this.key = key;
+    this.change = change;
+  }
+
+  private NewItem with(QueueProduceItem.Builder changed) {
+    return new NewItem(changed, key, change);
   }
 
   /// Creates an item whose payload is serialized with Jackson, with the encoding `json`.
@@ -53,26 +61,34 @@ public final class NewItem {
     return of(payload, "bytes");
   }
 
+  static NewItem ofJson(byte[] payload, @Nullable ValueChange change) {
+    return new NewItem(fields(payload, "json"), "", change);
+  }
+
   private static NewItem of(byte[] payload, String encoding) {
-    return new NewItem(
-        QueueProduceItem.newBuilder().setBytes(ByteString.copyFrom(payload)).setEncoding(encoding),
-        "");
+    return new NewItem(fields(payload, encoding), "", null);
+  }
+
+  private static QueueProduceItem.Builder fields(byte[] payload, String encoding) {
+    return QueueProduceItem.newBuilder()
+        .setBytes(ByteString.copyFrom(payload))
+        .setEncoding(encoding);
   }
 
   /// The queue that gets a [follow-up][Item#then] or [part][Item#split]. Without it, that is the
   /// queue of the handler's item. A [Producer] refuses items that name a queue.
   public NewItem queue(String value) {
-    return new NewItem(message.toBuilder().setQueueName(encodable("queue", value)), key);
+    return with(message.toBuilder().setQueueName(encodable("queue", value)));
   }
 
   /// Sets the kind, which a worker uses to choose the handler.
   public NewItem kind(String value) {
-    return new NewItem(message.toBuilder().setKind(encodable("kind", value)), key);
+    return with(message.toBuilder().setKind(encodable("kind", value)));
   }
 
   /// What the item is about, such as the id of an order.
   public NewItem reference(String value) {
-    return new NewItem(message.toBuilder().setReference(encodable("reference", value)), key);
+    return with(message.toBuilder().setReference(encodable("reference", value)));
   }
 
   /// Sets a name by which you can wait for, cancel or signal the job before you know its id. An
@@ -86,7 +102,7 @@ public final class NewItem {
               + value
               + "'");
     }
-    return new NewItem(message.toBuilder().setAlias(value), key);
+    return with(message.toBuilder().setAlias(value));
   }
 
   /// Returns a random alias.
@@ -96,15 +112,14 @@ public final class NewItem {
 
   /// Tells consumers how the payload is written; nodes do not read it.
   public NewItem encoding(String value) {
-    return new NewItem(message.toBuilder().setEncoding(encodable("encoding", value)), key);
+    return with(message.toBuilder().setEncoding(encodable("encoding", value)));
   }
 
   /// Adds a header; all together may have 4 KiB.
   ///
   /// @param name up to 64 of a-z, 0-9 and `-`
   public NewItem header(String name, String value) {
-    return new NewItem(
-        message.toBuilder().putHeaders(name, encodable("header " + name, value)), key);
+    return with(message.toBuilder().putHeaders(name, encodable("header " + name, value)));
   }
 
   /// Adds an attribute of the type `String` (SQS: message attribute). An item may have 10
@@ -134,30 +149,30 @@ public final class NewItem {
 
   /// Adds an attribute of any type, such as one from [Item#attributes()].
   public NewItem attribute(ItemAttribute attribute) {
-    return new NewItem(message.toBuilder().addAttributes(attribute), key);
+    return with(message.toBuilder().addAttributes(attribute));
   }
 
   /// Sets the priority, from 1 (leased first) to 5. Defaults to 3.
   public NewItem priority(int value) {
     Ranges.check("priority", value, Limits.PRIORITY_FIRST, Limits.PRIORITY_LAST);
-    return new NewItem(message.toBuilder().setPriority(value), key);
+    return with(message.toBuilder().setPriority(value));
   }
 
   /// Sets the tenant, such as a customer, whose fair share and limits apply to the item.
   public NewItem tenant(String value) {
-    return new NewItem(message.toBuilder().setTenant(encodable("tenant", value)), key);
+    return with(message.toBuilder().setTenant(encodable("tenant", value)));
   }
 
   /// Sets the group. Items with the same tenant and group are processed one at a time, in order.
   public NewItem group(String value) {
-    return new NewItem(message.toBuilder().setGroup(encodable("group", value)), key);
+    return with(message.toBuilder().setGroup(encodable("group", value)));
   }
 
   /// The deduplication key: items with the same tenant, group and key are duplicates. Without a
   /// key, any item of the same tenant and group is a duplicate. A key implies [#uniqueWhileWaiting]
   /// unless you choose another rule, and serves as the group if there is none.
   public NewItem uniqueKey(String value) {
-    return new NewItem(message.toBuilder().setUniqueKey(encodable("uniqueKey", value)), key);
+    return with(message.toBuilder().setUniqueKey(encodable("uniqueKey", value)));
   }
 
   /// Drops this item if a [duplicate][#uniqueKey] is waiting. See [Produced#duplicate()].
@@ -176,38 +191,37 @@ public final class NewItem {
   }
 
   private NewItem unique(String value) {
-    return new NewItem(message.toBuilder().setUnique(value), key);
+    return with(message.toBuilder().setUnique(value));
   }
 
   /// Makes this item replace a waiting [duplicate][#uniqueKey]. Add a [#delay] to debounce. Without
   /// a key, it replaces a waiting item of its group even if that has another kind.
   public NewItem replace() {
-    return new NewItem(message.toBuilder().setReplace(true), key);
+    return with(message.toBuilder().setReplace(true));
   }
 
   /// Limits how long [#replace()] can postpone the work, counted from the first item.
   public NewItem maxDelay(Duration value) {
     Ranges.check("maxDelay", value, TIME_MIN, Limits.DELAY_MAX);
-    return new NewItem(message.toBuilder().setMaxDelay(GoDuration.format(value)), key);
+    return with(message.toBuilder().setMaxDelay(GoDuration.format(value)));
   }
 
   /// Makes a [duplicate][#uniqueKey] that has begun its workflow count as running, even while it
   /// waits for a signal or sleeps. It is then not replaced, and this item runs after it. This needs
   /// nodes of version 0.5.0. Strict tasks enqueue their unique jobs with true by default.
   public NewItem protectStarted(boolean value) {
-    return new NewItem(message.toBuilder().setProtectStarted(value), key);
+    return with(message.toBuilder().setProtectStarted(value));
   }
 
   /// Delays delivery by up to 365 days.
   public NewItem delay(Duration value) {
     Ranges.check("delay", value, Duration.ZERO, Limits.DELAY_MAX);
-    return new NewItem(
-        message.toBuilder().clearEnqueueAt().setDelay(GoDuration.format(value)), key);
+    return with(message.toBuilder().clearEnqueueAt().setDelay(GoDuration.format(value)));
   }
 
   /// Delays delivery until this time on the node's clock. It replaces any [#delay].
   public NewItem at(Instant value) {
-    return new NewItem(message.toBuilder().clearDelay().setEnqueueAt(Timestamps.of(value)), key);
+    return with(message.toBuilder().clearDelay().setEnqueueAt(Timestamps.of(value)));
   }
 
   /// Producing the item again with this key within 15 minutes adds nothing. You need a key only if
@@ -217,7 +231,7 @@ public final class NewItem {
       throw new IllegalArgumentException(
           "idempotencyKey must not be empty; leave it out to get a random one");
     }
-    return new NewItem(message.toBuilder(), encodable("idempotencyKey", value));
+    return new NewItem(message.toBuilder(), encodable("idempotencyKey", value), change);
   }
 
   /// UTF-8 has no form for half of a surrogate pair, and Java would silently write `?` instead.
@@ -230,7 +244,7 @@ public final class NewItem {
   }
 
   static NewItem of(QueueProduceItem message) {
-    return new NewItem(message.toBuilder(), "");
+    return new NewItem(message.toBuilder(), "", null);
   }
 
   /// Returns the item as the API represents it, for example for a schedule.

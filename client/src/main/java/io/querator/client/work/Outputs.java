@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import static io.querator.client.work.SteppedNode.items;
 import static java.util.Objects.requireNonNull;
 
 import io.opentelemetry.context.Context;
@@ -97,6 +98,10 @@ final class Outputs {
   /// Whether the item can be completed by its id alone.
   synchronized boolean isEmpty() {
     return result.isEmpty() && items.isEmpty() && split == null;
+  }
+
+  synchronized boolean hasResult() {
+    return !result.isEmpty();
   }
 
   synchronized boolean isSplit() {

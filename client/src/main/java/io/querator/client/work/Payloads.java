@@ -1,7 +1,7 @@
 package io.querator.client.work;
 
 import java.nio.charset.CharacterCodingException;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 
 /// Decodes the payloads of handlers that name a class instead of a [Codec].
@@ -9,7 +9,6 @@ import java.util.Locale;
 /// A payload is JSON, except for `String` and `Object`. Those classes can also hold plain text, so
 /// the item's `encoding` decides, and text is never rejected for not being JSON.
 final class Payloads {
-  private static final Duration UNKNOWN_ARGUMENT_DELAY = Duration.ofSeconds(30);
 
   private Payloads() {}
 
@@ -42,17 +41,32 @@ final class Payloads {
   /// Decodes the arguments of a task, which a newer producer may have extended.
   static <T> Decoder<T> arguments(Class<T> type) {
     Json.Reader<T> json = Json.reader(type);
-    return item -> json.read(item.payload(), name -> unknownArgument(item, name));
+    return item -> {
+      try {
+        return json.read(item.payload(), name -> unknownArgument(item, name));
+      } catch (RuntimeException e) {
+        // A renamed argument is both missing and unknown, and must not end the jobs that are
+        // waiting.
+        if (item.attempt().rules.since06()) {
+          JsonFields.unknownBeside(e, item.payload())
+              .ifPresent(name -> unknownArgument(item, name));
+        }
+        throw e;
+      }
+    };
   }
 
   private static void unknownArgument(Item<?> item, String name) {
+    if (item.attempt().rules.since06()) {
+      item.attempt().workflow().unreadable().reportUnknown("the payload", name);
+    }
     String problem =
         "the task %s does not know the argument %s"
             .formatted(Log.quote(item.kind()), Log.quote(name));
     if (item.attempt().strict) {
       Log.warn(problem + "; the job is given back", item);
-      item.attempt().declined = true;
-      throw new GiveBack(UNKNOWN_ARGUMENT_DELAY);
+      item.attempt().declinedUntil = Instant.MAX;
+      throw new GiveBack(Unreadable.DELAY);
     }
     Log.warnOnce(
         problem + ", and runs without it; strict mode would give the job back", item.queue());

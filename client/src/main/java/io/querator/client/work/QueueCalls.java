@@ -23,7 +23,8 @@ import java.util.Set;
 
 /// The calls of a worker, with their spans. Each blocks, and throws [QueratorException] if it
 /// fails.
-record QueueCalls(QueratorClient client, Telemetry telemetry, String queue) {
+record QueueCalls(
+    QueratorClient client, Telemetry telemetry, String queue, QueueTimes.Cache times) {
   /// The ids of the items whose outcomes a node has not applied.
   ///
   /// @param gone the items that were no longer leased

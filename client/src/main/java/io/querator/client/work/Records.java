@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -39,6 +41,7 @@ final class Records {
 
   private final Attempt attempt;
   private final Map<Key, Checkpoint> stored = new LinkedHashMap<>();
+  private final Set<String> written = ConcurrentHashMap.newKeySet();
   private volatile boolean loaded;
 
   // How much of the allowance for steps is in use.
@@ -128,6 +131,15 @@ final class Records {
     return attempt.leased.getCanLoop() ? Limits.STEP_BYTES_MAX : SIGNAL_BYTES_MAX;
   }
 
+  boolean isLoaded() {
+    return loaded;
+  }
+
+  /// Whether this attempt has written the checkpoint.
+  boolean isFresh(Checkpoint checkpoint) {
+    return written.contains(checkpoint.getName());
+  }
+
   void load() {
     if (!loaded) {
       reload();
@@ -159,6 +171,7 @@ final class Records {
     for (Checkpoint one :
         stored.values().stream().filter(any -> any.getLoop().equals(loop)).toList()) {
       account(stored.remove(Key.of(one)), -1);
+      written.remove(one.getName());
     }
   }
 
@@ -172,12 +185,38 @@ final class Records {
 
   /// Stores a value as JSON, and returns the checkpoint that is stored afterwards.
   Checkpoint write(QueueCheckpointRequest.Builder request, @Nullable Object value) {
+    return write(request.setValue(encode(request.getName(), value, "")));
+  }
+
+  /// Returns the JSON of a checkpoint, or rejects the job.
+  ///
+  /// @param carried a JSON object with further fields, or empty
+  String encode(String name, @Nullable Object value, String carried) {
     try {
-      request.setValue(Outputs.storable("a value", Json.Stored.text(value), valueBytesMax()));
+      String json = Json.Stored.text(value, attempt.rules.namedZones());
+      return Outputs.storable(
+          "a value", carried.isEmpty() ? json : JsonFields.merge(json, carried), valueBytesMax());
     } catch (RuntimeException e) {
-      throw unstorable(request.getName(), e);
+      throw unstorable(name, e);
     }
-    return write(request);
+  }
+
+  /// Stores a record that only explains how the attempt ends, so a failed call does not change
+  /// that.
+  void note(QueueCheckpointRequest.Builder request, @Nullable Object value) {
+    Key key = Key.ofStep(request.getName());
+    // The record must not take the last place from the step that it describes.
+    if (find(key).isEmpty() && isFull(1)) {
+      return;
+    }
+    attempt.checkNotClosed();
+    try {
+      put(key, attempt.store.write(request.setValue(Json.text(value)).build()));
+    } catch (GiveBack simulatedCrash) {
+      throw attempt.fail(simulatedCrash);
+    } catch (RuntimeException e) {
+      Log.aboutAttempt("cannot record why the attempt ends", attempt, Throwables.describe(e));
+    }
   }
 
   Checkpoint write(QueueCheckpointRequest.Builder request) {
@@ -189,6 +228,9 @@ final class Records {
                 .formatted(request.getRound(), request.getName(), checkpoint.getRound()));
       }
       put(new Key(request.getTimedOut(), request.getName()), checkpoint);
+      if (!request.getTimedOut()) {
+        written.add(request.getName());
+      }
       return checkpoint;
     } catch (QueratorException e) {
       boolean exceedsLimit =

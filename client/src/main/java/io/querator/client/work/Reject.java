@@ -2,6 +2,7 @@ package io.querator.client.work;
 
 import static java.util.Objects.requireNonNullElse;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Thrown by a handler whose item can never succeed. The item moves to the dead-letter queue, or is
@@ -10,30 +11,58 @@ public final class Reject extends Verdict {
   private static final long serialVersionUID = 1;
 
   private boolean stored;
-  private @Nullable Throwable failure;
+  private transient @Nullable StepFailure failure;
+  private @Nullable Throwable replaced;
 
   /// @param reason the item's `error` in the dead-letter queue. It may be null, so that you can
   ///   pass any exception's message
   public Reject(@Nullable String reason) {
-    super(new Ending(Ending.Kind.REJECTED, requireNonNullElse(reason, ""), null));
+    this(reason, null);
+  }
+
+  /// @param cause the error that [#failure()] describes
+  public Reject(@Nullable String reason, @Nullable Throwable cause) {
+    super(new Ending(Ending.Kind.REJECTED, requireNonNullElse(reason, ""), null), cause);
+  }
+
+  /// Describes the error behind this rejection: the cause that it was created with, or, with
+  /// [Strictness#V0_6], the last error of a step with `attempts`. The rejection that a step throws
+  /// has no [#getCause()], because a replay would not have it.
+  public Optional<StepFailure> failure() {
+    return failure(false);
+  }
+
+  Optional<StepFailure> failure(boolean withBody) {
+    Throwable cause = getCause();
+    if (cause == null) {
+      return Optional.ofNullable(failure);
+    }
+    return cause instanceof Reject inner
+        ? inner.failure(withBody)
+        : Optional.of(ErrorFacts.of(cause, withBody));
   }
 
   /// Returns a rejection that follows from a checkpoint, and that every replay therefore repeats.
   static Reject stored(String reason) {
+    return stored(reason, null);
+  }
+
+  static Reject stored(String reason, @Nullable StepFailure failure) {
     Reject reject = new Reject(reason);
     reject.stored = true;
+    reject.failure = failure;
     return reject;
   }
 
-  /// Returns a rejection in place of a failure that is not retried.
-  static Reject insteadOf(Throwable failure) {
-    Reject reject = new Reject(Ending.of(failure).error());
-    reject.failure = failure instanceof Reject inner ? inner.failure : failure;
+  /// Returns a rejection in place of an error that is not retried.
+  static Reject insteadOf(Throwable error) {
+    Reject reject = new Reject(Ending.of(error).error());
+    reject.replaced = error instanceof Reject inner ? inner.loggedError() : error;
     return reject;
   }
 
-  @Nullable Throwable failure() {
-    return failure;
+  @Nullable Throwable loggedError() {
+    return replaced != null ? replaced : getCause();
   }
 
   boolean isStored() {

@@ -17,7 +17,8 @@ import java.util.List;
 /// The state that the nodes store for the leased item `id`.
 ///
 /// @param releases see [Item#releases]
-record RemoteJobStore(QueratorClient client, String queue, String id, int releases)
+record RemoteJobStore(
+    QueratorClient client, String queue, String id, int releases, QueueTimes.Cache cache)
     implements JobStore {
   /// Short enough to try another node soon if one hangs.
   private static final String WRITE_TIMEOUT = "10s";
@@ -81,5 +82,10 @@ record RemoteJobStore(QueratorClient client, String queue, String id, int releas
   @Override
   public Instant now() {
     return Instant.now();
+  }
+
+  @Override
+  public QueueTimes times() {
+    return cache.get();
   }
 }

@@ -26,6 +26,7 @@ public final class Results {
   private final QueratorClient client;
   private final String queue;
   private final boolean byAlias;
+  private final Consumer<QueueItem> check;
 
   /// The item has failed permanently.
   public static sealed class DeadException extends RuntimeException {
@@ -76,10 +77,11 @@ public final class Results {
   }
 
   public Results(QueratorClient client, String queue) {
-    this(client, queue, false);
+    this(client, queue, false, found -> {});
   }
 
-  private Results(QueratorClient client, String queue, boolean byAlias) {
+  private Results(QueratorClient client, String queue, boolean byAlias, Consumer<QueueItem> check) {
+    this.check = check;
     this.client = client;
     this.queue = queue;
     this.byAlias = byAlias;
@@ -88,7 +90,13 @@ public final class Results {
   /// Returns a copy whose methods take an [alias][NewItem#alias] in place of an id. They wait for
   /// the job to arrive, and throw [GoneException] only after the timeout.
   public Results byAlias() {
-    return new Results(client, queue, true);
+    return byAlias(found -> {});
+  }
+
+  /// Like [#byAlias()], and passes each answer to `check`, which throws if it is about the wrong
+  /// job.
+  public Results byAlias(Consumer<QueueItem> check) {
+    return new Results(client, queue, true, check);
   }
 
   /// Waits until the item is completed, and reads its result as JSON.
@@ -119,6 +127,7 @@ public final class Results {
     String progress = "";
     while (true) {
       QueueItem answer = client.waitFor(request.build());
+      check.accept(answer);
       StorageItem item = answer.getItem();
       Duration left = timeout.minusNanos(System.nanoTime() - begun);
       switch (answer.getState()) {

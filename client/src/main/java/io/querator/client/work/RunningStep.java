@@ -1,5 +1,6 @@
 package io.querator.client.work;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -9,10 +10,18 @@ import org.jspecify.annotations.Nullable;
 final class RunningStep {
   private static final ThreadLocal<@Nullable RunningStep> CURRENT = new ThreadLocal<>();
 
-  final Scope scope;
+  /// Unlike [#CURRENT], this passes to the threads that a step creates. They may outlive the job.
+  private static final ThreadLocal<@Nullable WeakReference<RunningStep>> CREATOR =
+      new InheritableThreadLocal<>();
+
+  final Step<?> step;
+  final Thread thread = Thread.currentThread();
 
   /// The step in which this one is nested.
   final @Nullable RunningStep outer = CURRENT.get();
+
+  /// The step that has created this step's thread.
+  final @Nullable RunningStep creator = creatorOfThread();
 
   /// The names that were used inside the step. They become free again if the step fails.
   final List<Records.Key> nested = new ArrayList<>();
@@ -20,8 +29,23 @@ final class RunningStep {
   /// The attempt was ended inside the step, so what the step returns or throws is not its outcome.
   boolean unwound;
 
-  RunningStep(Scope scope) {
-    this.scope = scope;
+  /// The error of a step inside this one, which since 0.6 is also this step's error.
+  @Nullable Throwable innerError;
+
+  boolean caughtInnerError;
+
+  /// Set by a thread that this step has created, if a step on it has failed or could not start.
+  volatile boolean incomplete;
+
+  RunningStep(Step<?> step) {
+    this.step = step;
+  }
+
+  /// Returns the step that has created the current thread, unless the thread is inside a step
+  /// itself.
+  static @Nullable RunningStep creatorOfThread() {
+    WeakReference<RunningStep> creator = CREATOR.get();
+    return creator == null || current() != null ? null : creator.get();
   }
 
   /// Returns the innermost step that the current thread is executing.
@@ -29,12 +53,32 @@ final class RunningStep {
     return CURRENT.get();
   }
 
+  /// Runs the step's code, and throws an inner step's error unless the code has rejected instead.
   @Nullable Object call(Callable<?> code) throws Exception {
     try {
+      Object value = callAsCurrent(code);
+      if (innerError == null) {
+        return value;
+      }
+      caughtInnerError = true;
+    } catch (Exception | Error e) {
+      if (innerError == null || Throwables.verdictIn(e).orElse(e) instanceof Reject) {
+        throw e;
+      }
+      caughtInnerError = Throwables.isUnwind(e);
+    }
+    throw Throwables.rethrow(innerError);
+  }
+
+  private @Nullable Object callAsCurrent(Callable<?> code) throws Exception {
+    WeakReference<RunningStep> before = CREATOR.get();
+    try {
       CURRENT.set(this);
+      CREATOR.set(new WeakReference<>(this));
       return code.call();
     } finally {
       CURRENT.set(outer);
+      CREATOR.set(before);
       if (outer != null) {
         outer.nested.addAll(nested);
       }

@@ -8,15 +8,13 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of one [Attempt], or returns their stored outcomes. Thread-safe.
-record Steps(Attempt attempt, Records records, CaughtErrors errors) {
-  /// The stored errors of a step that has a limit of attempts.
-  private record Tally(int count, String error) {}
+record Steps(Attempt attempt, Records records, StepErrors errors, FailedSteps failed) {
 
   <R> R once(Step<R> step, Callable<?> code) throws Exception {
     return finish(step, begin(step), code);
   }
 
-  /// Claims a step's name, and throws the error that an earlier attempt has caught from this call.
+  /// Claims a step's name, and throws the error that a mode before 0.6 has stored for this call.
   ///
   /// @return the number of this call of the step
   int begin(Step<?> step) throws Exception {
@@ -26,92 +24,76 @@ record Steps(Attempt attempt, Records records, CaughtErrors errors) {
     Optional<Throwable> copy = errors.replay(step, call);
     if (copy.isPresent()) {
       step.scope().free(Key.ofStep(step.name()));
-      if (copy.get() instanceof Error error) {
-        throw error;
-      }
-      throw (Exception) copy.get();
+      throw Throwables.rethrow(copy.get());
     }
     return call;
   }
 
   /// Returns the stored value of a step that has [begun][#begin], after running it if necessary.
   <R> R finish(Step<R> step, int call, Callable<?> code) throws Exception {
-    Optional<Checkpoint> found = records.find(step.scope().key(step.name()));
-    found.ifPresent(stored -> attempt.probe.replaying(step.toString()));
-    Checkpoint outcome = found.isPresent() ? found.get() : execute(step, call, code);
-    if (outcome.getRejected()) {
-      throw Reject.stored(outcome.getValue());
+    Optional<Checkpoint> found =
+        records.find(step.scope().key(step.name())).or(() -> failed.finishRejection(step));
+    if (found.isEmpty()) {
+      return execute(step, call, code);
     }
-    errors.stepReturned();
-    return StoredValues.decode(attempt, step.toString(), outcome.getValue(), step.type());
+    attempt.probe.replaying(step.toString());
+    return read(step, found.get());
   }
 
-  private Checkpoint execute(Step<?> step, int call, Callable<?> code) throws Exception {
+  private <R> R read(Step<R> step, Checkpoint outcome) {
+    if (outcome.getRejected()) {
+      throw failed.rejection(step, outcome.getValue());
+    }
+    errors.stepReturned();
+    return StoredValues.decodeEarlier(attempt, step.toString(), outcome.getValue(), step.type());
+  }
+
+  private <R> R execute(Step<R> step, int call, Callable<?> code) throws Exception {
     StoredValues.checkType(attempt, step.toString(), step.type());
     attempt.probe.before(step.toString());
     checkNotCancelled(step);
-    RunningStep running = new RunningStep(step.scope());
+    checkNoTransaction();
+    RunningStep running = new RunningStep(step);
     int others = attempt.stepStarts(running);
     try {
       checkRoundIsOpen(step.scope(), step.name());
       checkRoom(step, others);
-      long mark = errors.mark();
+      StepErrors.OnError onError = errors.stepStarts(running, call);
       Object value;
       try {
         value = running.call(code);
       } catch (Exception | Error e) {
-        checkNotInterrupted(
+        checkNotInterrupted(step, running.unwound || Throwables.isUnwind(e));
+        return read(
             step,
-            running.unwound || Throwables.causes(e).anyMatch(Attempt.Unwind.class::isInstance));
-        if (Throwables.unwrap(e) instanceof Reject reject) {
-          return storeRejection(step, reject);
-        }
-        errors.withdrawNested(e, mark);
-        if (step.attempts() > 0) {
-          return countError(step, Throwables.normalize(e));
-        }
-        running.nested.forEach(step.scope()::free);
-        step.scope().free(Key.ofStep(step.name()));
-        if (running.outer == null) {
-          errors.add(step, call, e);
-        }
-        throw e;
+            Throwables.unwrap(attempt.unwrapVerdict(e)) instanceof Reject reject
+                ? failed.storeRejection(step, reject)
+                : onError.handle(e));
       }
-      checkNotInterrupted(step, running.unwound);
+      checkNotInterrupted(step, running.unwound || running.incomplete);
       if (value instanceof Loop.Next) {
         throw attempt.reject(
             step + " has returned Loop.again or Loop.done; return that from the round itself");
       }
       // The handler may already have ended, and is judged as soon as this step has.
       errors.stepReturned();
-      return records.write(step.scope().request(step.name()), value);
+      return StoredValues.store(attempt, step, value);
     } finally {
       attempt.stepEnded(running);
     }
   }
 
-  /// Stores the step as rejected if this was its last error, and otherwise ends the attempt.
-  private Checkpoint countError(Step<?> step, Throwable error) {
-    if (error instanceof GiveBack) {
-      throw attempt.fail(error);
+  private void checkNoTransaction() {
+    boolean open;
+    try {
+      open = attempt.inTransaction.getAsBoolean();
+    } catch (RuntimeException e) {
+      throw attempt.fail(e);
     }
-    String name = Records.fit("querator:attempts:", step.name());
-    int count = records.find(step.scope().key(name), Tally.class).map(Tally::count).orElse(0) + 1;
-    String text = Ending.retried(Throwables.describe(error)).error();
-    if (count >= step.attempts() || attempt.isLast()) {
-      return storeRejection(
-          step,
-          new Reject(
-              "%s failed after %s attempt%s: %s"
-                  .formatted(step, count, count == 1 ? "" : "s", text)));
+    if (open) {
+      throw attempt.reject(
+          "a step runs inside a database transaction, whose rollback would undo the work of a stored step; move the transaction into the step");
     }
-    records.write(step.scope().request(name).setReplace(true), new Tally(count, text));
-    throw attempt.fail(error);
-  }
-
-  private Checkpoint storeRejection(Step<?> step, Reject reject) {
-    return records.write(
-        step.scope().request(step.name()).setRejected(true).setValue(reject.ending().error()));
   }
 
   void save(Scope scope, String name, @Nullable Object value) {
@@ -120,7 +102,13 @@ record Steps(Attempt attempt, Records records, CaughtErrors errors) {
     try {
       claim(scope, Key.ofStep(name), Use.REPEATEDLY);
       records.load();
-      records.write(scope.request(name).setReplace(true), value);
+      checkNoTransaction();
+      String json = records.encode(scope.storedName(name), value, "");
+      StoredValues.check(
+          attempt,
+          scope.describe("saved value", name),
+          ValueChange.inCheckpoint(attempt, value, json, ValueChange.typeOf(value)));
+      records.write(scope.request(name).setReplace(true).setValue(json));
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -133,15 +121,13 @@ record Steps(Attempt attempt, Records records, CaughtErrors errors) {
         .find(scope.key(name))
         .or(() -> records.find(Key.ofStep(name)))
         .map(saved ->
-            Json.Stored.parse(Json.quoteUnlessValid(saved.getValue()), type, attempt.store));
+            StoredValues.decodeSaved(attempt, scope.describe("saved value", name), saved, type));
   }
 
   /// Begins every step, save, wait and loop.
   void claim(Scope scope, Key key, Use use) {
     RunningStep enclosing = RunningStep.current();
-    if (enclosing == null) {
-      errors.store();
-    }
+    errors.beforeAction();
     attempt.checkNotEnded();
     checkRoundIsOpen(scope, key.name());
     if (!scope.claim(key, use)) {

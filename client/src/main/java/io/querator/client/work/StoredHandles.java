@@ -17,15 +17,26 @@ final class StoredHandles {
 
   /// @param declaredResult the handle's type argument, which is `Object` for a raw type
   static Object restore(
-      Class<?> type, QueratorClient client, JobHandle.Address address, Class<?> declaredResult) {
+      Class<?> type,
+      Attempt attempt,
+      JobHandle.Address address,
+      String kind,
+      Class<?> declaredResult) {
     try {
       Constructor<?> constructor =
-          type.getDeclaredConstructor(QueratorClient.class, JobHandle.Address.class, Class.class);
+          type.getDeclaredConstructor(
+              QueratorClient.class,
+              JobHandle.Address.class,
+              Class.class,
+              String.class,
+              TaskRules.class);
       constructor.setAccessible(true);
       return constructor.newInstance(
-          client,
+          attempt.store.client(),
           address,
-          declaredResult == Object.class ? dataClass(address.result()) : declaredResult);
+          declaredResult == Object.class ? dataClass(address.result()) : declaredResult,
+          kind,
+          attempt.rules);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot restore a job handle as " + type.getName(), e);
     }

@@ -1,8 +1,10 @@
 package io.querator.client.work;
 
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCheckpointRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the declared types of steps, loops and signals, and decodes their values.
+/// Checks the declared types of steps, loops and signals, and stores and decodes their values.
 final class StoredValues {
   private StoredValues() {}
 
@@ -29,15 +31,101 @@ final class StoredValues {
     }
   }
 
-  /// A value that does not fit rejects the job, so that a step that succeeded never looks failed.
-  static <V> V decode(Attempt attempt, String what, String json, Class<V> type) {
+  /// Stores the value that a step has returned, and returns it as a replay would.
+  static <V> V store(Attempt attempt, Step<V> step, @Nullable Object value) {
+    Records records = attempt.workflow().records();
+    QueueCheckpointRequest.Builder request = step.scope().request(step.name());
+    String json = records.encode(request.getName(), value, "");
+    V arrived;
     try {
-      return Json.Stored.parse(json, type, attempt.store);
+      arrived = Json.Stored.parse(json, step.type(), attempt);
     } catch (RuntimeException e) {
-      throw attempt.reject(
-          "%s has run, but its value does not fit its type: %s; correct the type, and redrive the job"
-              .formatted(what, e.getMessage()));
+      // The value is kept, so that the step does not run again once its type is corrected.
+      records.write(request.setValue(json));
+      throw misfit(attempt, step.toString(), e);
     }
+    ValueChange change = ValueChange.between("value", value, arrived);
+    if (change != null) {
+      check(attempt, step + " has run, but its value", change);
+    }
+    String stored = records.write(request.setValue(json)).getValue();
+    // The write of an earlier attempt may have arrived first.
+    return stored.equals(json)
+        ? arrived
+        : decodeEarlier(attempt, step.toString(), stored, step.type());
+  }
+
+  /// Rejects the job if a value would change. The modes before 0.6 only warn.
+  static void check(Attempt attempt, String what, @Nullable ValueChange change) {
+    if (change != null && attempt.rules.since06()) {
+      throw attempt.reject(what + " cannot be stored: " + change);
+    }
+    attempt.rules.refuse(change, attempt.queue);
+  }
+
+  /// Checks that a handler whose result cannot be null has set one, if it completes its job.
+  static void requireResult(Attempt attempt, Class<?> type) {
+    if (!attempt.outputs.hasResult()
+        && !attempt.outputs.isSplit()
+        && !attempt.isWaiting()
+        && !attempt.isHalted()) {
+      check(
+          attempt,
+          "the result",
+          new ValueChange(
+              "result", "null cannot be read as " + type + "; return a value, or declare a class"));
+    }
+  }
+
+  /// Reads a value that an earlier attempt has stored, possibly with other code.
+  static <V> V decodeEarlier(Attempt attempt, String what, String json, Class<V> type) {
+    return withoutUnknown(attempt, what, read(attempt, what, json, type, false));
+  }
+
+  static <V> V decodeSaved(Attempt attempt, String what, Checkpoint saved, Class<V> type) {
+    if (saved.getRejected() && attempt.rules.since06()) {
+      throw Reject.stored(saved.getValue());
+    }
+    String json = Json.quoteUnlessValid(saved.getValue());
+    if (attempt.workflow().records().isFresh(saved)) {
+      return Json.Stored.parse(json, type, attempt);
+    }
+    return withoutUnknown(attempt, what, readEarlier(attempt, what, json, type));
+  }
+
+  static <V> V withoutUnknown(Attempt attempt, String what, JsonFields.Read<V> read) {
+    read.unknown()
+        .forEach(
+            path -> attempt.workflow().unreadable().reportUnknown(what, String.join(".", path)));
+    return read.value();
+  }
+
+  /// A value that does not fit ends the attempt, so that a step that succeeded never looks failed.
+  ///
+  /// @param fresh whether this attempt has stored the value
+  static <V> JsonFields.Read<V> read(
+      Attempt attempt, String what, String json, Class<V> type, boolean fresh) {
+    try {
+      return fresh ? Json.Stored.read(json, type, attempt) : readEarlier(attempt, what, json, type);
+    } catch (RuntimeException e) {
+      throw misfit(attempt, what, e);
+    }
+  }
+
+  private static <V> JsonFields.Read<V> readEarlier(
+      Attempt attempt, String what, String json, Class<V> type) {
+    try {
+      return Json.Stored.read(json, type, attempt);
+    } catch (RuntimeException e) {
+      attempt.workflow().unreadable().report(what, JsonFields.problem(e, json));
+      throw e;
+    }
+  }
+
+  private static Attempt.Unwind misfit(Attempt attempt, String what, RuntimeException error) {
+    return attempt.reject(
+        "%s has run, but its value does not fit its type: %s; correct the type, and redrive the job"
+            .formatted(what, error.getMessage()));
   }
 
   /// @param fallback the value of the wait after its timeout
@@ -53,7 +141,9 @@ final class StoredValues {
           attempt.queue);
     }
     try {
-      return signal.value(type);
+      return attempt.rules.since06()
+          ? Json.parseWithoutRounding(Json.quoteUnlessValid(signal.text()), type)
+          : signal.value(type);
     } catch (RuntimeException e) {
       throw attempt.strict ? undecodable(signal, e.getMessage()) : e;
     }

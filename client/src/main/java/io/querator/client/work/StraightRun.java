@@ -87,7 +87,9 @@ final class StraightRun implements Probe {
   private void runHandler() {
     try {
       Ending ending = FakeJobs.attempt(handlers, item);
-      // A step whose error is not stored would rightly run again after a crash.
+      // Before 0.6, a handler can complete after an error that is not stored. That step would
+      // rightly
+      // run again after a crash.
       if (ending.equals(Ending.COMPLETED)
           && !item.attempt().isWaiting()
           && item.attempt().workflow().errors().areAllStored()) {

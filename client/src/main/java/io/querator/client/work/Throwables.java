@@ -11,10 +11,12 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Inspects what a handler has thrown. An exception is the application's code, so its methods may
 /// throw, and its causes may form a cycle.
@@ -57,7 +59,30 @@ final class Throwables {
 
   /// Returns `thrown`, followed by its causes.
   static Stream<Throwable> causes(Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(PARTS_MAX);
+    return Stream.iterate(thrown, Objects::nonNull, Throwables::causeOf).limit(PARTS_MAX);
+  }
+
+  private static @Nullable Throwable causeOf(Throwable thrown) {
+    try {
+      return thrown.getCause();
+    } catch (RuntimeException | StackOverflowError unreadable) {
+      return null;
+    }
+  }
+
+  /// Returns the outermost verdict among `thrown` and its causes.
+  static Optional<Throwable> verdictIn(Throwable thrown) {
+    return causes(thrown).filter(Verdict.class::isInstance).findFirst();
+  }
+
+  static boolean isUnwind(Throwable thrown) {
+    return causes(thrown).anyMatch(Attempt.Unwind.class::isInstance);
+  }
+
+  /// Throws any exception unchanged, without declaring it.
+  @SuppressWarnings("unchecked") // The cast is erased, and callers infer RuntimeException.
+  static <E extends Throwable> RuntimeException rethrow(Throwable thrown) throws E {
+    throw (E) thrown;
   }
 
   private static boolean isWrapper(Throwable thrown) {

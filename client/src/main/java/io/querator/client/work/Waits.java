@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The pauses and the waits for signals of one [Attempt]. Each method either returns the stored
 /// outcome, or ends the attempt with a split. Thread-safe.
-record Waits(Attempt attempt, Records records, CaughtErrors errors, Steps steps) {
+record Waits(Attempt attempt, Records records, StepErrors errors, Steps steps) {
   private static final Duration WAIT_MAX = Duration.ofDays(36_500);
   private static final int SIGNALS_MAX = 32;
 

@@ -6,6 +6,7 @@ import io.opentelemetry.api.OpenTelemetry;
 import io.querator.client.Limits;
 import io.querator.client.QueratorClient;
 import io.querator.client.http.Threads;
+import io.querator.client.message.QueueInfo;
 import io.querator.client.work.Handlers.Route;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -205,6 +207,9 @@ public final class Worker implements AutoCloseable {
     private static final int QUEUES_MAX = 100;
     private static final Duration TIME_MAX = Duration.ofDays(365);
 
+    /// By queue, the settings that its tasks have declared.
+    final Map<String, QueueInfo> declared = new HashMap<>();
+
     private final QueratorClient client;
     private final List<String> queues;
     private final Map<Route, Handler<byte[]>> byRoute = new HashMap<>();
@@ -223,6 +228,8 @@ public final class Worker implements AutoCloseable {
     private boolean failWithoutQueue;
     private boolean linkTraces;
     private boolean strict;
+    private TaskRules rules = TaskRules.NONE;
+    private BooleanSupplier inTransaction = Handlers.NO_TRANSACTION;
     private boolean stackTraces = true;
     private boolean logLastFailures = true;
     private @Nullable OpenTelemetry openTelemetry;
@@ -339,6 +346,34 @@ public final class Worker implements AutoCloseable {
     /// it cannot decode.
     public Builder strict() {
       strict = true;
+      return this;
+    }
+
+    /// Applies all checks of a release. Use this in new programs.
+    public Builder strict(Strictness strictness) {
+      rules = rules.plus(TaskRules.of(strictness));
+      return strict();
+    }
+
+    /// Stores the response's [body][StepFailure#body()] with the failure of a step. Anyone who may
+    /// read the job's checkpoints can see it.
+    public Builder failureBody() {
+      rules = rules.plus(TaskRules.FAILURE_BODY);
+      return this;
+    }
+
+    /// Writes a `ZonedDateTime` in steps and results with the name of its zone, as in
+    /// `2027-01-01T00:30:00+01:00[Europe/Berlin]`, which parsers of RFC 3339 cannot read.
+    public Builder namedZones() {
+      rules = rules.plus(TaskRules.NAMED_ZONES);
+      return this;
+    }
+
+    /// Sets a check that runs on the caller's thread before each step and save. If it reports an
+    /// open transaction, the job is rejected, because a rollback would undo the work of a stored
+    /// step. With Spring, pass `TransactionSynchronizationManager::isActualTransactionActive`.
+    public Builder inTransaction(BooleanSupplier check) {
+      inTransaction = requireNonNull(check, "check");
       return this;
     }
 
@@ -493,13 +528,15 @@ public final class Worker implements AutoCloseable {
       List<QueueCalls> calls = new ArrayList<>();
       for (String queue : queues) {
         Telemetry telemetry = new Telemetry(chosen, client.settings(), queue, linkTraces);
-        calls.add(new QueueCalls(client, telemetry, queue));
+        QueueInfo assumed = declared.getOrDefault(queue, QueueTimes.ASSUMED);
+        calls.add(
+            new QueueCalls(client, telemetry, queue, new QueueTimes.Cache(client, queue, assumed)));
       }
       return new Worker(
           new Queues(calls),
           new WorkerSettings(
               String.join(",", queues),
-              new Handlers(byRoute, middleware, unknownKindDelay, strict),
+              new Handlers(byRoute, middleware, unknownKindDelay, strict, rules, inTransaction),
               concurrency,
               new WorkerSettings.Polling(
                   clientId,

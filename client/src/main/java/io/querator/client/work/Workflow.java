@@ -3,15 +3,26 @@ package io.querator.client.work;
 import org.jspecify.annotations.Nullable;
 
 /// The objects that implement the checkpoints of one [Attempt].
+
 record Workflow(
-    Records records, CaughtErrors errors, Steps steps, Waits waits, Gathers gathers, Loops loops) {
+    Records records,
+    StepErrors errors,
+    Unreadable unreadable,
+    Steps steps,
+    Waits waits,
+    Gathers gathers,
+    Loops loops) {
   static Workflow of(Attempt attempt) {
     Records records = new Records(attempt);
-    CaughtErrors errors = new CaughtErrors(attempt, records);
-    Steps steps = new Steps(attempt, records, errors);
+    FailedSteps failed = new FailedSteps(attempt, records);
+    LegacyErrors legacy = new LegacyErrors(attempt, records, failed);
+    StepErrors errors =
+        attempt.rules.since06() ? new StrictErrors(attempt, failed, legacy) : legacy;
+    Steps steps = new Steps(attempt, records, errors, failed);
     return new Workflow(
         records,
         errors,
+        new Unreadable(attempt, records),
         steps,
         new Waits(attempt, records, errors, steps),
         new Gathers(attempt, records, errors, steps),
@@ -22,13 +33,13 @@ record Workflow(
   ///
   /// @param waiting the split with which the job is going to wait, if any
   void conclude(@Nullable Throwable thrown, @Nullable Outputs waiting) {
-    if (waiting != null) {
-      errors.beforeWait(thrown);
-      if (waiting.isGather()) {
-        gathers.keepLastResults();
-      }
-    } else if (thrown != null) {
-      errors.handlerThrew(thrown);
+    unreadable.conclude();
+    if (steps.attempt().isBroken()) {
+      return;
+    }
+    errors.conclude(thrown, waiting != null);
+    if (waiting != null && waiting.isGather()) {
+      gathers.keepLastResults();
     }
   }
 }

@@ -3,7 +3,7 @@
 /// Users start with [Worker][io.querator.client.work.Worker] and
 /// [Producer][io.querator.client.work.Producer], whose threads end when they are closed.
 /// Maintainers start with `WorkLoop`, whose thread owns all state of a worker. This package may use
-/// the client and OpenTelemetry's API, and only `Json` may use Jackson.
+/// the client and OpenTelemetry's API, and only `Json` and `JsonFields` may use Jackson.
 @NullMarked
 package io.querator.client.work;
 

@@ -32,6 +32,8 @@ record Program(Kind kind, String name, List<Program> body) {
     /// A step whose error is caught, reported by another step, and thrown again.
     ALERT,
     REJECTED,
+    /// A step whose first error is caught in vain, because the rule of 0.6 allows no fallback.
+    CAUGHT,
     /// A step that uses up its own attempts.
     LIMITED,
     PAUSE,
@@ -93,7 +95,7 @@ record Program(Kind kind, String name, List<Program> body) {
   Stream<String> expected(String round) {
     String id = name + round;
     return switch (kind) {
-      case STEP, FLAKY -> Stream.of(id);
+      case STEP, FLAKY, CAUGHT -> Stream.of(id);
       case FALLBACK, REJECTED, LIMITED ->
           Stream.concat(Stream.of(id + " caught"), expectedOfBody(round));
       case ALERT -> Stream.of(id + " caught", id);
@@ -121,6 +123,13 @@ record Program(Kind kind, String name, List<Program> body) {
       switch (program.kind) {
         case STEP -> item.once(name, () -> succeedIf(true));
         case FLAKY -> item.once(name, () -> succeedIf(!world.failed.add(id())));
+        case CAUGHT -> {
+          try {
+            item.once(name, () -> succeedIf(!world.failed.add(id())));
+          } catch (Declined e) {
+            report("fallback");
+          }
+        }
         case FALLBACK, ALERT -> catchError();
         case REJECTED ->
             catchReject(() ->

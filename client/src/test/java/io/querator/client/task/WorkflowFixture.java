@@ -2,6 +2,7 @@ package io.querator.client.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.querator.client.QueratorClient;
 import io.querator.client.message.Checkpoint;
 import io.querator.client.message.QueueCheckpointsRequest;
 import io.querator.client.work.Ending;
@@ -28,9 +29,13 @@ abstract class WorkflowFixture {
   static final Task<Input, Input> ECHO = QUEUE.task("echo", Input.class, Input.class);
 
   @AutoClose final FakeNode node = new FakeNode();
-  @AutoClose final Tasks tasks = Tasks.strict(node.client());
+  @AutoClose final Tasks tasks = newTasks(node.client());
   final Job<Void> job = tasks.enqueue(WORKFLOW, new Input(0));
   final List<Object> effects = new CopyOnWriteArrayList<>();
+
+  Tasks newTasks(QueratorClient client) {
+    return Tasks.strict(client);
+  }
 
   Worker worker(Handler<Input> handler) {
     return tasks.worker().handleVoid(WORKFLOW, handler).handle(ECHO, Item::payload).build();

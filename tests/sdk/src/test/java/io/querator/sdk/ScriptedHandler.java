@@ -206,10 +206,12 @@ record ScriptedHandler(Tasks tasks, Item<Job> item, int deliveries) {
       item.once(
           step,
           StepOptions.attempts(attempts),
-          () -> {
-            IO.println("ran " + name() + " " + step);
-            throw new IllegalStateException("failed " + step);
-          });
+          // The released clients, with which this class also runs, have only this overload.
+          (Item.Action)
+              () -> {
+                IO.println("ran " + name() + " " + step);
+                throw new IllegalStateException("failed " + step);
+              });
     } catch (Reject e) {
       IO.println("caught " + name() + " " + step + " " + e.getMessage());
     }

@@ -1,5 +1,6 @@
-package io.querator.client.work;
+package io.querator.client.work.legacy;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -8,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// fields.
 ///
 /// @param complete whether the message and all fields were stored
-/// @param permanent whether the job has waited since. Its name in JSON is `final`
+/// @param permanent whether the job has waited since
 /// @param bases the names of the superclasses, nearest first
 record StoredError(
     String type,
     @Nullable String message,
     Map<String, @Nullable Object> attributes,
     boolean complete,
-    boolean permanent,
+    @JsonProperty("final") boolean permanent,
     @Nullable List<String> bases,
     @Nullable StoredError cause) {
   StoredError asPermanent() {

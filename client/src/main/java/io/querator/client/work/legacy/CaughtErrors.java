@@ -1,7 +1,10 @@
-package io.querator.client.work;
+package io.querator.client.work.legacy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.querator.client.work.GiveBack;
+import io.querator.client.work.Reject;
+import io.querator.client.work.legacy.Host.StepCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. The lock is held while failures are written, because no thread may start a step
 /// before that has finished.
-final class CaughtErrors {
+public final class CaughtErrors {
   private static final String RUNS_AGAIN =
       "a retry will run a failed step again, although later steps have run; if they undo or replace work, give the step attempts and catch Reject";
 
-  private final Attempt attempt;
-  private final Records records;
+  private final Host host;
+  private final ErrorCopies copies;
   private final List<Failure> failures = new ArrayList<>();
 
   /// How many failures were ever added.
@@ -32,13 +35,13 @@ final class CaughtErrors {
 
   /// An error that a step has thrown in this attempt, either itself or as a copy.
   private final class Failure {
-    final Step<?> step;
-    final String recordName;
+    final StepCall step;
+
     final Throwable error;
     final long number = added++;
-    final boolean besideWait = attempt.isWaiting();
+    final boolean besideWait = host.isWaiting();
     final Thread thread = Thread.currentThread();
-    final boolean onHandlerThread = Attempt.current().isPresent();
+    final boolean onHandlerThread = host.isHandlerThread();
 
     /// Null until it has been written.
     @Nullable StoredError stored;
@@ -55,9 +58,9 @@ final class CaughtErrors {
     /// Whether a wait has returned since the error.
     boolean waited;
 
-    Failure(Step<?> step, int call, Throwable error) {
+    Failure(StepCall step, Throwable error) {
       this.step = step;
-      this.recordName = recordName(step, call);
+
       this.error = error;
     }
 
@@ -72,33 +75,28 @@ final class CaughtErrors {
 
     /// Whether `thrown` is this error, possibly as a future has passed it on.
     boolean is(@Nullable Throwable thrown) {
-      return thrown != null && Throwables.unwrap(thrown) == Throwables.unwrap(error);
+      return thrown != null && host.unwrap(thrown) == host.unwrap(error);
     }
   }
 
-  CaughtErrors(Attempt attempt, Records records) {
-    this.attempt = attempt;
-    this.records = records;
+  public CaughtErrors(Host host) {
+    this.host = host;
+    this.copies = new ErrorCopies(host);
   }
 
-  private static String recordName(Step<?> step, int call) {
-    return Records.fit("querator:failed:" + call + ":", step.name());
-  }
-
-  synchronized void add(Step<?> step, int call, Throwable error) {
-    failures.add(new Failure(step, call, error));
+  public synchronized void add(StepCall step, Throwable error) {
+    failures.add(new Failure(step, error));
     judged = false;
   }
 
   /// Returns a copy of the error that an earlier attempt has stored for this call of a step.
-  synchronized Optional<Throwable> replay(Step<?> step, int call) {
-    Optional<StoredError> stored =
-        records.find(step.scope().key(recordName(step, call)), StoredError.class);
+  public synchronized Optional<Throwable> replay(StepCall step) {
+    Optional<StoredError> stored = step.read(StoredError.class);
     if (stored.isEmpty()) {
       return Optional.empty();
     }
-    ErrorCopies.Copy copy = ErrorCopies.restore(stored.get(), step.author().getClassLoader());
-    Failure failure = new Failure(step, call, copy.error());
+    ErrorCopies.Copy copy = copies.restore(stored.get(), step.loader());
+    Failure failure = new Failure(step, copy.error());
     failure.stored = stored.get();
     failure.replayed = true;
     failure.incomplete = !copy.complete();
@@ -107,52 +105,51 @@ final class CaughtErrors {
   }
 
   /// Stores the new failures, because the handler has continued after them.
-  synchronized void store() {
+  public synchronized void store() {
     for (Failure failure : failures) {
       if (failure.stored == null) {
-        write(failure, ErrorCopies.describe(failure.error));
+        write(failure, copies.describe(failure.error));
       }
     }
   }
 
-  synchronized void stepReturned() {
+  public synchronized void stepReturned() {
     for (Failure failure : failures) {
       failure.followed = true;
-      failure.handled |=
-          failure.thread.equals(Thread.currentThread()) || Attempt.current().isPresent();
+      failure.handled |= failure.thread.equals(Thread.currentThread()) || host.isHandlerThread();
     }
   }
 
-  synchronized void waitReturned() {
+  public synchronized void waitReturned() {
     failures.forEach(failure -> failure.waited = true);
   }
 
-  synchronized void forget(Scope round) {
+  public synchronized void forget(Object round) {
     failures.removeIf(failure -> failure.step.scope().equals(round));
   }
 
-  synchronized boolean areAllStored() {
+  public synchronized boolean areAllStored() {
     return failures.stream().allMatch(failure -> failure.stored != null);
   }
 
   /// Returns a position for [#withdrawNested].
-  synchronized long mark() {
+  public synchronized long mark() {
     return added;
   }
 
   /// Withdraws the failures since `mark` that have caused a step's error. They belong to steps that
   /// it has run on other threads, where their nesting could not be seen.
-  synchronized void withdrawNested(Throwable error, long mark) {
-    withdraw(failure -> failure.number >= mark && Throwables.causes(error).anyMatch(failure::is));
+  public synchronized void withdrawNested(Throwable error, long mark) {
+    withdraw(failure -> failure.number >= mark && host.causes(error).anyMatch(failure::is));
   }
 
   /// Makes all failures permanent. An error that nobody has handled fails the attempt instead,
   /// because the signal for which another thread waits may depend on that step.
-  synchronized void beforeWait(@Nullable Throwable thrown) {
+  public synchronized void beforeWait(@Nullable Throwable thrown) {
     for (Failure failure : failures) {
       if (failure.is(thrown) || (failure.besideWait && failure.stored == null)) {
         handlerThrew(failure.error);
-        throw attempt.fail(failure.error);
+        throw host.fail(failure.error);
       }
     }
     store();
@@ -164,24 +161,23 @@ final class CaughtErrors {
   }
 
   /// Decides which steps run again in the next attempt.
-  synchronized void handlerThrew(Throwable thrown) {
+  public synchronized void handlerThrew(Throwable thrown) {
     if (judged) {
       return;
     }
     judged = true;
-    if (isStoredRejection(Throwables.unwrap(thrown))
-        || thrown.equals(attempt.unstorableResult)
+    if (host.isStoredRejection(host.unwrap(thrown))
+        || host.isUnstorableResult(thrown)
         || failures.stream().anyMatch(failure -> failure.stored == null && failure.is(thrown))) {
       return;
     }
     failures.forEach(failure -> checkRetryIsSafe(failure, thrown));
     Failure cause =
-        Throwables.causes(thrown)
+        host.causes(thrown)
             .flatMap(each -> failures.stream().filter(failure -> failure.is(each)))
             .findFirst()
             .orElse(null);
-    boolean fromStep =
-        cause != null || Throwables.causes(thrown).anyMatch(CaughtErrors::isStoredRejection);
+    boolean fromStep = cause != null || host.causes(thrown).anyMatch(host::isStoredRejection);
     boolean onlyReplayed = failures.stream().allMatch(failure -> failure.replayed);
     boolean mayBeBatch =
         cause != null && (!cause.onHandlerThread || (cause.is(thrown) && !cause.isPermanent()));
@@ -195,31 +191,43 @@ final class CaughtErrors {
     failures.stream()
         .filter(runsAgain.and(failure -> failure.stored != null && failure.followed))
         .findFirst()
-        .ifPresent(failure -> Log.aboutStep(RUNS_AGAIN, attempt, failure.step));
+        .ifPresent(failure -> failure.step.warn(RUNS_AGAIN));
     withdraw(runsAgain);
     // A batch throws only one of its errors in each replay, so such a replay uses no attempt.
     // This ends, because it stores no failure and withdraws one.
     if (onlyReplayed && mayBeBatch && !failures.contains(cause)) {
-      throw attempt.fail(new GiveBack());
+      throw host.fail(new GiveBack());
     }
   }
 
-  private static boolean isStoredRejection(Throwable thrown) {
-    return thrown instanceof Reject reject && reject.isStored();
+  /// For a worker of 0.6, which replays stored errors but never withdraws them: rejects the job if
+  /// the handler has let one of them escape.
+  public synchronized void rejectIfEscaped(Throwable thrown) {
+    for (Failure failure : failures) {
+      if (!(thrown instanceof Reject) && host.causes(thrown).anyMatch(failure::is)) {
+        throw reject(
+            "%s cannot run again, because an earlier attempt has caught its error and continued (%s); catch that error, or restart the job"
+                .formatted(failure.step.description(), host.describe(failure.error)));
+      }
+    }
+  }
+
+  private Error reject(String reason) {
+    return host.fail(new Reject(reason));
   }
 
   private void checkRetryIsSafe(Failure failure, Throwable thrown) {
     if (failure.incomplete
         && (failure.is(thrown) || !failure.waited)
-        && !(Throwables.unwrap(thrown) instanceof Reject)) {
-      throw attempt.reject(
+        && !(host.unwrap(thrown) instanceof Reject)) {
+      throw reject(
           "the handler failed on an incomplete copy of the error of %s (%s); catch the error inside the step, or give the step attempts and catch Reject"
-              .formatted(failure.step, Throwables.describe(thrown)));
+              .formatted(failure.step.description(), host.describe(thrown)));
     }
     if (failure.is(thrown) && failure.isPermanent() && failure.handled) {
-      throw attempt.reject(
+      throw reject(
           "%s cannot run again, because the job has handled its error and waited (%s); give the step attempts"
-              .formatted(failure.step, Throwables.describe(thrown)));
+              .formatted(failure.step.description(), host.describe(thrown)));
     }
   }
 
@@ -233,7 +241,7 @@ final class CaughtErrors {
   }
 
   private void write(Failure failure, @Nullable StoredError value) {
-    records.write(failure.step.scope().request(failure.recordName).setReplace(true), value);
+    failure.step.write(value);
     failure.stored = value;
   }
 }

@@ -1,10 +1,16 @@
-package io.querator.client.work;
+package io.querator.client.work.legacy;
 
 import static java.util.Objects.requireNonNullElse;
 
 import io.querator.client.GoDuration;
+import io.querator.client.work.Ending;
+import io.querator.client.work.GiveBack;
+import io.querator.client.work.Reject;
+import io.querator.client.work.RetryLater;
+import io.querator.client.work.Verdict;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.time.Duration;
@@ -28,6 +34,9 @@ final class ErrorCopies {
   private static final int RECORD_BYTES_MAX = 32_000;
   private static final int DEPTH_MAX = 4;
 
+  /// Marks the attribute for a field that holds an HTTP status as an object of a library.
+  private static final String STATUS_PREFIX = "status:";
+
   /// Exceptions of the JDK whose fields are closed to reflection, with the properties that their
   /// constructors take. They are given by name, so that the client does not need their modules.
   private static final Map<String, List<String>> PROPERTIES =
@@ -39,34 +48,41 @@ final class ErrorCopies {
   /// @param complete whether it has the class, message and fields of the original
   record Copy(Throwable error, boolean complete) {}
 
-  private ErrorCopies() {}
+  private final Host host;
 
-  static StoredError describe(Throwable error) {
+  ErrorCopies(Host host) {
+    this.host = host;
+  }
+
+  StoredError describe(Throwable error) {
     for (int causes = DEPTH_MAX; causes >= 0; causes--) {
       try {
         StoredError stored = describe(error, causes);
-        Outputs.storable("an error", Json.text(stored), RECORD_BYTES_MAX);
+        host.checkStorable(stored, RECORD_BYTES_MAX);
         return stored;
       } catch (RuntimeException | ReflectiveOperationException e) {
         // The error is too large or cannot be inspected, which may be due to one of its causes.
       }
     }
-    String text = Throwables.describe(error);
+    String text = host.describe(error);
     String message =
-        Ending.retried(text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX))).error();
+        new Ending(
+                Ending.Kind.RETRIED,
+                text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX)),
+                null)
+            .error();
     return new StoredError(
         error.getClass().getName(), message, Map.of(), false, false, bases(error), null);
   }
 
-  private static StoredError describe(Throwable error, int causes)
-      throws ReflectiveOperationException {
+  private StoredError describe(Throwable error, int causes) throws ReflectiveOperationException {
     Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
     Class<?> base = knownBase(error.getClass());
     for (String property : properties(base)) {
       attributes.put(property, base.getMethod("get" + property).invoke(error));
     }
     if (error instanceof Verdict verdict) {
-      attributes.put("delay", verdict.ending().delayText());
+      attributes.put("delay", host.delayOf(verdict));
     }
     boolean complete = true;
     for (Field field : fields(error.getClass())) {
@@ -76,6 +92,10 @@ final class ErrorCopies {
         attributes.put(field.getName(), field.get(error));
       } else {
         complete = false;
+        Integer status = field.trySetAccessible() ? host.statusOf(field.get(error)) : null;
+        if (status != null) {
+          attributes.put(STATUS_PREFIX + field.getName(), status);
+        }
       }
     }
     Throwable cause = error.getCause();
@@ -117,10 +137,10 @@ final class ErrorCopies {
         .toList();
   }
 
-  private static boolean survivesJson(Field field, @Nullable Object value) {
+  private boolean survivesJson(Field field, @Nullable Object value) {
     try {
       return isData(value, DEPTH_MAX)
-          && Objects.deepEquals(value, Json.convert(value, field.getGenericType()));
+          && Objects.deepEquals(value, host.convert(value, field.getGenericType()));
     } catch (RuntimeException e) {
       return false;
     }
@@ -152,7 +172,7 @@ final class ErrorCopies {
   }
 
   /// Returns a copy of the stored class, or else of its nearest superclass that can be created.
-  static Copy restore(StoredError stored, @Nullable ClassLoader loader) {
+  Copy restore(StoredError stored, @Nullable ClassLoader loader) {
     List<String> names = new ArrayList<>(List.of(stored.type()));
     names.addAll(requireNonNullElse(stored.bases(), List.of()));
     for (String name : names) {
@@ -161,7 +181,7 @@ final class ErrorCopies {
             create(Class.forName(name, false, loader).asSubclass(Throwable.class), stored);
         boolean complete =
             setFields(copy, stored) && stored.complete() && name.equals(stored.type());
-        if (stored.cause() != null && copy.getCause() == null) {
+        if (stored.cause() != null && copy.getCause() == null && !(copy instanceof Verdict)) {
           copy.initCause(restore(stored.cause(), loader).error());
         }
         return new Copy(copy, complete && Objects.equals(copy.getMessage(), stored.message()));
@@ -173,23 +193,43 @@ final class ErrorCopies {
   }
 
   /// @return whether every field had a stored value
-  private static boolean setFields(Throwable copy, StoredError stored)
-      throws IllegalAccessException {
+  private boolean setFields(Throwable copy, StoredError stored)
+      throws ReflectiveOperationException {
     boolean complete = true;
     for (Field field : fields(copy.getClass())) {
       if (stored.attributes().containsKey(field.getName()) && field.trySetAccessible()) {
         field.set(
-            copy, Json.convert(stored.attributes().get(field.getName()), field.getGenericType()));
+            copy, host.convert(stored.attributes().get(field.getName()), field.getGenericType()));
       } else {
         complete = false;
+        setStatus(copy, field, stored);
       }
     }
     return complete;
   }
 
+  /// Restores a field such as Spring's `HttpStatusCode` with the `valueOf(int)` of its type.
+  private static void setStatus(Throwable copy, Field field, StoredError stored)
+      throws ReflectiveOperationException {
+    if (stored.attributes().get(STATUS_PREFIX + field.getName()) instanceof Integer status
+        && field.trySetAccessible()) {
+      for (Method factory : field.getType().getMethods()) {
+        if (factory.getName().equals("valueOf")
+            && Modifier.isStatic(factory.getModifiers())
+            && List.of(factory.getParameterTypes()).equals(List.of(int.class))
+            && factory.trySetAccessible()) {
+          field.set(copy, factory.invoke(null, status));
+        }
+      }
+    }
+  }
+
   private static Throwable create(Class<? extends Throwable> type, StoredError stored)
       throws ReflectiveOperationException {
     Map<String, @Nullable Object> values = stored.attributes();
+    if (type == Reject.class) {
+      return new Reject(stored.message());
+    }
     if (type == RetryLater.class || type == GiveBack.class) {
       Duration delay =
           values.get("delay") instanceof String text && !text.isEmpty()

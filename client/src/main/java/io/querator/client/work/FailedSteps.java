@@ -1,0 +1,98 @@
+package io.querator.client.work;
+
+import io.querator.client.message.Checkpoint;
+import io.querator.client.message.QueueCheckpointRequest;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the errors and rejections of steps, in the records `querator:attempts:STEP` that all SDKs
+/// share. Thread-safe.
+
+record FailedSteps(Attempt attempt, Records records) {
+  /// @param count the errors under the step's `attempts`
+  /// @param rejection the text of the rejection to which `failure` belongs. A worker of 0.5.0
+  ///   rejects a step without updating this record
+  /// @param continued whether the handler tried to continue after the error
+  record Tally(
+      int count,
+      String error,
+      @Nullable StepFailure failure,
+      @Nullable String rejection,
+      @Nullable Boolean continued) {}
+
+  int count(Step<?> step) {
+    return find(step).map(Tally::count).orElse(0);
+  }
+
+  StepFailure describe(Throwable error) {
+    return ErrorFacts.of(error, attempt.rules.failureBody());
+  }
+
+  static String exhausted(Step<?> step, int count, Throwable error) {
+    return Ending.retried(
+            "%s failed after %s attempt%s: %s"
+                .formatted(step, count, count == 1 ? "" : "s", text(error)))
+        .error();
+  }
+
+  void storeCount(Step<?> step, int count, Throwable error, @Nullable StepFailure failure) {
+    records.write(request(step), new Tally(count, text(error), failure, null, null));
+  }
+
+  /// Records the error of a step without `attempts`, which only the dashboard and `explain` read.
+  void noteError(Step<?> step, Throwable error, boolean continued) {
+    records.note(
+        request(step),
+        new Tally(count(step), text(error), describe(error), null, continued ? true : null));
+  }
+
+  Checkpoint storeLastError(Step<?> step, int count, Throwable error) {
+    String reason = exhausted(step, count, error);
+    records.write(request(step), new Tally(count, text(error), describe(error), reason, null));
+    return storeOutcome(step, reason);
+  }
+
+  Checkpoint storeRejection(Step<?> step, Reject reject) {
+    String reason = reject.ending().error();
+    reject
+        .failure(attempt.rules.failureBody())
+        .ifPresent(failure ->
+            records.write(request(step), new Tally(count(step), reason, failure, reason, null)));
+    return storeOutcome(step, reason);
+  }
+
+  Checkpoint storeOutcome(Step<?> step, String reason) {
+    return records.write(step.scope().request(step.name()).setRejected(true).setValue(reason));
+  }
+
+  /// Finishes a rejection whose worker has crashed between its two writes.
+  Optional<Checkpoint> finishRejection(Step<?> step) {
+    return find(step).map(Tally::rejection).map(reason -> storeOutcome(step, reason));
+  }
+
+  /// Returns what a rejected step throws, in its first run and in every replay.
+  Reject rejection(Step<?> step, String reason) {
+    return Reject.stored(
+        reason,
+        find(step)
+            .filter(tally -> reason.equals(tally.rejection()))
+            .map(Tally::failure)
+            .orElse(null));
+  }
+
+  private Optional<Tally> find(Step<?> step) {
+    return records.find(step.scope().key(name(step)), Tally.class);
+  }
+
+  private static QueueCheckpointRequest.Builder request(Step<?> step) {
+    return step.scope().request(name(step)).setReplace(true);
+  }
+
+  private static String name(Step<?> step) {
+    return Records.fit("querator:attempts:", step.name());
+  }
+
+  private static String text(Throwable error) {
+    return Ending.retried(Throwables.describe(error)).error();
+  }
+}

@@ -1,0 +1,162 @@
+package io.querator.client.work;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.querator.client.message.Checkpoint;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The rule of 0.6: a step's error ends the attempt, whatever the handler catches. The handler can
+/// recover only from a stored [Reject].
+///
+/// The error of a step without `attempts` fails the attempt as the handler's own error would. The
+/// error of a step with `attempts` gives the job back, until the last error becomes a rejection.
+///
+/// Thread-safe.
+final class StrictErrors implements StepErrors {
+  private final Attempt attempt;
+  private final FailedSteps failedSteps;
+  private final LegacyErrors inherited;
+  private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
+
+  /// The longest delay that a step with `attempts` has asked for.
+  private final AtomicReference<@Nullable Duration> backOff = new AtomicReference<>();
+
+  private final AtomicBoolean recorded = new AtomicBoolean();
+  private volatile boolean continued;
+
+  /// The error of an outermost step without `attempts`.
+  private record Failure(RunningStep running, Throwable error) {}
+
+  /// @param inherited replays the errors that the job has stored before its code moved to 0.6
+  StrictErrors(Attempt attempt, FailedSteps failedSteps, LegacyErrors inherited) {
+    this.attempt = attempt;
+    this.failedSteps = failedSteps;
+    this.inherited = inherited;
+  }
+
+  @Override
+  public Optional<Throwable> replay(Step<?> step, int call) {
+    return inherited.replay(step, call);
+  }
+
+  @Override
+  public void beforeAction() {
+    RunningStep enclosing = RunningStep.current();
+    if (enclosing != null) {
+      if (enclosing.innerError != null) {
+        throw new Attempt.Unwind();
+      }
+      return;
+    }
+    boolean onHandlerThread = Attempt.current().isPresent();
+    if (onHandlerThread) {
+      // After Future.cancel, the handler is usually here before the step has noticed its interrupt.
+      attempt
+          .findStep(step -> step.thread.isInterrupted())
+          .ifPresent(
+              running -> end(running, new CancellationException(running.step + " was cancelled")));
+    }
+    for (Failure failure : failures) {
+      if (onHandlerThread || failure.running().thread.equals(Thread.currentThread())) {
+        continued = true;
+      }
+    }
+  }
+
+  @Override
+  public OnError stepStarts(RunningStep running, int call) {
+    return error -> {
+      Throwable meant = Throwables.normalize(attempt.unwrapVerdict(error));
+      if (running.step.attempts() > 0) {
+        return countError(running, meant);
+      }
+      if (running.outer == null) {
+        end(running, error);
+      } else {
+        running.outer.innerError = error;
+      }
+      throw Throwables.rethrow(error);
+    };
+  }
+
+  private void end(RunningStep running, Throwable error) {
+    failures.add(new Failure(running, error));
+    attempt.halt();
+  }
+
+  private Checkpoint countError(RunningStep running, Throwable error) {
+    Step<?> step = running.step;
+
+    // An inner step on another thread looked like an outermost one, and has halted the attempt.
+    if (failures.removeIf(
+        inner ->
+            running.equals(inner.running().creator)
+                || Throwables.causes(error).anyMatch(inner.error()::equals))) {
+      giveBack(Duration.ZERO);
+    }
+    Duration asked = error instanceof Verdict verdict ? verdict.ending().delay() : null;
+    if (error instanceof GiveBack) {
+      giveBack(requireNonNullElse(asked, Duration.ZERO));
+      throw Attempt.unwind();
+    }
+    int count = failedSteps.count(step) + 1;
+    Log.stepFailed(attempt, step, count, error);
+    if (count >= step.attempts()) {
+      return failedSteps.storeLastError(step, count, error);
+    }
+    // No other step may start while the error is being stored.
+    giveBack(Duration.ZERO);
+    failedSteps.storeCount(step, count, error, failedSteps.describe(error));
+    giveBack(
+        asked != null ? asked : attempt.store.times().backOff(count, ThreadLocalRandom.current()));
+    throw Attempt.unwind();
+  }
+
+  private void giveBack(Duration delay) {
+    backOff.updateAndGet(other -> other == null || other.compareTo(delay) < 0 ? delay : other);
+    attempt.halt();
+  }
+
+  @Override
+  public void conclude(@Nullable Throwable thrown, boolean waiting) {
+    if (thrown != null) {
+      inherited.rejectIfEscaped(thrown);
+    }
+    if (failures.isEmpty() || recorded.getAndSet(true)) {
+      return;
+    }
+    for (Failure failure : failures) {
+      Step<?> step = failure.running().step;
+      boolean ignored = continued || thrown == null || failure.running().caughtInnerError;
+      if (ignored) {
+        Log.aboutStep(
+            "the handler tried to continue after a step failed, but a step's error ends the attempt; to recover, give the step attempts and catch Reject",
+            attempt,
+            step);
+      }
+      if (Throwables.verdictIn(failure.error()).isEmpty()) {
+        failedSteps.noteError(step, failure.error(), ignored);
+      }
+    }
+  }
+
+  @Override
+  public @Nullable Throwable outcome(@Nullable Throwable thrown) {
+    Failure first = failures.peek();
+    if (first == null) {
+      Duration delay = backOff.get();
+      return delay == null ? thrown : new GiveBack(delay);
+    }
+    return thrown == null || Throwables.isUnwind(thrown)
+        ? first.error()
+        : Throwables.unwrap(thrown);
+  }
+}

@@ -1,0 +1,80 @@
+package io.querator.client.work;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+/// The first part of a value that would not arrive as it was sent. The same check serves payloads,
+/// steps, loops, saved values, signals and results: it reads the JSON back, and compares.
+///
+/// @param path such as `payload.lines[2].price`
+/// @param why the difference and its remedy
+import org.jspecify.annotations.Nullable;
+
+record ValueChange(String path, String why) {
+  private static final Pattern POSITION = Pattern.compile("\\[[^]]*]");
+
+  /// Returns the type as which a value is checked if none is declared. The class of a collection
+  /// does not say what it contains, so only plain JSON survives in it.
+  static Class<?> typeOf(@Nullable Object value) {
+    if (value == null || value instanceof Collection || value instanceof Map) {
+      return value instanceof Set ? Set.class : Object.class;
+    }
+    if (value instanceof Enum<?> constant) {
+      return constant.getDeclaringClass();
+    }
+    return value instanceof ZoneId ? ZoneId.class : value.getClass();
+  }
+
+  static @Nullable ValueChange inJson(String root, Object sent, byte[] json, Class<?> type) {
+    try {
+      return between(root, sent, Json.decode(json, type));
+    } catch (RuntimeException | AssertionError e) {
+      return unreadable(root, e, new String(json, UTF_8));
+    }
+  }
+
+  static @Nullable ValueChange inCheckpoint(
+      Attempt attempt, @Nullable Object sent, String json, Class<?> type) {
+    try {
+      return between("value", sent, Json.Stored.parse(json, type, attempt));
+    } catch (RuntimeException | AssertionError e) {
+      return unreadable("value", e, json);
+    }
+  }
+
+  private static ValueChange unreadable(String root, Throwable error, String json) {
+    return new ValueChange(
+        root,
+        JsonFields.problem(error, json)
+            + "; use a record, or another class that Jackson can create");
+  }
+
+  static @Nullable ValueChange between(
+      String root, @Nullable Object sent, @Nullable Object arrived) {
+    try {
+      ValueChange change = new ValueComparison().compare(sent, arrived);
+      return change == null ? null : change.under(root);
+    } catch (RuntimeException | IllegalAccessException | StackOverflowError e) {
+      return new ValueChange(
+          root, "inspecting it throws " + e.getClass().getName() + "; copy its data into a record");
+    }
+  }
+
+  ValueChange under(String parent) {
+    return new ValueChange(parent + path, why);
+  }
+
+  /// Returns the same text for all elements of a collection, so that it is logged only once.
+  String withoutPositions() {
+    return new ValueChange(POSITION.matcher(path).replaceAll("[]"), why).toString();
+  }
+
+  @Override
+  public String toString() {
+    return path + " would not arrive as it was sent: " + why;
+  }
+}
