@@ -3,6 +3,7 @@ package com.example.signup;
 import io.querator.client.ClientSettings;
 import io.querator.client.QueratorClient;
 import io.querator.client.work.Producer;
+import io.querator.client.work.Strictness;
 import io.querator.client.work.Worker;
 import java.net.URI;
 import java.util.List;
@@ -36,6 +37,9 @@ class Application {
 
   @Bean(initMethod = "start")
   Worker worker(QueratorClient client, Mailer mailer, @Value("${signup.queue}") String queue) {
-    return Worker.builder(client, queue).handle(Welcome.KIND, Welcome.class, mailer).build();
+    return Worker.builder(client, queue)
+        .strict(Strictness.V0_6)
+        .handle(Welcome.KIND, Welcome.class, mailer)
+        .build();
   }
 }
